@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * Loads the classes that replicas and commands need, so that {@code scripts/warm-up} can archive
- * them. Two replicas briefly control a small network. Then one of them is restarted and queried
- * with the list commands.
+ * Loads the classes that replicas and commands need, so that {@code scripts/warm-up} can put them
+ * into a class data sharing archive, which speeds up the start of the JVM. Two replicas briefly
+ * control a small network. Then one of them is restarted and queried with the list commands.
  */
 @Command(name = "warm-up", hidden = true)
 final class WarmUpCommand implements Callable<Integer> {

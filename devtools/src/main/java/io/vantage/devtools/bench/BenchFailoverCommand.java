@@ -42,11 +42,11 @@ public final class BenchFailoverCommand extends LocalCommand {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /** The time to wait after a replica has restarted, before the next one is killed. */
-  private static final Duration SETTLE = Duration.ofSeconds(2);
+  private static final Duration PAUSE_BEFORE_KILL = Duration.ofSeconds(2);
 
-  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
-  private static final Duration PACKET_DEADLINE = Duration.ofSeconds(2);
-  private static final Duration CATCH_UP = Duration.ofSeconds(30);
+  private static final Duration PAUSE_AFTER_KILL = Duration.ofSeconds(3);
+  private static final Duration PACKET_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
   @Option(names = "--rounds", paramLabel = "N", description = "Replicas to kill (default: 20).")
   private int rounds = 20;
@@ -99,7 +99,7 @@ public final class BenchFailoverCommand extends LocalCommand {
           kill(i, cluster, load, gaps);
         }
         load.close();
-        return report(load.acknowledgedCount(), load.lost(CATCH_UP).size());
+        return report(load.acknowledgedCount(), load.lost(CATCH_UP_TIMEOUT).size());
       } finally {
         timer.shutdownNow();
       }
@@ -120,7 +120,7 @@ public final class BenchFailoverCommand extends LocalCommand {
       gaps.add(gap);
       var unused =
           timer.scheduleAtFixedRate(
-              () -> from.requestArp(to.address(), PACKET_DEADLINE).thenRun(gap::answered),
+              () -> from.requestArp(to.address(), PACKET_TIMEOUT).thenRun(gap::answered),
               0,
               PAUSE.toMillis(),
               TimeUnit.MILLISECONDS);
@@ -131,11 +131,11 @@ public final class BenchFailoverCommand extends LocalCommand {
   private void kill(int round, ClusterProcesses cluster, CommandLoad load, List<LongestGap> gaps)
       throws InterruptedException {
     int victim = round % REPLICAS;
-    TimeUnit.MILLISECONDS.sleep(SETTLE.toMillis());
+    TimeUnit.MILLISECONDS.sleep(PAUSE_BEFORE_KILL.toMillis());
     gaps.forEach(LongestGap::takeMillis);
     double unused = load.takeLongestGapMillis();
     cluster.kill(victim);
-    TimeUnit.MILLISECONDS.sleep(AFTER_KILL.toMillis());
+    TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_KILL.toMillis());
     long packets =
         Math.round(gaps.stream().mapToDouble(LongestGap::takeMillis).max().orElseThrow());
     long commands = Math.round(load.takeLongestGapMillis());

@@ -62,7 +62,7 @@ public final class BenchScaleCommand extends LocalCommand {
   private static final int FAN_OUT = 16;
   private static final int HOST_PORT = FAN_OUT + 2;
 
-  /** This many hosts stay within the rate limit of an edge port. */
+  /** The number of hosts on one port. This many stay within the rate limit of an edge port. */
   private static final int HOSTS_PER_PORT = 1_000;
 
   private static final int HOSTS_AT_ONCE = 2_000;
@@ -209,21 +209,22 @@ public final class BenchScaleCommand extends LocalCommand {
   }
 
   /**
-   * Adds the rules with several clients. Each waits until a switch has confirmed its rules, and
-   * then continues with another switch.
+   * Adds the rules with several clients. Each client waits until a switch has confirmed its rules,
+   * and then continues with another switch.
    */
   private long addRules() throws InterruptedException {
     baseRules = stages.minimum(ADDED);
-    int each = Math.max(1, Math.min(RULES_PER_REQUEST, rules / switches));
+    int rulesPerRequest = Math.max(1, Math.min(RULES_PER_REQUEST, rules / switches));
     AtomicInteger next = new AtomicInteger();
     Callable<Void> client =
         () -> {
           for (int i = next.getAndIncrement();
-              i * each < rules && !Thread.currentThread().isInterrupted();
+              i * rulesPerRequest < rules && !Thread.currentThread().isInterrupted();
               i = next.getAndIncrement()) {
             DatapathId dpid = new DatapathId(i % switches + 1);
             List<FlowRule> part =
-                CommandLoad.numberedRules(dpid, i * each, Math.min((i + 1) * each, rules));
+                CommandLoad.numberedRules(
+                    dpid, i * rulesPerRequest, Math.min((i + 1) * rulesPerRequest, rules));
             while (!tryToAdd(i % REPLICAS, part)) {
               TimeUnit.SECONDS.sleep(1);
             }
@@ -272,12 +273,15 @@ public final class BenchScaleCommand extends LocalCommand {
     for (int i = 0; i < PINGS; i++) {
       int from = random.nextInt(all.size());
       int other = from;
-      while ((other - from) % switches == 0) { // emulated hosts on one port cannot reach each other
+      // Emulated hosts on one port cannot reach each other.
+      while ((other - from) % switches == 0) {
         other = random.nextInt(all.size());
       }
       EmulatedHost to = all.get(other);
       pings.add(
-          all.get(from).ping(to.address(), PING_TIMEOUT).handle((done, late) -> late == null));
+          all.get(from)
+              .ping(to.address(), PING_TIMEOUT)
+              .handle((done, timedOut) -> timedOut == null));
       pings.get(i).copy().completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
     }
     return pings.stream().filter(CompletableFuture::join).count();

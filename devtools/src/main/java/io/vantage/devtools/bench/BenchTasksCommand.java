@@ -55,7 +55,7 @@ public final class BenchTasksCommand extends LocalCommand {
   public Integer call() throws Exception {
     SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
     try (Scratch scratch = SimulatedCluster.scratch(1)) {
-      Map<String, Long> usedNanos = used(scratch.path());
+      Map<String, Long> usedNanos = measureCpuTime(scratch.path());
       Multiset<String> tasks =
           new CalibrationLoad(WARM_UP_SECONDS + SECONDS).countTasks(scratch.path());
       Multisets.removeOccurrences(
@@ -74,7 +74,7 @@ public final class BenchTasksCommand extends LocalCommand {
    * Runs the load on real replicas, and returns the CPU time in nanoseconds for each kind of
    * thread.
    */
-  private static Map<String, Long> used(Path scratch) throws Exception {
+  private static Map<String, Long> measureCpuTime(Path scratch) throws Exception {
     Map<String, ?> settings = Map.of("partitions", 1, "seer.strategy", SeerSettings.OFF);
     List<Controller> replicas = new ArrayList<>();
     ScheduledExecutorService clients =
@@ -93,9 +93,9 @@ public final class BenchTasksCommand extends LocalCommand {
       Async.allOf(replicas.stream().map(Controller::start).toList()).get(1, TimeUnit.MINUTES);
       new CalibrationLoad(WARM_UP_SECONDS + SECONDS).schedule(clients, replicas);
       Thread.sleep(Duration.ofSeconds(WARM_UP_SECONDS).toMillis());
-      Map<String, Long> before = usedSoFar();
+      Map<String, Long> before = cpuTimeSoFar();
       Thread.sleep(Duration.ofSeconds(SECONDS).toMillis());
-      Map<String, Long> used = usedSoFar();
+      Map<String, Long> used = cpuTimeSoFar();
       before.forEach((kind, nanos) -> used.merge(kind, -nanos, Long::sum));
       return used;
     } finally {
@@ -104,7 +104,7 @@ public final class BenchTasksCommand extends LocalCommand {
     }
   }
 
-  private static Map<String, Long> usedSoFar() {
+  private static Map<String, Long> cpuTimeSoFar() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     Map<String, Long> nanos = new TreeMap<>();
     for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
@@ -122,17 +122,21 @@ public final class BenchTasksCommand extends LocalCommand {
   private static String costs(Map<String, Long> usedNanos, Multiset<String> tasks) {
     StringBuilder costs =
         new StringBuilder("# Nanoseconds. Written by 'scripts/devtools bench-tasks'.\n");
-    double counted = 0;
-    double spent = 0;
+    double totalTasks = 0;
+    double totalNanos = 0;
     for (Multiset.Entry<String> kind : tasks.entrySet()) {
       int count = kind.getCount();
       long nanos = usedNanos.getOrDefault(kind.getElement(), 0L);
       if (count >= SECONDS && nanos > 0) {
-        counted += count;
-        spent += nanos;
+        totalTasks += count;
+        totalNanos += nanos;
         costs.append(kind.getElement()).append(" = ").append(nanos / count).append('\n');
       }
     }
-    return costs.append("others = ").append((long) (spent / counted)).append('\n').toString();
+    return costs
+        .append("others = ")
+        .append((long) (totalNanos / totalTasks))
+        .append('\n')
+        .toString();
   }
 }

@@ -26,9 +26,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** Runs the stages of a benchmark under a common deadline, and reports the cost of each stage. */
+/**
+ * Runs the stages of a benchmark, such as connecting switches or adding rules, under a common
+ * deadline. It reports the time and the CPU time of each stage.
+ */
 final class Stages {
-  private static final long COLLECTION_SECONDS = 30;
+  private static final long JCMD_TIMEOUT_SECONDS = 30;
 
   final ClusterProcesses cluster;
   private final long endNanos;
@@ -83,7 +86,7 @@ final class Stages {
     note = "";
     double termsBefore = termSum();
     Map<ProcessHandle, Double> before = Maps.toMap(processes(), Stages::cpuSeconds);
-    double own = cpuSeconds(ProcessHandle.current());
+    double ownCpuBefore = cpuSeconds(ProcessHandle.current());
     long begin = System.nanoTime();
     long reached = Longs.constrainToRange(stage.run(), 0, goal);
     allReached &= reached == goal;
@@ -91,7 +94,7 @@ final class Stages {
     long elections = Math.round(termSum() - termsBefore);
     double replicaCpu =
         processes().stream().mapToDouble(p -> cpuSeconds(p) - before.getOrDefault(p, 0.0)).sum();
-    double switchCpu = cpuSeconds(ProcessHandle.current()) - own;
+    double switchCpu = cpuSeconds(ProcessHandle.current()) - ownCpuBefore;
     result.put("holds", reached == goal).put("reached", reached).put("seconds", seconds);
     result.put("elections", elections).put("replicaCpuSeconds", replicaCpu);
     result.put("switchCpuSeconds", switchCpu).put("note", note);
@@ -162,14 +165,14 @@ final class Stages {
   long await(String metric, long goal, Duration timeout) {
     long end = System.nanoTime() + Math.min(timeout.toNanos(), nanosLeft());
     while (true) {
-      long asked = System.nanoTime();
+      long pollStart = System.nanoTime();
       long value = minimum(metric);
       long now = System.nanoTime();
       if (value >= goal || now - end > 0) {
         return value;
       }
       // Reading the metrics counts all rules, so poll slowly enough not to add load.
-      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200).plusNanos(now - asked));
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(200).plusNanos(now - pollStart));
     }
   }
 
@@ -187,11 +190,11 @@ final class Stages {
               .put("replica", replica.id())
               .put("running", pid.isPresent());
       if (pid.isPresent() && Files.isExecutable(jcmd)) {
-        Process asked =
+        Process histogram =
             new ProcessBuilder(jcmd.toString(), pid.get(), "GC.class_histogram").start();
-        CompletableFuture.delayedExecutor(COLLECTION_SECONDS, TimeUnit.SECONDS)
-            .execute(asked.toHandle()::destroyForcibly);
-        asked
+        CompletableFuture.delayedExecutor(JCMD_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .execute(histogram.toHandle()::destroyForcibly);
+        histogram
             .inputReader()
             .lines()
             .filter(line -> line.startsWith("Total"))

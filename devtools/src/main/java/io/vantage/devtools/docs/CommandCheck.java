@@ -43,7 +43,7 @@ record CommandCheck(CommandLine vantage) {
         }
       }
     }
-    for (String code : page.words()) {
+    for (String code : page.inlineCode()) {
       if (code.matches(LAUNCHER + " .*")) {
         checkInline(ShellWords.commands(code).get(0))
             .ifPresent(what -> problems.add("docs/%s: %s: %s".formatted(page.path(), code, what)));
@@ -72,15 +72,15 @@ record CommandCheck(CommandLine vantage) {
   }
 
   private static List<List<String>> commands(FencedCodeBlock block) {
-    String mark = block.getInfo().strip().replaceFirst(" .*", "");
-    if (mark.equals("sh")) {
+    String language = block.getInfo().strip().replaceFirst(" .*", "");
+    if (language.equals("sh")) {
       return launcherCalls(block.getLiteral());
     }
     return launcherCalls(
         block
             .getLiteral()
             .lines()
-            .filter(line -> mark.isEmpty() && line.matches(LAUNCHER + " .*"))
+            .filter(line -> language.isEmpty() && line.matches(LAUNCHER + " .*"))
             .map(line -> line.replaceFirst(" {3}.*", ""))
             .collect(joining("\n")));
   }

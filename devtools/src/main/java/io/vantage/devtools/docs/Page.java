@@ -42,7 +42,7 @@ record Page(String path, Node tree) {
   }
 
   /** Returns the relative path from this page to the root of the site, such as {@code ../}. */
-  String up() {
+  String pathToRoot() {
     return "../".repeat((int) path.chars().filter(c -> c == '/').count());
   }
 
@@ -60,7 +60,7 @@ record Page(String path, Node tree) {
   }
 
   /** Returns all inline code in order. */
-  List<String> words() {
+  List<String> inlineCode() {
     return all(Code.class, tree).map(Code::getLiteral).toList();
   }
 

@@ -95,8 +95,8 @@ final class Site {
     """
         .formatted(
             HTML.escape(page.title()),
-            page.up() + STYLE,
-            page.up(),
+            page.pathToRoot() + STYLE,
+            page.pathToRoot(),
             chapters(page),
             renderer(page).render(page.tree()));
   }
@@ -111,7 +111,10 @@ final class Site {
               all.append(open ? "<details open>" : "<details>");
               all.append("<summary>").append(HTML.escape(title)).append("</summary>\n");
               for (Page page : list) {
-                all.append("<a href=\"").append(current.up()).append(page.target()).append('"');
+                all.append("<a href=\"")
+                    .append(current.pathToRoot())
+                    .append(page.target())
+                    .append('"');
                 all.append(page.equals(current) ? " aria-current=\"page\">" : ">");
                 all.append(HTML.escape(page.title())).append("</a>\n");
               }
@@ -152,7 +155,7 @@ final class Site {
     }
     Page other = pages.get(docs.relativize(target).toString());
     if (other != null) {
-      return page.up() + other.target() + (parts.length > 1 ? "#" + parts[1] : "");
+      return page.pathToRoot() + other.target() + (parts.length > 1 ? "#" + parts[1] : "");
     }
     if (!target.startsWith(home) || !Files.isRegularFile(target)) {
       problems.add("docs/" + page.path() + ": there is no " + link);
@@ -160,14 +163,14 @@ final class Site {
     }
     Optional<String> javadoc = Javadoc.pageOf(home.relativize(target));
     if (javadoc.isPresent()) {
-      return page.up() + javadoc.get();
+      return page.pathToRoot() + javadoc.get();
     }
     String sitePath =
         target.startsWith(docs)
             ? docs.relativize(target).toString()
             : "source/" + home.relativize(target);
     files.put(sitePath, target);
-    return page.up() + sitePath;
+    return page.pathToRoot() + sitePath;
   }
 
   private void checkAnchors(String target, String text) {

@@ -42,11 +42,14 @@ final class ApiClients {
   private static final int SHARED_RULES = 40;
 
   /**
-   * The first rule numbers do not stand for rules, but for one group and one meter on each switch.
+   * A client picks a number to decide what to change. Numbers below this one select the group or
+   * the meter of a switch, and higher numbers select a flow rule.
    */
   private static final int RESOURCES = 8;
 
-  /** The number of rules after those that forward to the group, which may not exist. */
+  /**
+   * The number of flow rules that forward to the group of their switch. That group may not exist.
+   */
   private static final int USERS_OF_GROUPS = 4;
 
   /** Pads each value, so that the logs grow and are compacted every few seconds. */
@@ -69,7 +72,10 @@ final class ApiClients {
   private int answered;
   private int failed;
 
-  /** The number of changes after the faults that are not yet acknowledged and readable. */
+  /**
+   * The number of changes that were sent after the faults ended, and are not yet acknowledged and
+   * readable.
+   */
   private int pending;
 
   ApiClients(World world, InvariantChecker checker) {
@@ -103,7 +109,7 @@ final class ApiClients {
   private void call(SimulatedReplica replica) {
     checker.ready(replica);
     int client = random.nextInt(SimulatedReplica.CALLERS);
-    boolean counts = random.nextInt(3) > 0;
+    boolean incrementsCounter = random.nextInt(3) > 0;
     int rule =
         random.nextBoolean()
             ? random.nextInt(SHARED_RULES)
@@ -112,8 +118,8 @@ final class ApiClients {
     replica.call(
         client,
         api -> {
-          if (counts) {
-            count(replica, client);
+          if (incrementsCounter) {
+            incrementCounter(replica, client);
           } else if (rule < RESOURCES) {
             changeResource(replica, rule, add, client);
           } else {
@@ -123,8 +129,8 @@ final class ApiClients {
   }
 
   /**
-   * Makes every client of a replica send a change, which covers all partitions. Any failure is a
-   * violation.
+   * Makes every client of a replica send a change. Together, their counters are in all partitions.
+   * Any failure is a violation.
    */
   void callAll(SimulatedReplica replica) {
     for (int i = 0; i < SimulatedReplica.CALLERS; i++) {
@@ -133,7 +139,7 @@ final class ApiClients {
       replica.call(
           client,
           api ->
-              count(replica, client)
+              incrementCounter(replica, client)
                   .whenComplete(
                       (read, error) -> {
                         pending--;
@@ -149,7 +155,7 @@ final class ApiClients {
   /**
    * Increments the client's counter. The result completes when the change can be read on a replica.
    */
-  private CompletableFuture<Void> count(SimulatedReplica replica, int client) {
+  private CompletableFuture<Void> incrementCounter(SimulatedReplica replica, int client) {
     Network network = replica.controller().network();
     String name = replica.id() + "-" + replica.process() + "-" + client;
     StateKey key = new StateKey(InvariantChecker.APP, StateKey.ofMap(MAP), name);
@@ -257,10 +263,11 @@ final class ApiClients {
   }
 
   /**
-   * Returns a function that lists the changes acknowledged so far that are missing from a set of
-   * rules. The function ignores rules that have been changed again in the meantime.
+   * Returns a function that finds lost changes. It takes the keys of existing rules, and lists each
+   * change that was acknowledged before this call but is not reflected in those keys. It ignores
+   * rules that have been changed again since.
    */
-  Function<Set<FlowKey>, List<String>> settledRules() {
+  Function<Set<FlowKey>, List<String>> lostRuleFinder() {
     Map<FlowKey, Boolean> settled = Map.copyOf(mustExist);
     Map<FlowKey, Integer> before = Map.copyOf(changes);
     return rules ->
@@ -291,10 +298,14 @@ final class ApiClients {
               }
             });
     mustExist.forEach(
-        (rule, there) -> {
-          if (view.flow(rule).isPresent() != there) {
+        (rule, shouldExist) -> {
+          if (view.flow(rule).isPresent() != shouldExist) {
             lost.add(
-                "the last change of " + rule + ", which must " + (there ? "" : "not ") + "exist");
+                "the last change of "
+                    + rule
+                    + ", which must "
+                    + (shouldExist ? "" : "not ")
+                    + "exist");
           }
         });
     return lost;

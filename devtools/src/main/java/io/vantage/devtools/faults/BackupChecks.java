@@ -36,15 +36,15 @@ import java.util.stream.Stream;
 /**
  * Takes and restores backups while faults are injected, and checks the results.
  *
- * <p>A restore under load does not touch the clients' updates, so that their checks remain valid.
- * After the faults, a complete backup is restored.
+ * <p>While the clients are running, a restore changes only the data of a separate owner, so that
+ * the checks of the clients' updates remain valid. After the faults, a complete backup is restored.
  */
 final class BackupChecks {
   /** The owner of the rules and entries that a restore under load changes. */
   private static final String OWNER = "restored";
 
   private static final int MAX_ITEMS = 12;
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final World world;
@@ -69,7 +69,7 @@ final class BackupChecks {
    */
   void backUp(SimulatedReplica replica) {
     Map<StateKey, Long> counts = Map.copyOf(checker.acknowledged());
-    Function<Set<FlowKey>, List<String>> lostRules = clients.settledRules();
+    Function<Set<FlowKey>, List<String>> lostRules = clients.lostRuleFinder();
     call(
         replica,
         "backup",
@@ -97,19 +97,24 @@ final class BackupChecks {
         });
   }
 
-  /** Restores a synthetic backup, whose contents overlap with those of the other variants. */
+  /**
+   * Restores a generated backup.
+   *
+   * @param variant selects the contents. Different variants have some rules and entries in common.
+   */
   void restore(SimulatedReplica replica, int variant) {
     BackupFile file = syntheticBackup(variant);
     lastRestored = Optional.of(file);
     int number = ++restoresBegun;
-    boolean isAlone = restoresDone == number - 1; // a failed restore may still take effect
+    boolean noEarlierRestorePending =
+        restoresDone == number - 1; // a failed restore may still take effect
     call(
         replica,
         "restore",
         () -> {
-          partial(replica).restore(file, false);
+          backupsOfOwnerOnly(replica).restore(file, false);
           restoresDone++;
-          if (isAlone && restoresBegun == number) {
+          if (noEarlierRestorePending && restoresBegun == number) {
             compare(replica, file, OWNER);
           }
         });
@@ -131,7 +136,7 @@ final class BackupChecks {
     return BackupFile.of(new BackupFile(Instant.EPOCH, state, List.of()).toBytes());
   }
 
-  private static Backups partial(SimulatedReplica replica) {
+  private static Backups backupsOfOwnerOnly(SimulatedReplica replica) {
     Backups all = replica.controller().backups();
     Predicate<String> ofOthers = name -> !name.equals(OWNER);
     return new Backups(
@@ -146,8 +151,9 @@ final class BackupChecks {
    */
   boolean restoreAfterFaults() {
     SimulatedReplica replica = world.cluster.running().iterator().next();
-    lastRestored.ifPresent(file -> mustRestore(replica, partial(replica), file, List.of(OWNER)));
-    checker.stopCounting();
+    lastRestored.ifPresent(
+        file -> mustRestore(replica, backupsOfOwnerOnly(replica), file, List.of(OWNER)));
+    checker.allowCountersToDecrease();
     firstTaken.ifPresent(
         file ->
             mustRestore(
@@ -172,7 +178,7 @@ final class BackupChecks {
           }
           done.set(true);
         });
-    long end = world.simulation.now() + DEADLINE.toNanos();
+    long end = world.simulation.now() + TIMEOUT.toNanos();
     while (!done.get() && world.simulation.now() < end) {
       world.simulation.sleep(POLL_INTERVAL);
     }
@@ -187,23 +193,23 @@ final class BackupChecks {
    */
   private void compare(SimulatedReplica replica, BackupFile file, String owner) {
     NetworkView view = replica.controller().network().view();
-    Set<Object> shown = new HashSet<>();
-    world.switches.forEach(sw -> shown.addAll(DesiredRules.present(view, sw.id(), owner).rules()));
+    Set<Object> inView = new HashSet<>();
+    world.switches.forEach(sw -> inView.addAll(DesiredRules.present(view, sw.id(), owner).rules()));
     Stream.of("m", ApiClients.MAP)
         .flatMap(map -> view.states(owner, StateKey.ofMap(map)).values().stream())
-        .forEach(entry -> shown.add(Map.entry(entry.key(), entry.value())));
-    shown.add(view.configuration().getOrDefault(owner, ""));
+        .forEach(entry -> inView.add(Map.entry(entry.key(), entry.value())));
+    inView.add(view.configuration().getOrDefault(owner, ""));
     Set<Object> saved = new HashSet<>();
     file.state().flows().stream().filter(rule -> rule.owner().equals(owner)).forEach(saved::add);
     saved.addAll(
         Maps.filterKeys(file.state().entries(), key -> key.app().equals(owner)).entrySet());
     saved.add(file.state().configuration().getOrDefault(owner, ""));
-    if (!shown.equals(saved)) {
+    if (!inView.equals(saved)) {
       checker.violation(
           "after a restore, "
               + replica.id()
               + " differs from the backup in "
-              + Sets.symmetricDifference(shown, saved));
+              + Sets.symmetricDifference(inView, saved));
     }
   }
 

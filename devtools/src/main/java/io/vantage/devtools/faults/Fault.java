@@ -94,10 +94,13 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     }
   }
 
-  private static final long SHORT = 4_000;
+  private static final long MAX_SHORT_MILLIS = 4_000;
 
-  /** This duration is long enough for requests to time out. */
-  private static final long LONG = 12_000;
+  /**
+   * The maximum duration of a long fault in milliseconds. It is long enough for requests to time
+   * out.
+   */
+  private static final long MAX_LONG_MILLIS = 12_000;
 
   static Fault draw(SplittableRandom random, long untilMillis) {
     Kind[] kinds = Kind.values();
@@ -106,6 +109,6 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
         kinds[random.nextInt(kinds.length)],
         random.nextInt(1000),
         random.nextInt(1000),
-        random.nextLong(random.nextInt(6) == 0 ? LONG : SHORT));
+        random.nextLong(random.nextInt(6) == 0 ? MAX_LONG_MILLIS : MAX_SHORT_MILLIS));
   }
 }

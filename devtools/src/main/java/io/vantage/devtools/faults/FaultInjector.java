@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 
 /**
  * Injects faults into a {@link World}. It skips a fault that would leave less than a majority of
- * the replicas running, except for a blackout.
+ * the replicas running, except for {@link Fault.Kind#BLACKOUT}.
  */
 final class FaultInjector {
-  private static final Duration TRANSFER = Duration.ofSeconds(1);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration DISK_HANG = Duration.ofMillis(2500);
   private static final int MAX_PARTITIONS = 5;
   private static final long ROLL_BACK_MILLIS = 3000;
@@ -45,7 +45,7 @@ final class FaultInjector {
   /** The number of data partitions that are known to exist. */
   private int partitions;
 
-  /** The actions that end the faults. They do nothing if their fault has already ended. */
+  /** The actions that end the faults. An action does nothing if its fault has already ended. */
   private final List<Runnable> endActions = new ArrayList<>();
 
   FaultInjector(
@@ -75,7 +75,7 @@ final class FaultInjector {
       case KILL_LEADER ->
           cluster.leader(partition).ifPresent(leader -> kill(leader, fault, fault.kind()));
       case WIPE, CORRUPT_SNAPSHOT ->
-          kill(one, fault, world.hasAllDisks() ? fault.kind() : Kind.KILL);
+          kill(one, fault, world.allReplicasHaveTheirData() ? fault.kind() : Kind.KILL);
       case BLACKOUT -> blackout(fault);
       case CUT -> {
         ReplicaId peer = other.equals(one) ? next(one) : other;
@@ -87,9 +87,12 @@ final class FaultInjector {
         cluster.network().isolate(one, cluster.ids());
       }
       case LOW_BANDWIDTH -> {
-        double narrow = 20_000 + 1000.0 * fault.other();
-        String what = one + " to " + (int) narrow + " B/s";
-        during(fault, what, on -> world.bandwidth(one, on ? narrow : Double.POSITIVE_INFINITY));
+        double bytesPerSecond = 20_000 + 1000.0 * fault.other();
+        String what = one + " to " + (int) bytesPerSecond + " B/s";
+        during(
+            fault,
+            what,
+            on -> world.bandwidth(one, on ? bytesPerSecond : Double.POSITIVE_INFINITY));
       }
       case HEAL -> {
         history.add(fault.kind(), "all links");
@@ -106,8 +109,8 @@ final class FaultInjector {
       case CPU_CONTENTION ->
           during(fault, one.name(), on -> cluster.machine(one).contention(on ? 0.95 : 0));
       case SET_CLOCK -> {
-        boolean isFar = fault.other() % 4 == 0; // as at the end of daylight saving time
-        Duration by = isFar ? Duration.ofHours(-1) : Duration.ofMillis(fault.millis() - 2000);
+        boolean isLargeJump = fault.other() % 4 == 0; // as at the end of daylight saving time
+        Duration by = isLargeJump ? Duration.ofHours(-1) : Duration.ofMillis(fault.millis() - 2000);
         history.add(fault.kind(), one + " by " + by.toMillis() + " ms");
         cluster.machine(one).jump(by);
         // Undo it later, because links are not discovered while the clocks are far apart.
@@ -143,7 +146,7 @@ final class FaultInjector {
         }
       }
       case DELETE_DIRECTORY -> {
-        if (world.canStop(one) && world.hasAllDisks()) {
+        if (world.canStop(one) && world.allReplicasHaveTheirData()) {
           history.add(fault.kind(), "of the directory of " + one);
           world.deleteDirectory(one);
         }
@@ -156,11 +159,11 @@ final class FaultInjector {
           inject(new Fault(fault.atMillis(), Kind.MOVE_SWITCH, fault.one(), fault.other(), 0));
         }
         if (fault.atMillis() + later < Plan.LOAD_MILLIS) {
-          after(later, () -> atReady(other, fault.kind(), backups::backUp));
+          after(later, () -> ifReady(other, fault.kind(), backups::backUp));
         }
       }
       case RESTORE ->
-          atReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
+          ifReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
       case ADD_PARTITION -> addPartition(one, fault);
       case RESTART_SWITCH -> {
         history.add(fault.kind(), sw.id().toString());
@@ -200,8 +203,8 @@ final class FaultInjector {
   private void flap(Fault fault, int number) {
     Consumer<Boolean> up =
         fault.other() % 2 == 0
-            ? now -> world.cable(number, now)
-            : now -> world.port(number, fault.other(), now);
+            ? plugged -> world.cable(number, plugged)
+            : plugged -> world.port(number, fault.other(), plugged);
     long period = 20L + fault.other() / 2;
     long end = Math.min(fault.millis(), Plan.LOAD_MILLIS - fault.atMillis());
     for (long step = 1; step * period < end; step++) {
@@ -233,11 +236,11 @@ final class FaultInjector {
   private void kill(ReplicaId id, Fault fault, Kind kind) {
     if (world.canStop(id)) {
       history.add(kind, id + " for " + fault.millis() + " ms");
-      end(id, fault, kind);
+      killAndRestartLater(id, fault, kind);
     }
   }
 
-  private void end(ReplicaId id, Fault fault, Kind kind) {
+  private void killAndRestartLater(ReplicaId id, Fault fault, Kind kind) {
     boolean powerless = kind == Kind.LOSE_POWER || kind == Kind.BLACKOUT;
     world.kill(id, !powerless && fault.millis() % 2 == 0);
     if (powerless) {
@@ -251,7 +254,7 @@ final class FaultInjector {
   }
 
   private void rollBack(ReplicaId id, Map<Path, byte[]> copy) {
-    if (world.canStop(id) && world.hasAllDisks()) {
+    if (world.canStop(id) && world.allReplicasHaveTheirData()) {
       history.add(Kind.ROLL_BACK, id.name());
       world.kill(id, true);
       simulation.disk().restore(cluster.disk(id), copy);
@@ -260,12 +263,12 @@ final class FaultInjector {
   }
 
   private void blackout(Fault fault) {
-    if (history.has(Kind.ROLL_BACK) && !world.hasAllDisks()) {
+    if (history.has(Kind.ROLL_BACK) && !world.allReplicasHaveTheirData()) {
       return; // no replica would remember the updates that the rolled-back disk lost
     }
     history.add(fault.kind(), "for " + fault.millis() + " ms");
     List<ReplicaId> all = cluster.running().stream().map(SimulatedReplica::id).toList();
-    all.forEach(id -> end(id, fault, fault.kind()));
+    all.forEach(id -> killAndRestartLater(id, fault, fault.kind()));
   }
 
   private void addPartition(ReplicaId at, Fault fault) {
@@ -307,13 +310,13 @@ final class FaultInjector {
     Consumer<Controller> transfer =
         api ->
             Optional.ofNullable(api.cluster().partitions().get(partition))
-                .ifPresent(log -> log.transfer(to, TRANSFER));
+                .ifPresent(log -> log.transfer(to, TRANSFER_TIMEOUT));
     if (call(from, transfer)) {
       history.add(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
     }
   }
 
-  private void atReady(ReplicaId id, Kind kind, Consumer<SimulatedReplica> action) {
+  private void ifReady(ReplicaId id, Kind kind, Consumer<SimulatedReplica> action) {
     cluster
         .replica(id)
         .filter(SimulatedReplica::isReady)

@@ -22,18 +22,21 @@ final class FaultRun {
 
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The recovery timeout after all replicas have restarted. Stale rules then stay for 20 s. */
+  /**
+   * The recovery timeout after all replicas have restarted. It is longer, because leftover rules
+   * then stay on the switches for 20 s.
+   */
   private static final Duration BLACKOUT_RECOVERY_TIMEOUT = Duration.ofSeconds(25);
 
   /**
-   * Extra time after a port has flapped. It must be stable for up to 6 s, and again after a change
-   * of master.
+   * Extra recovery time after a port has flapped. The port is not used until it has been stable for
+   * up to 6 s, and a change of master restarts that wait.
    */
-  private static final Duration DAMPING = Duration.ofSeconds(12);
+  private static final Duration FLAP_DAMPING_TIME = Duration.ofSeconds(12);
 
   /**
-   * Extra time after a switch has dropped rules. Repairs back off for up to 16 s, and two
-   * comparisons follow.
+   * Extra time after a switch has dropped rules. Repairs back off for up to 16 s, and then two
+   * comparisons of the switch's rules are needed.
    */
   private static final Duration REPAIR_BACK_OFF = Duration.ofSeconds(26);
 
@@ -41,12 +44,12 @@ final class FaultRun {
   private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(4);
 
   /**
-   * The longest time for which the controller queues undeliverable packets. Some of them have
-   * spoofed addresses.
+   * The longest time for which the controller queues undeliverable packets. Spoofed packets stop
+   * this long before the load ends, so that none is still queued afterwards.
    */
   private static final Duration PACKET_QUEUE_TIME = Duration.ofSeconds(6);
 
-  /** The time to wait for responses, which is longer than the deadline of a change. */
+  /** The time to wait for responses, which is longer than the timeout of a change. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /**
@@ -186,7 +189,7 @@ final class FaultRun {
     members.finish();
     Duration limit =
         history.has(Fault.Kind.BLACKOUT) ? BLACKOUT_RECOVERY_TIMEOUT : RECOVERY_TIMEOUT;
-    limit = history.has(Fault.Kind.FLAP) ? limit.plus(DAMPING) : limit;
+    limit = history.has(Fault.Kind.FLAP) ? limit.plus(FLAP_DAMPING_TIME) : limit;
     if (awaitService(
         history.has(Fault.Kind.SWITCH_DROPS_RULES) ? limit.plus(REPAIR_BACK_OFF) : limit)) {
       checkService();
@@ -201,7 +204,7 @@ final class FaultRun {
     if (checker.violations().isEmpty() && backups.restoreAfterFaults()) {
       awaitService(RECOVERY_TIMEOUT); // waits until the switches have the restored rules
     }
-    world.cluster.running().forEach(this::checkBounds);
+    world.cluster.running().forEach(this::checkDiskAndQueueSizes);
     world.cluster.running().stream().filter(SimulatedReplica::isReady).forEach(this::checkAlarms);
   }
 
@@ -220,8 +223,8 @@ final class FaultRun {
   }
 
   /**
-   * Checks that no replica has raised an alarm. None of the faults justifies a diverged state or a
-   * skipped update.
+   * Checks that no replica has raised an alarm. An alarm reports a diverged state or a skipped
+   * update, which no injected fault may cause.
    */
   private void checkAlarms(SimulatedReplica replica) {
     for (PartitionLog log : replica.controller().cluster().partitions().values()) {
@@ -230,7 +233,7 @@ final class FaultRun {
     }
   }
 
-  private void checkBounds(SimulatedReplica replica) {
+  private void checkDiskAndQueueSizes(SimulatedReplica replica) {
     long stored = simulation.disk().size(world.cluster.disk(replica.id()));
     if (stored > MAX_STORED_BYTES) {
       checker.violation(replica.id() + " stores " + stored + " bytes");

@@ -57,7 +57,7 @@ public final class FaultTestCommand extends LocalCommand {
    * The range from which the first seed is drawn. It is large, so that two runs are unlikely to try
    * the same seeds.
    */
-  private static final long NEW_SEEDS = 1_000_000_000_000L;
+  private static final long RANDOM_SEED_BOUND = 1_000_000_000_000L;
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})");
 
@@ -152,7 +152,7 @@ public final class FaultTestCommand extends LocalCommand {
   }
 
   static Seeds newSeeds() {
-    return new Seeds(ThreadLocalRandom.current().nextLong(NEW_SEEDS), Long.MAX_VALUE);
+    return new Seeds(ThreadLocalRandom.current().nextLong(RANDOM_SEED_BOUND), Long.MAX_VALUE);
   }
 
   /** Parses {@code 301..600}, and {@code 300} as {@code 1..300}. */
@@ -182,7 +182,9 @@ public final class FaultTestCommand extends LocalCommand {
     if (!found.isClean()) {
       err().println("with all faults: " + found.violations().get(0).strip());
       err().println("looking for the fewest faults that cause a violation ...");
-      found = Shrinking.shrink(found, less -> FaultRun.run(less, scratch, Optional.empty()));
+      found =
+          Shrinking.shrink(
+              found, reducedPlan -> FaultRun.run(reducedPlan, scratch, Optional.empty()));
     }
     if (file.isPresent() || log != LogLevel.OFF) {
       SimulatedCluster.log(log);
@@ -257,13 +259,13 @@ public final class FaultTestCommand extends LocalCommand {
       return runs + (runs == 1 ? " seed, " : " seeds, ") + failedRuns + " with a violation";
     }
 
-    String summary(double real) {
+    String summary(double realSeconds) {
       return String.format(
           Locale.ROOT,
           "%s; %.2f simulated hours in %.0f s%nfaults: %s",
           counts(),
           seconds / 3600,
-          real,
+          realSeconds,
           faults);
     }
   }

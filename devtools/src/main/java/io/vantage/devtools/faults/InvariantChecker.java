@@ -32,9 +32,9 @@ final class InvariantChecker {
    * The longest time by which an update may be logged after newer ones. An update that has timed
    * out must not overwrite newer ones much later.
    *
-   * <p>Up to four deadlines may pass: one until its batch is sent, one until the wait for that
-   * batch ends, and two more. A freeze of a replica delays the messages that it has not read, so
-   * its length is added.
+   * <p>Up to four proposal timeouts may pass: one until its batch is sent, one until the wait for
+   * that batch ends, and two more. A frozen replica reads its messages late, so the duration of the
+   * longest freeze is added to this limit.
    */
   private static final Duration MAX_LATENESS = Duration.ofSeconds(9);
 
@@ -48,16 +48,16 @@ final class InvariantChecker {
   private final Simulation simulation;
   private final List<String> violations = new ArrayList<>();
   private final Map<Term, ReplicaId> leaders = new HashMap<>();
-  private final Map<LogPosition, Integer> agreed = new HashMap<>();
+  private final Map<LogPosition, Integer> eventHashByPosition = new HashMap<>();
   private final Map<LogPosition, LogPosition> predecessors = new HashMap<>();
   private final Set<Update> applied = new HashSet<>();
   private final Map<Update, Long> requestedAt = new HashMap<>();
-  private final Map<PartitionId, Long> newest = new HashMap<>();
+  private final Map<PartitionId, Long> newestRequestNanos = new HashMap<>();
   private final Map<StateKey, Long> acknowledged = new HashMap<>();
   private final Set<Update> answered = new HashSet<>();
-  private final Map<Integer, Map<StateKey, Long>> beforeStart = new HashMap<>();
+  private final Map<Integer, Map<StateKey, Long>> acknowledgedBeforeStart = new HashMap<>();
   private int restores;
-  private boolean counting = true;
+  private boolean countersMustGrow = true;
 
   /**
    * Creates a checker for a run in which no process freezes for longer than {@code longestFreeze}.
@@ -88,7 +88,7 @@ final class InvariantChecker {
 
   /** Starts to observe a replica. Call this before the replica starts. */
   void watch(SimulatedReplica replica) {
-    beforeStart.put(replica.process(), Map.copyOf(acknowledged));
+    acknowledgedBeforeStart.put(replica.process(), Map.copyOf(acknowledged));
     Controller controller = replica.controller();
     NetworkView view = controller.network().view();
     view.subscribe(new Log(replica.id(), partition -> counts(view, partition))::onEvent);
@@ -101,13 +101,15 @@ final class InvariantChecker {
         .collect(Collectors.toMap(StateEntry::key, ApiClients::number));
   }
 
-  private void checkLeader(Leadership now) {
-    now.leader()
+  private void checkLeader(Leadership leadership) {
+    leadership
+        .leader()
         .ifPresent(
             leader -> {
-              ReplicaId other = leaders.putIfAbsent(new Term(now.partition(), now.term()), leader);
+              ReplicaId other =
+                  leaders.putIfAbsent(new Term(leadership.partition(), leadership.term()), leader);
               if (other != null && !other.equals(leader)) {
-                violation("two leaders in a term: " + now + " and " + other);
+                violation("two leaders in a term: " + leadership + " and " + other);
               }
             });
   }
@@ -124,19 +126,19 @@ final class InvariantChecker {
       violation("no client has requested " + update);
       return;
     }
-    long late = newest.merge(partition, at, Math::max) - at;
-    if (late > maxLatenessNanos) {
-      violation(update + " was logged " + late / 1_000_000 + " ms after newer ones");
+    long latenessNanos = newestRequestNanos.merge(partition, at, Math::max) - at;
+    if (latenessNanos > maxLatenessNanos) {
+      violation(update + " was logged " + latenessNanos / 1_000_000 + " ms after newer ones");
     }
   }
 
   /**
-   * Checks that a replica that reports it is ready has every update that was acknowledged before it
-   * started.
+   * Checks a replica that reports to be ready. It must have every update that was acknowledged
+   * before its start.
    */
   void ready(SimulatedReplica replica) {
     NetworkView view = replica.controller().network().view();
-    beforeStart
+    acknowledgedBeforeStart
         .getOrDefault(replica.process(), Map.of())
         .forEach(
             (key, value) -> {
@@ -144,12 +146,12 @@ final class InvariantChecker {
                 violation(replica.id() + " is ready, but without " + key + " = " + value);
               }
             });
-    beforeStart.remove(replica.process());
+    acknowledgedBeforeStart.remove(replica.process());
   }
 
   /** Allows counters to decrease from now on, because a backup is about to be restored. */
-  void stopCounting() {
-    counting = false;
+  void allowCountersToDecrease() {
+    countersMustGrow = false;
   }
 
   /** Returns the latest acknowledged value of each entry. */
@@ -172,23 +174,23 @@ final class InvariantChecker {
     private final Map<PartitionId, LogPosition> positions = new HashMap<>();
     private final Map<PartitionId, Integer> hashes = new HashMap<>();
     private final Map<PartitionId, Map<StateKey, Long>> values = new HashMap<>();
-    private final Function<PartitionId, Map<StateKey, Long>> shown;
+    private final Function<PartitionId, Map<StateKey, Long>> currentCounters;
 
     /**
      * Creates the checker of a replica.
      *
-     * @param shown returns the replica's current counters in a partition
+     * @param currentCounters returns the replica's current counters in a partition
      */
-    Log(ReplicaId replica, Function<PartitionId, Map<StateKey, Long>> shown) {
+    Log(ReplicaId replica, Function<PartitionId, Map<StateKey, Long>> currentCounters) {
       this.replica = replica;
-      this.shown = shown;
+      this.currentCounters = currentCounters;
     }
 
     void onEvent(PartitionId partition, long index, NetworkEvent event) {
       if (event instanceof NetworkEvent.PartitionRestored) {
         restores++;
         positions.remove(partition);
-        values.put(partition, new HashMap<>(shown.apply(partition)));
+        values.put(partition, new HashMap<>(currentCounters.apply(partition)));
         return;
       }
       LogPosition position = new LogPosition(partition, index);
@@ -204,7 +206,7 @@ final class InvariantChecker {
         hashes.put(partition, 0);
       }
       hashes.merge(partition, event.hashCode(), (hash, next) -> 31 * hash + next);
-      if (counting
+      if (countersMustGrow
           && event instanceof NetworkEvent.StateChanged state
           && state.change() == Change.PUT
           && state.entry().key().app().equals(APP)) {
@@ -213,7 +215,7 @@ final class InvariantChecker {
     }
 
     private void compare(LogPosition position, int hash) {
-      Integer other = agreed.putIfAbsent(position, hash);
+      Integer other = eventHashByPosition.putIfAbsent(position, hash);
       if (other != null && other != hash) {
         violation(replica + " has applied a different update than the others at " + position);
       }

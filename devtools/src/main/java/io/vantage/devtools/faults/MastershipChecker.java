@@ -29,9 +29,9 @@ final class MastershipChecker implements FaultySwitch.Witness {
   /** The state of a replica at the time when it requested the master role. */
   private record Claim(ReplicaId replica, Leadership leadership, Map<PartitionId, Long> applied) {
     /**
-     * Returns whether the other claim is newer. If the switch has moved between partitions, the
-     * other claim is newer if its replica had applied more of this partition's log, which includes
-     * the move.
+     * Returns whether the other claim is newer. Terms cannot be compared if the switch has moved to
+     * another partition. The other claim is then newer if its replica had applied more of the old
+     * partition's log, because that log contains the move.
      */
     boolean isDeposedBy(Claim other) {
       PartitionId partition = leadership.partition();

@@ -134,8 +134,8 @@ final class MemberChanges {
   }
 
   /**
-   * Waits until the current change is complete and the removed replicas know about it. Then it
-   * stops all replicas that are not part of the cluster. Call this after the faults.
+   * Waits until the current change is complete and the removed replicas know about it. Then this
+   * method stops all replicas that are not part of the cluster. Call this after the faults.
    */
   void finish() {
     if (!history.has(Kind.ADD_REPLICA)
@@ -177,10 +177,10 @@ final class MemberChanges {
         .filter(
             membership ->
                 !membership.isChanging()
-                    && cluster.ids().stream().allMatch(id -> knows(id, membership)));
+                    && cluster.ids().stream().allMatch(id -> isAwareOf(id, membership)));
   }
 
-  private boolean knows(ReplicaId id, ClusterMembership membership) {
+  private boolean isAwareOf(ReplicaId id, ClusterMembership membership) {
     Optional<Cluster> view = cluster.replica(id).map(replica -> replica.controller().cluster());
     return membership.find(id).isPresent()
         ? view.map(Cluster::membership).equals(Optional.of(membership))
@@ -188,8 +188,8 @@ final class MemberChanges {
   }
 
   /**
-   * Returns whether a replica knows the address of a current replica. Otherwise it cannot learn
-   * that it was removed.
+   * Returns whether a replica knows the address of a current member. If it knows none, it cannot
+   * learn that it was removed.
    */
   private static boolean knowsAMember(Optional<Cluster> view, ClusterMembership membership) {
     return view.stream().flatMap(it -> it.ids().stream()).anyMatch(membership.ids()::contains);

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Describes a run: the shape of the cluster and the faults, which are all derived from a seed.
+ * Describes one run of the fault-injection test: the shape of the cluster and the faults, which are
+ * all derived from a seed.
  *
  * @param seed also determines the random events during the run
  * @param partitions the number of data partitions

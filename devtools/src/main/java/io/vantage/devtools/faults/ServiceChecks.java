@@ -39,7 +39,7 @@ final class ServiceChecks {
   /** Returns a message for each problem, or an empty list if there is none. */
   static List<String> problems(World world) {
     List<String> problems = new ArrayList<>();
-    Optional<List<Object>> same = Optional.empty();
+    Optional<List<Object>> previousState = Optional.empty();
     for (SimulatedReplica replica : world.cluster.running()) {
       if (!replica.isReady()) {
         problems.add(replica.id() + " is not ready" + reasons(replica));
@@ -51,10 +51,10 @@ final class ServiceChecks {
         }
       }
       List<Object> state = state(world, replica.controller().network().view());
-      if (same.isPresent() && !same.get().equals(state)) {
+      if (previousState.isPresent() && !previousState.get().equals(state)) {
         problems.add(replica.id() + " has a different state");
       }
-      same = Optional.of(state);
+      previousState = Optional.of(state);
     }
     if (problems.isEmpty()) {
       NetworkView view = world.cluster.running().iterator().next().controller().network().view();
@@ -116,20 +116,20 @@ final class ServiceChecks {
     view.groups(id).forEach(entry -> resources.add(entry.group()));
     view.meters(id).forEach(entry -> resources.add(entry.meter()));
     List<FlowRule> rules = new ArrayList<>();
-    List<DesiredEntry> open = new ArrayList<>(entries(id, view));
+    List<DesiredEntry> unconfirmed = new ArrayList<>(entries(id, view));
     for (FlowEntry entry : view.flows(id)) {
       if (!lacksGroup(entry.rule(), view)) {
         rules.add(Cookies.replicated(entry.rule()).withoutOwner());
       } else if (entry.state() == FlowState.FAILED) {
-        open.remove(entry);
+        unconfirmed.remove(entry);
       }
     }
-    open.removeIf(entry -> entry.state() == FlowState.ADDED);
+    unconfirmed.removeIf(entry -> entry.state() == FlowState.ADDED);
     return Stream.of(
             difference("rules", sw.flows().values(), rules),
             difference("groups and meters", sw.resources(), resources),
             difference("ports", sw.ports(), view.topology().portsOf(id)),
-            open.stream().findFirst().map(entry -> "not confirmed: " + entry))
+            unconfirmed.stream().findFirst().map(entry -> "not confirmed: " + entry))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -144,12 +144,15 @@ final class ServiceChecks {
   }
 
   private static Optional<String> difference(String what, Collection<?> real, Collection<?> shown) {
-    Set<Object> there = new HashSet<>(real);
-    Set<Object> known = new HashSet<>(shown);
-    return there.equals(known)
+    Set<Object> inNetwork = new HashSet<>(real);
+    Set<Object> inReplicas = new HashSet<>(shown);
+    return inNetwork.equals(inReplicas)
         ? Optional.empty()
         : Optional.of(
             "%s only in the network: %s; only in the replicas: %s"
-                .formatted(what, Sets.difference(there, known), Sets.difference(known, there)));
+                .formatted(
+                    what,
+                    Sets.difference(inNetwork, inReplicas),
+                    Sets.difference(inReplicas, inNetwork)));
   }
 }

@@ -19,7 +19,8 @@ final class Shrinking {
   static FaultRun.Outcome shrink(FaultRun.Outcome found, Trial trial) throws Exception {
     FaultRun.Outcome smallest = found;
     FaultRun.Outcome before;
-    do { // removing later faults may have made an earlier one unnecessary
+    // Removing later faults may have made an earlier one unnecessary.
+    do {
       before = smallest;
       smallest = shrinkOnce(before, trial);
     } while (!smallest.plan().equals(before.plan()));
@@ -32,14 +33,14 @@ final class Shrinking {
       FaultRun.Outcome quiet = trial.run(found.plan().quiet());
       smallest = quiet.isClean() ? found : quiet;
     }
-    for (int part = smallest.plan().faults().size(); part >= 1; part /= 2) {
+    for (int groupSize = smallest.plan().faults().size(); groupSize >= 1; groupSize /= 2) {
       int from = 0;
       while (from < smallest.plan().faults().size()) {
-        List<Fault> rest = new ArrayList<>(smallest.plan().faults());
-        rest.subList(from, Math.min(from + part, rest.size())).clear();
-        FaultRun.Outcome tried = trial.run(smallest.plan().with(rest));
+        List<Fault> remaining = new ArrayList<>(smallest.plan().faults());
+        remaining.subList(from, Math.min(from + groupSize, remaining.size())).clear();
+        FaultRun.Outcome tried = trial.run(smallest.plan().with(remaining));
         if (tried.isClean()) {
-          from += part;
+          from += groupSize;
         } else {
           smallest = tried;
         }

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 final class SimulatedHosts {
   private static final int PORT = 3;
   private static final int UDP_PORT = 1000;
-  private static final int ATTACKER = 98;
+  private static final int ATTACKER_HOST_NUMBER = 98;
 
   /** IP addresses, in hexadecimal, that no host should use but an attacker can spoof. */
   private static final List<String> INVALID_ADDRESSES =
@@ -122,7 +122,7 @@ final class SimulatedHosts {
     if (invalid.length == address.getAddress().length) {
       address = IpPrefix.address(invalid);
     }
-    byte[] frame = Frames.announcement(mac(ATTACKER), address, 0);
+    byte[] frame = Frames.announcement(mac(ATTACKER_HOST_NUMBER), address, 0);
     if (random.nextInt(4) == 0) {
       frame[random.nextInt(14, frame.length)] = (byte) random.nextInt();
     }
@@ -138,8 +138,8 @@ final class SimulatedHosts {
     }
   }
 
-  void move(int host, int dpid) {
-    locations.set(host % locations.size(), switches.get(dpid % switches.size()));
+  void move(int host, int switchNumber) {
+    locations.set(host % locations.size(), switches.get(switchNumber % switches.size()));
     sendTraffic(host % locations.size());
   }
 

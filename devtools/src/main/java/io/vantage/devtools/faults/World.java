@@ -40,12 +40,15 @@ final class World {
   private static final long TASK_NANOS = 50_000;
   private static final long RESTART_NANOS = 2_000_000_000;
 
-  /** This limit is five times the longest queue that was seen in hundreds of runs. */
+  /**
+   * The maximum length of a task queue. It is five times the longest queue that was seen in
+   * hundreds of runs.
+   */
   private static final int MAX_QUEUE = 1000;
 
   /**
-   * These limits keep files small, so that logs are compacted and snapshots are sent within
-   * seconds.
+   * The size limits of the Raft logs. They keep files small, so that logs are compacted and
+   * snapshots are sent within seconds.
    */
   private static final Limits LIMITS = new Limits(8, 20_000, 8 << 10, 32 << 10, 32 << 10);
 
@@ -85,7 +88,7 @@ final class World {
                 CORES,
                 thread -> TASK_NANOS),
             directory);
-    distances(simulation.random("distances"));
+    setRandomDelays(simulation.random("distances"));
     ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
     SplittableRandom random = simulation.random("switches");
     for (int number = 1; number <= SWITCHES; number++) {
@@ -106,9 +109,9 @@ final class World {
   }
 
   /** Unplugs the cable from a switch to the next one, or plugs it in again. */
-  void cable(int number, boolean there) {
-    switches.get(number).setPort(EAST, there);
-    next(number).setPort(WEST, there);
+  void cable(int number, boolean pluggedIn) {
+    switches.get(number).setPort(EAST, pluggedIn);
+    next(number).setPort(WEST, pluggedIn);
   }
 
   /** Brings one port of a switch up or down. The other end of its link does not notice. */
@@ -139,16 +142,16 @@ final class World {
   }
 
   /** Sets a random delay for each pair of replicas. */
-  private void distances(SplittableRandom random) {
+  private void setRandomDelays(SplittableRandom random) {
     List<ReplicaId> ids = cluster.ids();
     for (int i = 0; i < ids.size(); i++) {
       for (ReplicaId other : ids.subList(i + 1, ids.size())) {
-        distance(ids.get(i), other, random);
+        setRandomDelay(ids.get(i), other, random);
       }
     }
   }
 
-  private void distance(ReplicaId one, ReplicaId other, SplittableRandom random) {
+  private void setRandomDelay(ReplicaId one, ReplicaId other, SplittableRandom random) {
     Duration delay = Duration.ofMillis(random.nextInt(1, 41));
     cluster.network().delay(one, other, delay);
     cluster.network().delay(other, one, delay);
@@ -187,7 +190,7 @@ final class World {
   Replica add() {
     Replica added = cluster.add();
     SplittableRandom random = simulation.random("distances of " + added.id());
-    cluster.ids().forEach(other -> distance(added.id(), other, random));
+    cluster.ids().forEach(other -> setRandomDelay(added.id(), other, random));
     setNoise(noisy);
     launch(added.id());
     return added;
@@ -231,7 +234,7 @@ final class World {
    * Returns whether every replica is up to date and has its directory. Only then may one of them
    * lose its data.
    */
-  boolean hasAllDisks() {
+  boolean allReplicasHaveTheirData() {
     return cluster.isComplete() && withoutDirectory.isEmpty();
   }
 

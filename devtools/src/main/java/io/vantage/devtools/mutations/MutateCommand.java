@@ -17,7 +17,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs another command of the developers' tools with a known defect put back. */
+/**
+ * Reintroduces a known defect (a {@link Mutation}), and runs another devtools command with it, to
+ * check that the command finds the defect.
+ */
 @Command(
     name = "mutate",
     exitCodeOnExecutionException = 2,

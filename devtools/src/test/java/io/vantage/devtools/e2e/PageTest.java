@@ -219,14 +219,14 @@ class PageTest {
     assertThat(map.has("bad")).isFalse();
 
     try {
-      network.setUp(link, false);
+      network.setLinkState(link, false);
       awaitText("history", "the link from .* is down");
       map.awaitColour("bad");
-      network.setUp(port, false);
+      network.setPortState(port, false);
       awaitText("alert", "Denver port 1 is down");
     } finally {
-      network.setUp(link, true);
-      network.setUp(port, true);
+      network.setLinkState(link, true);
+      network.setPortState(port, true);
     }
 
     awaitText("history", "the link from [^:]* is up");

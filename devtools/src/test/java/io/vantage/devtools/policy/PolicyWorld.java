@@ -346,11 +346,11 @@ final class PolicyWorld {
   }
 
   private void carry(int dpid, int port, Frame frame) {
-    if (frame.exhausted()) {
+    if (frame.isLooping()) {
       throw new AssertionError("a frame loops");
     } else if (port == EAST || port == WEST) {
       int next = 1 + Math.floorMod(dpid - 1 + (port == EAST ? 1 : -1), Model.SWITCHES);
-      time.schedule(() -> enter(next, EAST + WEST - port, frame.crossed()), 1, MILLISECONDS);
+      time.schedule(() -> enter(next, EAST + WEST - port, frame.afterHop()), 1, MILLISECONDS);
     }
     for (Station station : Model.STATIONS) {
       if (station.dpid() == dpid && station.port() == port) {

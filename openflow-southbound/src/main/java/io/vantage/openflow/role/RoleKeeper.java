@@ -25,17 +25,18 @@ import org.slf4j.LoggerFactory;
  * partition (OpenFlow 1.3, section 6.3.4). Confined to the switch's event loop.
  *
  * <pre>{@code
- * active leader                switch               other replicas
+ * settled leader               switch               other replicas
  *       |------ NO_CHANGE ------->|<------ NO_CHANGE -------|
  *       |<----- last ID seen -----|------ last ID seen ---->|
  *       |-- MASTER, base + term ->|<-- SLAVE, last ID seen -|
  * }</pre>
  *
- * <p>Only the active leader requests MASTER. Its generation ID is the Raft term plus a base, which
- * is a number that the replicated state stores for each switch. The switch may have seen a higher
- * ID, for example because the cluster's data was wiped. The leader then commits a command that
- * raises the base. It continues only if it still leads in the same term after that commit. So a
- * deposed leader never uses the higher ID.
+ * <p>Only the leader requests MASTER, and only once it is settled, which means that it has applied
+ * all updates of earlier leaders. Its generation ID is the Raft term plus a base, which is a number
+ * that the replicated state stores for each switch. The switch may have seen a higher ID, for
+ * example because the cluster's data was wiped. The leader then commits a command that raises the
+ * base. It continues only if it still leads in the same term after that commit. So a deposed leader
+ * never uses the higher ID.
  *
  * <p>All other replicas request SLAVE with the ID that the switch reports, so a slave never makes
  * the master's ID stale. A former master delays this request a little, so that packets still reach

@@ -37,8 +37,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the steps of the demo on a running cluster. It pings, delays the site of a leader, waits
- * until SEER moves that leader, and kills the new one.
+ * Runs the steps of the demo on a running cluster. It pings, adds a network delay at the site of a
+ * partition leader, waits until SEER moves that leader, and kills the new leader.
  *
  * <p>A step that fails throws an {@link IllegalStateException} with the reason. Not thread-safe.
  */
@@ -160,11 +160,13 @@ final class Demo {
                     mapping(SwitchResponse::id, toList())));
     List<HostResponse> hosts = hosts();
     List<Region> regions = new ArrayList<>();
-    switches.forEach((partition, ids) -> regions.add(new Region(partition, ids, at(ids, hosts))));
+    switches.forEach(
+        (partition, ids) -> regions.add(new Region(partition, ids, hostAddressesAt(ids, hosts))));
     return Collections.max(regions, Comparator.comparingInt(each -> each.hosts.size()));
   }
 
-  private static List<InetAddress> at(List<DatapathId> switches, List<HostResponse> hosts) {
+  private static List<InetAddress> hostAddressesAt(
+      List<DatapathId> switches, List<HostResponse> hosts) {
     return hosts.stream()
         .filter(host -> switches.contains(host.location().dpid()))
         .flatMap(host -> ipv4(host).stream())
@@ -227,7 +229,8 @@ final class Demo {
   }
 
   /**
-   * Repeats the measurement if the leader changes, because SEER also corrects the first election.
+   * Measures the response time, and starts again if the leader changes meanwhile. That can happen
+   * because SEER may move the leader that was elected first.
    */
   private double measureUnderOneLeader(ResponseTimer timer) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
@@ -245,7 +248,9 @@ final class Demo {
   private double measureUntilReplaced(int leader, ResponseTimer timer) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     List<Double> samples = new ArrayList<>(List.of(timer.sample()));
-    for (double millis = timer.sample(); leader(other(leader)) == leader; millis = timer.sample()) {
+    for (double millis = timer.sample();
+        leader(nextReplica(leader)) == leader;
+        millis = timer.sample()) {
       samples.add(millis);
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
@@ -282,17 +287,18 @@ final class Demo {
     return cluster.api(0, SeerApi.class).explainPartition(new PartitionId(region.partition));
   }
 
-  /** Returns the longest time for which a client waited, in milliseconds. */
+  /** Kills the leader, and returns the longest time for which a client waited, in milliseconds. */
   private double kill(int leader, CommandLoad rules) throws InterruptedException {
     transcript.step("Kill the leader, %s, and remove the delay", name(leader));
     rules.takeLongestGapMillis();
     cluster.kill(leader);
     wan.wan().reset();
-    ClusterProcesses.await("a new leader", TIMEOUT, () -> leader(other(leader)) != leader);
+    ClusterProcesses.await("a new leader", TIMEOUT, () -> leader(nextReplica(leader)) != leader);
     TimeUnit.SECONDS.sleep(1); // until every client has had a response from the new leader
     double gap = rules.takeLongestGapMillis();
     transcript.say(
-        "%s took over. Clients waited for at most %.1f s.", name(leader(other(leader))), gap / 1e3);
+        "%s took over. Clients waited for at most %.1f s.",
+        name(leader(nextReplica(leader))), gap / 1e3);
     return gap;
   }
 
@@ -304,7 +310,7 @@ final class Demo {
     return cluster.leaderOf(region.partition, askedReplica);
   }
 
-  private int other(int replica) {
+  private int nextReplica(int replica) {
     return (replica + 1) % cluster.replicas().size();
   }
 

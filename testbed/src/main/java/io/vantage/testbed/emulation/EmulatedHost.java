@@ -95,10 +95,10 @@ public final class EmulatedHost {
                 to,
                 answer,
                 0,
-                known -> {
+                resolvedMac -> {
                   sequence = sequence + 1 & 0xffff;
                   pings.put(sequence, answer);
-                  send(echo(ECHO_REQUEST, known, to, sequence));
+                  send(echo(ECHO_REQUEST, resolvedMac, to, sequence));
                 }));
     return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -136,14 +136,14 @@ public final class EmulatedHost {
     long tag = NEXT_TAG.incrementAndGet();
     to.expected.put(tag, arrival);
     Consumer<MacAddress> sending =
-        known -> {
-          byte[] frame = traffic.frame(mac, known, address, to.address);
+        resolvedMac -> {
+          byte[] frame = traffic.frame(mac, resolvedMac, address, to.address);
           send(ByteBuffer.allocate(frame.length + Long.BYTES).put(frame).putLong(tag).array());
         };
     loop.execute(() -> resolve(to.address, arrival, 0, sending));
     return arrival
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((done, late) -> to.expected.remove(tag));
+        .whenComplete((done, timedOut) -> to.expected.remove(tag));
   }
 
   /**
@@ -159,11 +159,11 @@ public final class EmulatedHost {
 
   /**
    * Resolves an address and passes it to {@code then}. ARP requests are retried with back-off until
-   * {@code end} is done.
+   * {@code operation}, which needs the address, has completed or timed out.
    */
   private void resolve(
-      InetAddress to, CompletableFuture<?> end, int attempt, Consumer<MacAddress> then) {
-    if (end.isDone()) {
+      InetAddress to, CompletableFuture<?> operation, int attempt, Consumer<MacAddress> then) {
+    if (operation.isDone()) {
       return;
     }
     if (neighbours.containsKey(to)) {
@@ -171,7 +171,8 @@ public final class EmulatedHost {
       return;
     }
     requestArp(to, ARP_RETRY.multipliedBy(1L << Math.min(attempt, 3)))
-        .whenCompleteAsync((known, late) -> resolve(to, end, attempt + 1, then), loop);
+        .whenCompleteAsync(
+            (resolvedMac, timedOut) -> resolve(to, operation, attempt + 1, then), loop);
   }
 
   /** Returns a frame with an ICMP echo message (RFC 792). */
@@ -179,6 +180,7 @@ public final class EmulatedHost {
     ByteBuffer packet = Frames.ipv4(ICMP, address, toAddress, ECHO_BYTES);
     // All other bytes are 0, which keeps the checksum simple.
     int sum = (type << 8) + id;
+    // The type, the code 0, and the Internet checksum (RFC 1071).
     packet.put((byte) type).put((byte) 0).putShort((short) ~(sum + (sum >>> 16)));
     packet.putShort(ECHO_SEQUENCE, (short) id);
     return Frames.ethernet(to, mac, 0, EthernetFrame.IPV4, packet.array());
@@ -196,8 +198,10 @@ public final class EmulatedHost {
           .ifPresent(arrival -> arrival.complete(null));
     }
     EthernetFrame.parse(frame.bytes())
-        .filter(got -> got.vlan() == 0 && (got.dst().equals(mac) || got.dst().isBroadcast()))
-        .ifPresent(got -> receive(got, frame.bytes()));
+        .filter(
+            parsed ->
+                parsed.vlan() == 0 && (parsed.dst().equals(mac) || parsed.dst().isBroadcast()))
+        .ifPresent(parsed -> receive(parsed, frame.bytes()));
   }
 
   private void receive(EthernetFrame frame, byte[] bytes) {

@@ -49,12 +49,12 @@ public final class EmulatedNetwork implements LabNetwork {
   private static final int MAX_IN_FLIGHT = 50_000;
 
   /**
-   * The same timeout as that of a real {@code ping}, so that a reply on a busy machine does not
-   * count as lost.
+   * How long to wait for a ping reply. A real {@code ping} waits as long, so that a reply on a busy
+   * machine does not count as lost.
    */
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration SWEEP_DEADLINE = Duration.ofSeconds(110);
+  private static final Duration PING_ALL_TIMEOUT = Duration.ofSeconds(110);
   private static final int PARALLEL_PINGS = 64;
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
@@ -132,7 +132,7 @@ public final class EmulatedNetwork implements LabNetwork {
             loops.next(),
             (port, frame) ->
                 Optional.ofNullable(wires.get(new TopologySpec.End(id, port)))
-                    .ifPresent(wire -> carry(wire, frame))));
+                    .ifPresent(wire -> sendOverWire(wire, frame))));
   }
 
   private static Port port(TopologySpec.SwitchNode at, int number) {
@@ -147,26 +147,26 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   private void addHost(TopologySpec.HostNode node) {
-    Wire up = wireTo(node.attachedTo());
-    EmulatedHost host = new EmulatedHost(node, up.loop, frame -> carry(up, frame));
+    Wire uplink = wireTo(node.attachedTo());
+    EmulatedHost host = new EmulatedHost(node, uplink.loop, frame -> sendOverWire(uplink, frame));
     hosts.add(host);
     wires.merge( // hosts may share a port
         node.attachedTo(),
-        new Wire(up.loop, host::receive),
-        (others, own) -> new Wire(up.loop, others.deliver.andThen(own.deliver)));
+        new Wire(uplink.loop, host::receive),
+        (others, own) -> new Wire(uplink.loop, others.deliver.andThen(own.deliver)));
   }
 
   private Wire wireTo(TopologySpec.End end) {
-    EmulatedSwitch far = switches.get(end.datapathId());
-    return new Wire(far.loop, frame -> far.datapath.receive(end.port(), frame));
+    EmulatedSwitch peer = switches.get(end.datapathId());
+    return new Wire(peer.loop, frame -> peer.datapath.receive(end.port(), frame));
   }
 
-  private void carry(Wire wire, Frame frame) {
-    if (frame.exhausted() || !inFlight.tryAcquire()) {
+  private void sendOverWire(Wire wire, Frame frame) {
+    if (frame.isLooping() || !inFlight.tryAcquire()) {
       stormDrops.increment();
       return;
     }
-    Frame crossed = frame.crossed();
+    Frame crossed = frame.afterHop();
     // Always go through the queue, because direct delivery would nest one call per hop.
     wire.loop.execute(
         () -> {
@@ -176,13 +176,13 @@ public final class EmulatedNetwork implements LabNetwork {
   }
 
   /** Brings both ports of a link up or down. */
-  public void setUp(TopologySpec.SwitchLink link, boolean up) {
-    Stream.of(link.a(), link.b()).forEach(end -> setUp(end, up));
+  public void setLinkState(TopologySpec.SwitchLink link, boolean up) {
+    Stream.of(link.a(), link.b()).forEach(end -> setPortState(end, up));
   }
 
   /** Brings one port up or down, such as that of a host. */
-  public void setUp(TopologySpec.End port, boolean up) {
-    switches.get(port.datapathId()).setUp(port.port(), up);
+  public void setPortState(TopologySpec.End port, boolean up) {
+    switches.get(port.datapathId()).setPortState(port.port(), up);
   }
 
   public List<EmulatedHost> hosts() {
@@ -201,13 +201,13 @@ public final class EmulatedNetwork implements LabNetwork {
     for (EmulatedHost from : hosts) {
       hosts.stream().filter(to -> to != from).forEach(to -> pings.add(new Ping(from, to)));
     }
-    List<Ping> retried = unansweredOf(pings);
-    List<String> unanswered = unansweredOf(retried).stream().map(Ping::toString).toList();
+    List<Ping> retried = pingAndListUnanswered(pings);
+    List<String> unanswered = pingAndListUnanswered(retried).stream().map(Ping::toString).toList();
     int sent = pings.size();
     return new PingReport(sent, sent - unanswered.size(), sent - retried.size(), unanswered);
   }
 
-  private static List<Ping> unansweredOf(List<Ping> pings) {
+  private static List<Ping> pingAndListUnanswered(List<Ping> pings) {
     Queue<Ping> waiting = new ConcurrentLinkedQueue<>(pings);
     Queue<Ping> unanswered = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] queues =
@@ -215,7 +215,7 @@ public final class EmulatedNetwork implements LabNetwork {
             .limit(PARALLEL_PINGS)
             .toArray(CompletableFuture[]::new);
     CompletableFuture<Void> all = CompletableFuture.allOf(queues);
-    ClusterProcesses.await("the pings", SWEEP_DEADLINE, all::isDone);
+    ClusterProcesses.await("the pings", PING_ALL_TIMEOUT, all::isDone);
     all.join();
     return List.copyOf(unanswered);
   }
@@ -247,7 +247,7 @@ public final class EmulatedNetwork implements LabNetwork {
             .filter(host -> senders.contains(host.address()))
             .map(host -> host.requestArp(target, timeout))
             .map(reply -> reply.thenApply(done -> Duration.ofNanos(System.nanoTime() - start)))
-            .map(reply -> reply.handle((took, late) -> Optional.ofNullable(took)))
+            .map(reply -> reply.handle((took, timedOut) -> Optional.ofNullable(took)))
             .toList();
     return replies.stream().flatMap(reply -> reply.join().stream()).toList();
   }

@@ -122,13 +122,14 @@ final class EmulatedSwitch implements Datapath.Outlet {
   }
 
   /** Brings a port up or down, and notifies the controllers. */
-  void setUp(int port, boolean up) {
+  void setPortState(int port, boolean up) {
     loop.execute(
         () -> {
-          Port now = datapath.setUp(port, up);
+          Port changedPort = datapath.setPortState(port, up);
           controllers
               .listening()
-              .forEach(session -> session.send(out -> Setup.writeChanged(VERSION, now, out)));
+              .forEach(
+                  session -> session.send(out -> Setup.writeChanged(VERSION, changedPort, out)));
         });
   }
 
@@ -185,6 +186,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
         open.pipeline()
             .addLast(new FlushConsolidationHandler())
             .addLast(new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS))
+            // The length is in bytes 2 and 3, and covers the whole message.
             .addLast(new LengthFieldBasedFrameDecoder(0xffff, 2, 2, -4, 0))
             .addLast(ControllerSession.this);
       }
@@ -284,7 +286,11 @@ final class EmulatedSwitch implements Datapath.Outlet {
           controllers.add(this);
         }
         case MessageType.ECHO_REQUEST, MessageType.BARRIER_REQUEST ->
-            send(message.copy().setByte(1, message.getByte(1) + 1));
+            // The reply is a copy of the request, with the next message type.
+            send(
+                message
+                    .copy()
+                    .setByte(MessageType.TYPE_INDEX, message.getByte(MessageType.TYPE_INDEX) + 1));
         case MessageType.FEATURES_REQUEST -> {
           Setup.Features features = new Setup.Features(dpid, Datapath.TABLES, 0, List.of());
           send(out -> Setup.write(VERSION, features, xid, out));

@@ -41,7 +41,7 @@ import picocli.CommandLine.Command;
     description = "Runs simulated networks for the Python test kit, which sends it lines of JSON.")
 public final class SimulateCommand extends LocalCommand {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Duration DEADLINE = Duration.ofSeconds(50);
+  private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
   private Optional<Lab> lab = Optional.empty();
 
@@ -86,7 +86,7 @@ public final class SimulateCommand extends LocalCommand {
     Lab started = new Lab(topology, replica, new EmulatedNetwork(topology, List.of(address)));
     lab = Optional.of(started);
     try {
-      ClusterProcesses.await("the discovery of the network", DEADLINE, started::isDiscovered);
+      ClusterProcesses.await("the discovery of the network", TIMEOUT, started::isDiscovered);
     } catch (RuntimeException e) {
       stop();
       throw e;
@@ -105,13 +105,13 @@ public final class SimulateCommand extends LocalCommand {
   }
 
   private record Lab(TopologySpec topology, SingleReplica replica, EmulatedNetwork network) {
-    Topology known() {
+    Topology discoveredTopology() {
       return replica.server.topology();
     }
 
     boolean isDiscovered() {
-      return known().connected().size() == topology.switches().size()
-          && known().links().size() == 2 * topology.links().size()
+      return discoveredTopology().connected().size() == topology.switches().size()
+          && discoveredTopology().links().size() == 2 * topology.links().size()
           && replica.server.hasSettledPorts();
     }
 
@@ -163,14 +163,14 @@ public final class SimulateCommand extends LocalCommand {
                   each -> ends.containsAll(List.of(each.a().datapathId(), each.b().datapathId())))
               .findFirst()
               .orElseThrow(() -> new IllegalArgumentException("no link joins " + a + " and " + b));
-      network.setUp(wire, up);
+      network.setLinkState(wire, up);
       Link link = new Link(point(wire.a()), point(wire.b()));
       ClusterProcesses.await(
           "the change of the link",
-          DEADLINE,
+          TIMEOUT,
           () ->
               Set.of(link, link.reversed()).stream()
-                      .allMatch(each -> known().links().contains(each) == up)
+                      .allMatch(each -> discoveredTopology().links().contains(each) == up)
                   && replica.server.hasSettledPorts());
       return true;
     }

@@ -36,8 +36,8 @@ record Axis(double min, double max, double from, double to) {
   /** Rounds a step up to 1, 2 or 5 times a power of ten. */
   private static double step(double atLeast) {
     double power = Math.pow(10, Math.floor(Math.log10(atLeast)));
-    double times = atLeast / power;
-    return power * (times > 5 ? 10 : times > 2 ? 5 : times > 1 ? 2 : 1);
+    double mantissa = atLeast / power;
+    return power * (mantissa > 5 ? 10 : mantissa > 2 ? 5 : mantissa > 1 ? 2 : 1);
   }
 
   static String label(double tick) {

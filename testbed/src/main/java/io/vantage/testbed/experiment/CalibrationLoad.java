@@ -14,9 +14,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A steady load of requests for three replicas without network delays. It runs both in simulation
- * and in real time, so that the real CPU time can be divided by the simulated number of tasks. That
- * gives the {@link TaskCosts}.
+ * A steady load of requests for three replicas without network delays. It is used to measure the
+ * {@link TaskCosts}. The load runs once on real replicas, which gives the CPU time, and once in
+ * simulation, which gives the number of tasks.
  */
 public final class CalibrationLoad {
   public static final int REPLICAS = 3;

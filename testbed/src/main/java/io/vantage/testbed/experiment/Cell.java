@@ -14,11 +14,11 @@ import java.util.function.LongFunction;
  * One combination of topology, scenario and cluster size, in which strategies are compared over
  * many seeds. It is a cell of the experiment's factorial design.
  *
- * @param replicaSites the number of the switch next to which each replica is
+ * @param replicaSites for each replica, the number of the switch at its site
  * @param scenario the name of the scenario
  * @param spacingMillis the mean time between two requests of a client
- * @param trace returns the injections for a seed
- * @param strategies the strategies to compare. {@code native} and the oracle are always added.
+ * @param trace returns the {@linkplain Injection injected disturbances} for a seed
+ * @param strategies the strategies to compare. The baselines of {@link Trial} are always added.
  */
 record Cell(
     Sites sites,
@@ -30,10 +30,15 @@ record Cell(
     LongFunction<InjectionTrace> trace,
     List<String> strategies,
     List<Long> seeds) {
-  /** Names the source of the requests, which is a client next to each replica, as in the paper. */
+  /**
+   * The label in reports for where requests come from. As in the SEER paper, there is one client
+   * next to each replica.
+   */
   static final String REQUESTS = "replicas";
 
-  /** Is mixed into the seed, so that the requests are independent of the injections. */
+  /**
+   * A constant that is mixed into the seed, so that the requests are independent of the injections.
+   */
   private static final long REQUEST_SALT = 0x5DEECE66DL;
 
   /** The assignment of switches to partitions. */
@@ -41,14 +46,15 @@ record Cell(
     /** One partition has all switches. */
     SINGLE,
     /**
-     * There is one partition per replica, and each switch belongs to that of the nearest replica.
+     * There is one partition per replica, and each switch is in the partition of its nearest
+     * replica.
      */
     REGIONAL
   }
 
   /**
-   * The distribution of the load. If it is imbalanced, each client's mean spacing is multiplied by
-   * a random factor from 2 to 5.
+   * How the load is distributed over the clients. If it is imbalanced, each client's mean time
+   * between requests is multiplied by a random factor from 2 to 5.
    */
   enum Balance {
     BALANCED,
@@ -97,14 +103,14 @@ record Cell(
    * Generates the requests in advance, so that every run serves the same ones. Arrivals are
    * exponentially distributed, and each request concerns a random switch.
    */
-  private Experiment experiment(InjectionTrace drawn, double spacing, long seed) {
+  private Experiment experiment(InjectionTrace injectionTrace, double spacing, long seed) {
     double[][] delays = sites.delaysTo(replicaSites);
     SplittableRandom random = new SplittableRandom(seed ^ REQUEST_SALT);
     List<Request> requests = new ArrayList<>();
     for (int source = 0; source < replicas(); source++) {
       double mean = spacing * (balance == Balance.IMBALANCED ? 2 + 3 * random.nextDouble() : 1);
       for (double millis = exponential(mean, random);
-          millis < drawn.endSeconds() * 1e3;
+          millis < injectionTrace.endSeconds() * 1e3;
           millis += exponential(mean, random)) {
         int dpid = random.nextInt(sites.size());
         int partition = partitions() == 1 ? 0 : nearest(delays[replicas() + dpid]);
@@ -112,7 +118,7 @@ record Cell(
       }
     }
     requests.sort(Comparator.comparingLong(Request::atNanos));
-    return new Experiment(delays, partitions(), requests, drawn, seed);
+    return new Experiment(delays, partitions(), requests, injectionTrace, seed);
   }
 
   private static int nearest(double[] delays) {

@@ -12,7 +12,8 @@ import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * The results of a {@link Cell}.
+ * The results of a {@link Cell}. Gains are relative to the baseline {@link Trial#NATIVE}, in which
+ * leaders never move.
  *
  * @param rows one row per strategy, with {@code native} first
  * @param quantiles for each strategy, equally spaced quantiles of the delay in milliseconds
@@ -20,11 +21,12 @@ import org.apache.commons.math3.stat.StatUtils;
  */
 record CellResult(
     Cell cell, List<ResultRow> rows, Map<String, double[]> quantiles, Optional<String> timeline) {
-  private static final int STEPS = 200;
+  private static final int QUANTILE_STEPS = 200;
 
   /**
-   * The smallest gain of the oracle for which a strategy's share of it is reported. Below that, the
-   * share is mostly noise.
+   * A strategy's gain is also reported as a share of the gain of the {@linkplain Trial#ORACLE
+   * oracle}, but only if the oracle gains at least this much. Below that, the share is mostly
+   * noise.
    */
   private static final double MIN_ORACLE_GAIN_PERCENT = 1;
 
@@ -40,15 +42,15 @@ record CellResult(
    * @param trials for each seed, the outcomes by strategy
    */
   static CellResult of(Cell cell, List<Map<String, Outcome>> trials, Optional<String> timeline) {
-    double reference = StatUtils.mean(means(trials, Trial.NATIVE));
-    double possible = reference - StatUtils.mean(means(trials, Trial.ORACLE));
-    boolean canGain = 100 * possible / reference >= MIN_ORACLE_GAIN_PERCENT;
+    double nativeMean = StatUtils.mean(means(trials, Trial.NATIVE));
+    double oracleGain = nativeMean - StatUtils.mean(means(trials, Trial.ORACLE));
+    boolean canGain = 100 * oracleGain / nativeMean >= MIN_ORACLE_GAIN_PERCENT;
     List<ResultRow> rows = new ArrayList<>();
     Map<String, double[]> quantiles = new LinkedHashMap<>();
     for (String strategy : trials.get(0).keySet()) {
       List<Outcome> outcomes = trials.stream().map(trial -> trial.get(strategy)).toList();
       double[] means = means(trials, strategy);
-      double gain = reference - StatUtils.mean(means);
+      double gain = nativeMean - StatUtils.mean(means);
       double hours = outcomes.stream().mapToDouble(Outcome::hours).sum();
       double[] sorted =
           Doubles.concat(outcomes.stream().map(Outcome::delaysMillis).toArray(double[][]::new));
@@ -65,16 +67,16 @@ record CellResult(
               quantile(sorted, 0.5),
               quantile(sorted, 0.95),
               quantile(sorted, 0.99),
-              halfWidth(compared(trials, strategy)),
-              100 * gain / reference,
-              canGain ? 100 * gain / possible : Double.NaN,
+              halfWidth(differencesFromNative(trials, strategy)),
+              100 * gain / nativeMean,
+              canGain ? 100 * gain / oracleGain : Double.NaN,
               outcomes.stream().mapToInt(Outcome::transfers).sum() / hours,
               outcomes.stream().mapToDouble(Outcome::unavailableMillis).sum() / hours,
               outcomes.stream().mapToInt(Outcome::failures).sum(),
               Arrays.stream(means).boxed().toList(),
               outcomes.stream().map(Outcome::savingError).toList()));
-      double[] steps = new double[STEPS + 1];
-      Arrays.setAll(steps, i -> quantile(sorted, i / (double) STEPS));
+      double[] steps = new double[QUANTILE_STEPS + 1];
+      Arrays.setAll(steps, i -> quantile(sorted, i / (double) QUANTILE_STEPS));
       quantiles.put(strategy, steps);
     }
     return new CellResult(cell, rows, quantiles, timeline);
@@ -99,7 +101,8 @@ record CellResult(
    * Returns the differences between a strategy and {@code native}. For {@code native} itself, it
    * returns the means.
    */
-  private static double[] compared(List<Map<String, Outcome>> trials, String strategy) {
+  private static double[] differencesFromNative(
+      List<Map<String, Outcome>> trials, String strategy) {
     double[] values = samples(trials, strategy);
     if (!strategy.equals(Trial.NATIVE)) {
       double[] references = samples(trials, Trial.NATIVE);

@@ -15,21 +15,24 @@ final class Charts {
   private static final double LEFT = 150;
   private static final double RIGHT = 670;
   private static final double TOP = 34;
-  private static final double HEAD = 26;
-  private static final double ROW = 20;
-  private static final double BAR = 14;
+  private static final double HEADING_HEIGHT = 26;
+  private static final double ROW_HEIGHT = 20;
+  private static final double BAR_HEIGHT = 14;
 
   /** The share of the requests that a chart of delays shows. */
-  private static final double SHOWN = 0.99;
+  private static final double SHOWN_FRACTION = 0.99;
 
   private Charts() {}
 
-  /** Returns all charts by title: one with the gains for each network, and two for each cell. */
+  /**
+   * Returns all charts by title: one with the gains for each network, and two for each {@link
+   * Cell}.
+   */
   static Map<String, String> of(List<CellResult> results) {
     Map<String, String> charts = new LinkedHashMap<>();
     Multimaps.index(results, result -> result.cell().topology())
         .asMap()
-        .forEach((name, own) -> charts.put("gains " + name, gains(name, own)));
+        .forEach((name, ofNetwork) -> charts.put("gains " + name, gains(name, ofNetwork)));
     for (CellResult result : results) {
       String title = result.cell().title();
       charts.put("ecdf " + title, delays(result));
@@ -42,7 +45,7 @@ final class Charts {
   private static String delays(CellResult result) {
     double max =
         result.quantiles().values().stream()
-            .mapToDouble(values -> values[(int) (SHOWN * (values.length - 1))])
+            .mapToDouble(values -> values[(int) (SHOWN_FRACTION * (values.length - 1))])
             .max()
             .orElse(1);
     Map<String, List<double[]>> curves =
@@ -69,7 +72,7 @@ final class Charts {
     double max = 0;
     double bottom = TOP;
     for (CellResult result : results) {
-      bottom += HEAD + ROW * result.compared().size();
+      bottom += HEADING_HEIGHT + ROW_HEIGHT * result.compared().size();
       for (ResultRow row : result.compared()) {
         min = Math.min(min, row.gainPercent() - result.spreadPercent(row));
         max = Math.max(max, row.gainPercent() + result.spreadPercent(row));
@@ -84,10 +87,10 @@ final class Charts {
     for (CellResult result : results) {
       Cell cell = result.cell();
       svg.heading(8, y + 18, cell.scenario() + ", " + cell.replicas() + " replicas");
-      y += HEAD;
+      y += HEADING_HEIGHT;
       for (ResultRow row : result.compared()) {
         gain(svg, axis, row, result.spreadPercent(row), y);
-        y += ROW;
+        y += ROW_HEIGHT;
       }
     }
     return svg.finish();
@@ -99,10 +102,10 @@ final class Charts {
     double to = axis.at(Math.max(0, gain));
     double low = axis.at(gain - spread);
     double high = axis.at(gain + spread);
-    double middle = y + 1 + BAR / 2;
+    double middle = y + 1 + BAR_HEIGHT / 2;
     String number = String.format(Locale.ROOT, "%.1f ± %.1f", gain, spread);
     svg.text(LEFT - 8, y + 12, "end", row.strategy());
-    svg.box(from, y + 1, to - from, BAR, LineStyle.of(row.strategy()).colour(), number);
+    svg.box(from, y + 1, to - from, BAR_HEIGHT, LineStyle.of(row.strategy()).colour(), number);
     svg.line(low, middle, high, middle, "#000000");
     svg.line(low, middle - 4, low, middle + 4, "#000000");
     svg.line(high, middle - 4, high, middle + 4, "#000000");

@@ -31,7 +31,7 @@ record Comparison(
     int failures,
     double busyPercent) {
   /**
-   * The share of the time with a saturated CPU above which the mean delay of a run is distorted.
+   * If the CPU is saturated for more than this share of a run, the run's mean delay is too high.
    */
   private static final double MAX_BUSY_PERCENT = 10;
 
@@ -59,9 +59,9 @@ record Comparison(
   /**
    * Prints all runs, and how much the simulation differs from the live results.
    *
-   * @param fixed the number of runs with fixed leaders
+   * @param fixedLeaderRuns the number of runs with fixed leaders
    */
-  static void report(List<Comparison> runs, int fixed, PrintWriter out) {
+  static void report(List<Comparison> runs, int fixedLeaderRuns, PrintWriter out) {
     Table table = new Table("LEADER", "LIVE MS", "SIMULATED MS", "DIFFERENCE %", "MOVES");
     for (Comparison run : runs) {
       table.row(
@@ -85,8 +85,8 @@ record Comparison(
     out.printf(
         "The simulation differs by %s %% on average, and by %s %% at most (%s).%n",
         number(mean(runs, distance)), number(distance.applyAsDouble(worst)), worst.leader);
-    List<Comparison> fixedLeaders = runs.subList(0, fixed);
-    for (Comparison strategy : runs.subList(fixed, runs.size())) {
+    List<Comparison> fixedLeaders = runs.subList(0, fixedLeaderRuns);
+    for (Comparison strategy : runs.subList(fixedLeaderRuns, runs.size())) {
       out.printf(
           "Compared with fixed leaders, %s saves %s %% live and %s %% in simulation.%n",
           strategy.leader,

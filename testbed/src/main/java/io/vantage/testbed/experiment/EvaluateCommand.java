@@ -86,8 +86,8 @@ public final class EvaluateCommand extends LocalCommand {
                 ? EvaluationFiles.json(EvaluationFiles.rows(results))
                 : EvaluationTable.notes(results));
     if (directory.isPresent()) {
-      String words = EvaluationTable.all(results);
-      EvaluationFiles.write(directory.get(), typed(), words, results);
+      String tablesText = EvaluationTable.all(results);
+      EvaluationFiles.write(directory.get(), typed(), tablesText, results);
     }
     return results.size() == cells.size() ? 0 : 1;
   }
@@ -101,14 +101,14 @@ public final class EvaluateCommand extends LocalCommand {
   private List<CellResult> run(List<Cell> cells, Runner runner, ProgressLine progress)
       throws IOException, InterruptedException {
     List<CellResult> results = new ArrayList<>();
-    ExecutorService cores =
+    ExecutorService workers =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
     try {
       Queue<List<Future<Trial>>> planned = new ArrayDeque<>();
       for (Cell cell : cells) {
         planned.add(
             cell.seeds().stream()
-                .map(seed -> cores.submit(() -> Trial.run(cell, seed, runner)))
+                .map(seed -> workers.submit(() -> Trial.run(cell, seed, runner)))
                 .toList());
       }
       while (!planned.isEmpty()) {
@@ -135,7 +135,7 @@ public final class EvaluateCommand extends LocalCommand {
       }
       return results;
     } finally {
-      cores.shutdownNow();
+      workers.shutdownNow();
     }
   }
 }

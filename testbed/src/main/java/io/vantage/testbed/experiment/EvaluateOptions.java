@@ -31,7 +31,7 @@ final class EvaluateOptions {
   private static final int MAX_SEEDS = 1_000;
   private static final int MAX_MEGABYTES = 16;
   private static final String JAR = ".jar";
-  private static final Set<String> ALWAYS = Set.of(Trial.NATIVE, Trial.BEST_FIXED, Trial.ORACLE);
+  private static final Set<String> BASELINES = Set.of(Trial.NATIVE, Trial.BEST_FIXED, Trial.ORACLE);
 
   @Option(
       names = "--topology",
@@ -156,11 +156,11 @@ final class EvaluateOptions {
   /**
    * Returns the cells that these options select.
    *
-   * @param own the names of the strategies in {@link #jars}
+   * @param jarStrategies the names of the strategies in {@link #jars}
    * @param warnings receives a message for each topology that is incomplete or skipped
-   * @throws IllegalArgumentException with a message that names the option and the rule
+   * @throws IllegalArgumentException if an option has an invalid value
    */
-  List<Cell> cells(Set<String> own, List<String> warnings) {
+  List<Cell> cells(Set<String> jarStrategies, List<String> warnings) {
     checkArgument(
         seeds >= 1 && seeds <= MAX_SEEDS, "--seeds must be from 1 to %s, not %s", MAX_SEEDS, seeds);
     checkArgument(
@@ -177,7 +177,8 @@ final class EvaluateOptions {
     checkArgument(
         trace.isEmpty() || scenarios.isEmpty(), "--trace and --scenario cannot be combined");
     List<String> builtIn = strategies.stream().filter(name -> !name.endsWith(JAR)).toList();
-    List<String> compared = Stream.concat(compared(builtIn).stream(), own.stream()).toList();
+    List<String> compared =
+        Stream.concat(compared(builtIn).stream(), jarStrategies.stream()).toList();
     List<Cell> cells = new ArrayList<>();
     for (String name : topologies) {
       boolean isDirectory = Files.isDirectory(Path.of(name));
@@ -201,14 +202,17 @@ final class EvaluateOptions {
   /**
    * Returns the jar files given with {@code --strategy}, by the name of the strategy in each.
    *
-   * @throws IllegalArgumentException with a message that names the file and the rule
+   * @throws IllegalArgumentException if a jar has no valid strategy, or the strategy's name is
+   *     already in use
    */
   Map<String, Path> jars() {
     Map<String, Path> jars = new LinkedHashMap<>();
     for (String file : strategies.stream().filter(name -> name.endsWith(JAR)).toList()) {
       String name = StrategyJar.nameOf(Path.of(file));
       checkArgument(
-          jars.put(name, Path.of(file)) == null && !ALWAYS.contains(name) && !name.matches("r\\d+"),
+          jars.put(name, Path.of(file)) == null
+              && !BASELINES.contains(name)
+              && !name.matches("r\\d+"),
           "%s: the name %s is in use in this comparison; return another one from name()",
           file,
           name);
@@ -227,7 +231,7 @@ final class EvaluateOptions {
     for (String name : names) {
       chosen.addAll(name.equals("all") ? Strategies.names() : List.of(name));
     }
-    chosen.removeAll(ALWAYS);
+    chosen.removeAll(BASELINES);
     for (String name : chosen) {
       checkArgument(
           Strategies.isKnown(name),
@@ -272,16 +276,16 @@ final class EvaluateOptions {
       int[] replicaSites = sites.replicaSites(count, at);
       traces(count)
           .forEach(
-              (name, drawn) ->
+              (name, traceBySeed) ->
                   cells.add(
                       new Cell(
                           sites,
                           replicaSites,
                           name,
-                          one(Cell.Partitioning.class, "--partitions", partitions),
-                          one(Cell.Balance.class, "--balance", balance),
+                          parseEnum(Cell.Partitioning.class, "--partitions", partitions),
+                          parseEnum(Cell.Balance.class, "--balance", balance),
                           millis,
-                          drawn,
+                          traceBySeed,
                           compared,
                           LongStream.range(seed, seed + seeds).boxed().toList())));
     }
@@ -298,8 +302,9 @@ final class EvaluateOptions {
     }
     Map<String, LongFunction<InjectionTrace>> traces = new LinkedHashMap<>();
     for (String name : scenarios.isEmpty() ? List.of("delay", "cpu", "limit") : scenarios) {
-      Scenario scenario = one(Scenario.class, "--scenario", name);
-      traces.put(Cell.word(scenario), drawn -> scenario.trace(count, injections, interval, drawn));
+      Scenario scenario = parseEnum(Scenario.class, "--scenario", name);
+      traces.put(
+          Cell.word(scenario), runSeed -> scenario.trace(count, injections, interval, runSeed));
     }
     return traces;
   }
@@ -307,7 +312,7 @@ final class EvaluateOptions {
   /**
    * Returns the jitter that these options select.
    *
-   * @throws IllegalArgumentException with a message that names the file and the rule
+   * @throws IllegalArgumentException if the file cannot be read, or is not the output of ping
    */
   RecordedJitter jitter() {
     return jitter
@@ -331,12 +336,12 @@ final class EvaluateOptions {
     }
   }
 
-  /** Returns the paper's mean time between two requests of a client, in milliseconds. */
+  /** Returns the SEER paper's mean time between two requests of a client, in milliseconds. */
   private static double paperSpacing(int replicas) {
     return 50 + 15 * Math.max(0, Math.min(1, (replicas - 3) / 4.0));
   }
 
-  private static <E extends Enum<E>> E one(Class<E> type, String option, String name) {
+  private static <E extends Enum<E>> E parseEnum(Class<E> type, String option, String name) {
     List<String> names = Stream.of(type.getEnumConstants()).map(Cell::word).toList();
     int number = names.indexOf(name.toLowerCase(Locale.ROOT));
     checkArgument(

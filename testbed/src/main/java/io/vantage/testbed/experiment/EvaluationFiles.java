@@ -49,7 +49,10 @@ final class EvaluationFiles {
       </html>
       """;
 
-  /** Matches the files that only {@link #write(Path, String, String, List)} writes. */
+  /**
+   * Matches the charts and the report, which only {@link #write(Path, String, String, List)}
+   * writes.
+   */
   private static final String CHARTS_AND_REPORT =
       "{ecdf-*.svg,gains-*.svg,timeline-*.svg,report.html}";
 
@@ -119,8 +122,8 @@ final class EvaluationFiles {
   static void write(Path directory, String command, List<? extends Record> rows)
       throws IOException {
     Files.createDirectories(directory);
-    try (DirectoryStream<Path> drawn = Files.newDirectoryStream(directory, CHARTS_AND_REPORT)) {
-      for (Path file : drawn) {
+    try (DirectoryStream<Path> oldFiles = Files.newDirectoryStream(directory, CHARTS_AND_REPORT)) {
+      for (Path file : oldFiles) {
         Files.delete(file);
       }
     }
@@ -132,9 +135,9 @@ final class EvaluationFiles {
   /**
    * Writes the data, the charts and the report. It creates the directory if necessary.
    *
-   * @param words the text below the charts
+   * @param tablesText the text below the charts
    */
-  static void write(Path directory, String command, String words, List<CellResult> results)
+  static void write(Path directory, String command, String tablesText, List<CellResult> results)
       throws IOException {
     write(directory, command, rows(results));
     Map<String, String> charts = Charts.of(results);
@@ -143,7 +146,8 @@ final class EvaluationFiles {
     }
     Files.writeString(
         directory.resolve("report.html"),
-        PAGE.formatted(Svg.escaped(command), String.join("", charts.values()), Svg.escaped(words)));
+        PAGE.formatted(
+            Svg.escaped(command), String.join("", charts.values()), Svg.escaped(tablesText)));
   }
 
   private static String name(String title) {

@@ -21,7 +21,9 @@ final class EvaluationTable {
       ±      95 % confidence interval of the paired difference from native (for native
              itself, of its mean), over the seeds or the intervals of a single seed""";
 
-  /** The gains in percent that the paper reports for Internet2 (arXiv 2104.01355, section VI). */
+  /**
+   * The gains in percent that the SEER paper reports for Internet2 (arXiv 2104.01355, section VI).
+   */
   private static final Map<String, Double> PAPER_GAINS =
       Map.of(
           "delay 7 seer-en", 23.4,
@@ -61,14 +63,14 @@ final class EvaluationTable {
               "  %-20s %7.2f %5s %6.1f %6.1f %5.1f %5s %5s %5.0f %5s\n",
               row.strategy(),
               row.meanMs(),
-              known("%.2f", row.ci95Ms()),
+              formatIfKnown("%.2f", row.ci95Ms()),
               row.p50Ms(),
               row.p99Ms(),
               row.gainPercent(),
-              known("%.1f", paperGain(row)),
-              known("%.0f%%", row.oracleSharePercent()),
+              formatIfKnown("%.1f", paperGain(row)),
+              formatIfKnown("%.0f%%", row.oracleSharePercent()),
               row.transfersPerHour(),
-              known("%.1f", row.unavailableMsPerHour() / 1e3)));
+              formatIfKnown("%.1f", row.unavailableMsPerHour() / 1e3)));
     }
     return table.toString();
   }
@@ -79,7 +81,7 @@ final class EvaluationTable {
     return isInPaper ? PAPER_GAINS.getOrDefault(key, Double.NaN) : Double.NaN;
   }
 
-  private static String known(String format, double value) {
+  private static String formatIfKnown(String format, double value) {
     return Double.isNaN(value) ? "" : String.format(Locale.ROOT, format, value);
   }
 

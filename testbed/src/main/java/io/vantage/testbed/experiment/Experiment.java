@@ -23,7 +23,10 @@ record Experiment(
    */
   record Request(long atNanos, int source, int partition) {}
 
-  /** Returns the number of different initial placements. See {@link #leaders}. */
+  /**
+   * Returns the number of rotations, which equals the number of replicas. A rotation is one choice
+   * of the initial {@link #leaders}.
+   */
   int rotations() {
     return delays[0].length;
   }
@@ -37,13 +40,15 @@ record Experiment(
   }
 
   /**
-   * Returns for each request the interval of the trace in which it arrives, or -1 during the
-   * warm-up.
+   * Returns for each request the number of the interval between two injections in which it arrives.
+   * It is -1 for a request during the warm-up.
    */
   int[] intervals() {
     long[] boundaries = trace.boundaries();
     return requests.stream()
         .mapToInt(request -> Arrays.binarySearch(boundaries, request.atNanos()))
+        // Without an exact match, binarySearch returns -(insertion point) - 1. The interval is the
+        // one before the insertion point.
         .map(found -> found < 0 ? -found - 2 : found)
         .toArray();
   }

@@ -40,7 +40,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
 
   /**
    * The mean time between two requests of a client. Five replicas on two cores can serve this load,
-   * but not that of the paper.
+   * but not the higher load of the SEER paper.
    */
   private static final double SPACING_MILLIS = 200;
 
@@ -106,7 +106,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
   /**
    * Returns the cell that is run both live and in simulation.
    *
-   * @throws IllegalArgumentException with a message that names the option and the rule
+   * @throws IllegalArgumentException if an option has an invalid value
    */
   private Cell cell() {
     checkArgument(
@@ -123,7 +123,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
         Cell.Partitioning.SINGLE,
         Cell.Balance.BALANCED,
         SPACING_MILLIS,
-        drawn -> Scenario.DELAY.trace(replicaSites.length, injections, INTERVAL_SECONDS, drawn),
+        runSeed -> Scenario.DELAY.trace(replicaSites.length, injections, INTERVAL_SECONDS, runSeed),
         EvaluateOptions.compared(strategies),
         List.of(seed));
   }

@@ -44,7 +44,7 @@ record InjectionTrace(List<Injection> injections, double endSeconds) {
    * @param name the name of the file, for error messages
    * @param replicas the number of replicas, which are named r1, r2 and so on
    * @param tailSeconds how long the run continues after the last injection
-   * @throws IllegalArgumentException with a message that names the file, the line and the rule
+   * @throws IllegalArgumentException if a line is invalid. The message names the file and the line.
    */
   static InjectionTrace parse(String name, List<String> lines, int replicas, double tailSeconds) {
     List<Injection> injections = new ArrayList<>();

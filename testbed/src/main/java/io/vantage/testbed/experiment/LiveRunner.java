@@ -15,7 +15,7 @@ import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.PartitionApi.PartitionResponse;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalReplica;
-import io.vantage.testbed.experiment.Run.Lead;
+import io.vantage.testbed.experiment.Run.LeaderPeriod;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.wan.Wan;
@@ -44,10 +44,10 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
   private static final int MAX_ROUNDS = 6;
 
   /**
-   * The warm-up ends when the delay of a round is more than this share of that of the previous
-   * round.
+   * The warm-up ends when the delay has stopped falling, which is when it stays above this fraction
+   * of the previous round's delay.
    */
-  private static final double STEADY = 0.9;
+  private static final double STEADY_FRACTION = 0.9;
 
   private static final long LEAD_IN_NANOS = 500_000_000;
   private static final long WATCH_MILLIS = 100;
@@ -55,7 +55,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
   private static final long TIMEOUT_SECONDS = 60;
 
   /** The CPU utilisation above which replicas, switches and clients delay each other. */
-  private static final double BUSY = 0.95;
+  private static final double BUSY_UTILISATION = 0.95;
 
   /**
    * The maximum number of requests in flight. Further requests wait, which counts as part of their
@@ -67,7 +67,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
    * The number of different rules. It is small, so that late runs do not find larger flow tables
    * than early runs.
    */
-  private static final int ADDRESSES = 1_000;
+  private static final int DISTINCT_RULES = 1_000;
 
   private static final long FIRST_ADDRESS = 0x020e_0000_0000L;
 
@@ -80,16 +80,16 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
   void warmUp(Cell cell, double seconds) throws IOException, InterruptedException {
     Experiment warmUp = cell.warmUp();
     double rounds = Math.min(MAX_ROUNDS, seconds / warmUp.trace().endSeconds());
-    double before = Double.POSITIVE_INFINITY;
+    double previousDelay = Double.POSITIVE_INFINITY;
     for (int round = 0; round < rounds; round++) {
-      double now = 0;
+      double roundDelay = 0;
       for (int leader = 0; leader < warmUp.rotations(); leader++) {
-        now += StatUtils.mean(run(warmUp, leader, SeerSettings.OFF).delaysMillis());
+        roundDelay += StatUtils.mean(run(warmUp, leader, SeerSettings.OFF).delaysMillis());
       }
-      if (now > STEADY * before) {
+      if (roundDelay > STEADY_FRACTION * previousDelay) {
         break;
       }
-      before = now;
+      previousDelay = roundDelay;
     }
     for (String strategy : cell.strategies()) {
       run(warmUp, 0, strategy);
@@ -103,7 +103,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
     try {
       cluster.setStrategy(SeerSettings.OFF);
       cluster.lead(PARTITION.name(), leader);
-      // Unpin the leader, because SEER would not move it otherwise.
+      // The manual transfer has pinned the leader. Remove the pin, so that SEER may move it.
       cluster.configure(Map.of(ManualTransfers.key(PARTITION), ""));
       cluster.setStrategy(strategy);
       return new LiveRun(experiment, leader).serve();
@@ -115,7 +115,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
   private final class LiveRun {
     private final Experiment experiment;
     private final double[] delaysMillis;
-    private final List<Lead> leads = new ArrayList<>();
+    private final List<LeaderPeriod> leaderPeriods = new ArrayList<>();
     private final long begin = System.nanoTime() + LEAD_IN_NANOS;
     private final AtomicInteger failures = new AtomicInteger();
     private final MachineLoad machine = new MachineLoad();
@@ -127,14 +127,14 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
     LiveRun(Experiment experiment, int leader) {
       this.experiment = experiment;
       this.delaysMillis = new double[experiment.requests().size()];
-      leads.add(new Lead(0, 0, leader));
+      leaderPeriods.add(new LeaderPeriod(0, 0, leader));
     }
 
     Run serve() throws InterruptedException {
       ScheduledExecutorService clients = Executors.newScheduledThreadPool(MAX_IN_FLIGHT);
       try {
         clients.scheduleWithFixedDelay(
-            this::watch, LEAD_IN_NANOS / 1_000_000, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+            this::pollLeader, LEAD_IN_NANOS / 1_000_000, WATCH_MILLIS, TimeUnit.MILLISECONDS);
         clients.scheduleAtFixedRate(this::watchMachine, 1, 1, TimeUnit.SECONDS);
         for (int i = 0; i < delaysMillis.length; i++) {
           int number = i;
@@ -158,7 +158,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
         double seconds = Math.max(busySeconds.get(), experiment.trace().endSeconds());
         return new Run(
             delaysMillis,
-            leads,
+            leaderPeriods,
             failures.get(),
             100 * busySeconds.get() / seconds,
             httpNanos.getAverage() / 1e6,
@@ -179,7 +179,7 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
       FlowRule rule =
           FlowRule.on(switches.get(number % switches.size()))
               .priority(78)
-              .match(Field.ETH_DST.is(new MacAddress(FIRST_ADDRESS + number % ADDRESSES)))
+              .match(Field.ETH_DST.is(new MacAddress(FIRST_ADDRESS + number % DISTINCT_RULES)))
               .owner(CommandLoad.OWNER)
               .build();
       ApiClient replica = cluster.clients().get(request.source());
@@ -196,14 +196,14 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
     }
 
     private void watchMachine() {
-      busySeconds.addAndGet(machine.sample().cpu() > BUSY ? 1 : 0);
+      busySeconds.addAndGet(machine.sample().cpu() > BUSY_UTILISATION ? 1 : 0);
     }
 
     /**
      * Records leader changes. Only a higher term counts, because the replicas learn of a change at
      * different times.
      */
-    private void watch() {
+    private void pollLeader() {
       try {
         PartitionApi api = cluster.api(polls++ % cluster.replicas().size(), PartitionApi.class);
         long sent = System.nanoTime();
@@ -213,8 +213,8 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
         int leaderNumber = now.leader().map(ReplicaId::name).map(ids::indexOf).orElse(-1);
         if (leaderNumber >= 0 && now.term() > term) {
           term = now.term();
-          if (leaderNumber != Iterables.getLast(leads).replica()) {
-            leads.add(new Lead((System.nanoTime() - begin) / 1e9, 0, leaderNumber));
+          if (leaderNumber != Iterables.getLast(leaderPeriods).replica()) {
+            leaderPeriods.add(new LeaderPeriod((System.nanoTime() - begin) / 1e9, 0, leaderNumber));
           }
         }
       } catch (ApiException e) {

@@ -6,8 +6,8 @@ import java.util.List;
  * The measurements of one run.
  *
  * @param delaysMillis the time from arrival to response for each request of the experiment
- * @param leads the leaders of the partitions in chronological order, beginning with the initial
- *     ones at time 0
+ * @param leaderPeriods the leaders of the partitions in chronological order, beginning with the
+ *     initial ones at time 0
  * @param failures the number of requests that failed and were retried
  * @param busyPercent the share of the time in which this machine's CPU was saturated, or 0 in
  *     simulation
@@ -19,23 +19,23 @@ import java.util.List;
  */
 record Run(
     double[] delaysMillis,
-    List<Lead> leads,
+    List<LeaderPeriod> leaderPeriods,
     int failures,
     double busyPercent,
     double httpMillis,
     double unavailableMillis,
     double savedPercent) {
   Run {
-    leads = List.copyOf(leads);
+    leaderPeriods = List.copyOf(leaderPeriods);
   }
 
   /**
    * The leader of a partition from the given time on. Partitions and replicas are counted from 0.
    */
-  record Lead(double timeSeconds, int partition, int replica) {}
+  record LeaderPeriod(double timeSeconds, int partition, int replica) {}
 
   /** Returns the number of leader changes. */
   int moves() {
-    return (int) leads.stream().filter(lead -> lead.timeSeconds() > 0).count();
+    return (int) leaderPeriods.stream().filter(lead -> lead.timeSeconds() > 0).count();
   }
 }

@@ -26,10 +26,11 @@ interface Runner {
     return (experiment, rotation, strategy) -> {
       Run run = run(experiment, rotation, strategy);
       synchronized (done) {
-        int now = done.incrementAndGet();
-        double left = Math.ceil((System.nanoTime() - begin) / 1e9 * (steps - now) / now);
-        progress.show("%d of %d runs, about %.0f s left".formatted(now, steps, left));
-        if (now == steps) {
+        int finished = done.incrementAndGet();
+        double secondsLeft =
+            Math.ceil((System.nanoTime() - begin) / 1e9 * (steps - finished) / finished);
+        progress.show("%d of %d runs, about %.0f s left".formatted(finished, steps, secondsLeft));
+        if (finished == steps) {
           progress.clear();
         }
       }

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Generates the injections of the paper (section VI). At regular intervals, one random replica is
- * disturbed, and the previously disturbed one recovers. The paper does not say whether an injection
- * ends the previous one. See {@code docs/adr} for our choice.
+ * Generates the disturbances that the SEER paper injects (section VI). At regular intervals, one
+ * random replica is disturbed, and the previously disturbed one recovers. The paper does not say
+ * whether an injection ends the previous one. See {@code docs/adr} for our choice.
  */
 enum Scenario {
   DELAY(Kind.DELAY_MS),
@@ -32,13 +32,13 @@ enum Scenario {
   /** Generates the injections for a seed. */
   InjectionTrace trace(int replicas, int injections, double intervalSeconds, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    List<Injection> drawn = new ArrayList<>();
+    List<Injection> generated = new ArrayList<>();
     for (int i = 0; i < injections; i++) {
       double time = WARM_UP_SECONDS + i * intervalSeconds;
       if (kinds.isEmpty()) {
         for (int replica = 0; replica < replicas; replica++) {
           double load = this == BUSY ? 0.65 + 0.1 * random.nextDouble() : 0;
-          drawn.add(new Injection(time, Kind.CPU_PERCENT, replica, load));
+          generated.add(new Injection(time, Kind.CPU_PERCENT, replica, load));
         }
         continue;
       }
@@ -46,12 +46,12 @@ enum Scenario {
       int replica = random.nextInt(replicas);
       double value = draw(kind, replicas, random.nextDouble());
       if (i > 0) {
-        Injection before = drawn.get(drawn.size() - 1);
-        drawn.add(new Injection(time, before.kind(), before.replica(), before.kind().normal));
+        Injection before = generated.get(generated.size() - 1);
+        generated.add(new Injection(time, before.kind(), before.replica(), before.kind().normal));
       }
-      drawn.add(new Injection(time, kind, replica, value));
+      generated.add(new Injection(time, kind, replica, value));
     }
-    return new InjectionTrace(drawn, WARM_UP_SECONDS + injections * intervalSeconds);
+    return new InjectionTrace(generated, WARM_UP_SECONDS + injections * intervalSeconds);
   }
 
   /**
@@ -59,11 +59,12 @@ enum Scenario {
    * sizes use the nearest of these.
    */
   private static double draw(Kind kind, int replicas, double uniform) {
-    double easier = 0.05 * Math.max(0, Math.min(2, (replicas - 3) / 2));
+    // The paper's CPU disturbances are 5 % milder for 5 replicas, and 10 % milder for 7.
+    double reduction = 0.05 * Math.max(0, Math.min(2, (replicas - 3) / 2));
     return switch (kind) {
       case DELAY_MS -> 5 + uniform * 30;
-      case CPU_PERCENT -> 0.7 - easier + 0.2 * uniform;
-      case LIMIT_PERCENT -> 0.1 + easier + 0.4 * uniform;
+      case CPU_PERCENT -> 0.7 - reduction + 0.2 * uniform;
+      case LIMIT_PERCENT -> 0.1 + reduction + 0.4 * uniform;
     };
   }
 }

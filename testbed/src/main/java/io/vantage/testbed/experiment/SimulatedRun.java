@@ -16,7 +16,7 @@ import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BadAppException;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
-import io.vantage.testbed.experiment.Run.Lead;
+import io.vantage.testbed.experiment.Run.LeaderPeriod;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ final class SimulatedRun {
   private final int[] leaders;
   private final Simulation simulation;
   private final SimulatedCluster cluster;
-  private final List<Lead> leads = new ArrayList<>();
+  private final List<LeaderPeriod> leaderPeriods = new ArrayList<>();
   private final double[] delaysMillis;
 
   /** For each replica, the injected delay of everything that is sent to it. */
@@ -148,7 +148,7 @@ final class SimulatedRun {
     jar.ifPresent(bytes -> install(strategy, bytes));
     for (int partition = 0; partition < leaders.length; partition++) {
       makeLeader(ids.get(leaders[partition]), partitions.get(partition));
-      leads.add(new Lead(0, partition, leaders[partition]));
+      leaderPeriods.add(new LeaderPeriod(0, partition, leaders[partition]));
     }
     NetworkCommand start = new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, strategy);
     call(ids.get(0), 0, replica -> replica.network().submit(start));
@@ -157,15 +157,15 @@ final class SimulatedRun {
       simulation.at(begin + (long) (injection.timeSeconds() * 1e9), () -> disturb(injection));
     }
     replay(jitter);
-    arrive(0);
-    watch();
+    scheduleRequest(0);
+    pollLeaders();
     simulation.sleep(Duration.ofNanos((long) (experiment.trace().endSeconds() * 1e9)));
     await(
         () -> answered == delaysMillis.length,
         TIMEOUT,
         "requests are unanswered: the load exceeds the capacity of the replicas");
     jar.ifPresent(bytes -> requireHealthy(strategy));
-    return new Run(delaysMillis, leads, failures, 0, 0, unavailableMillis, savedPercent());
+    return new Run(delaysMillis, leaderPeriods, failures, 0, 0, unavailableMillis, savedPercent());
   }
 
   private void install(String strategy, byte[] jar) {
@@ -185,7 +185,7 @@ final class SimulatedRun {
           return apps().allMatch(apps -> apps.strategies().contains(strategy));
         },
         START_TIMEOUT,
-        "it does not run on all replicas");
+        "the strategy does not run on all replicas");
   }
 
   private Stream<AppControl> apps() {
@@ -193,7 +193,7 @@ final class SimulatedRun {
   }
 
   /**
-   * Fails if a custom strategy has failed. It would leave the leaders in place, which would look
+   * Fails if a custom strategy has failed. A failed strategy moves no leaders, which would look
    * like a valid result.
    */
   private void requireHealthy(String strategy) {
@@ -203,8 +203,8 @@ final class SimulatedRun {
       app.lastFailure()
           .ifPresent(
               last -> {
-                String place = last.frame().isEmpty() ? "" : " at " + last.frame();
-                throw new IllegalStateException(last.error() + place);
+                String location = last.frame().isEmpty() ? "" : " at " + last.frame();
+                throw new IllegalStateException(last.error() + location);
               });
     }
   }
@@ -212,7 +212,10 @@ final class SimulatedRun {
   /** Returns the savings that SEER reports at the end of the run. */
   private double savedPercent() {
     List<SeerStatus> answers = new ArrayList<>();
-    await(() -> cluster.leader(PartitionId.SYSTEM).isPresent(), TIMEOUT, "system has no leader");
+    await(
+        () -> cluster.leader(PartitionId.SYSTEM).isPresent(),
+        TIMEOUT,
+        "the system partition has no leader");
     ReplicaId elector = cluster.leader(PartitionId.SYSTEM).orElseThrow();
     call(elector, 0, replica -> replica.seer().status().thenAccept(answers::add));
     await(() -> !answers.isEmpty(), TIMEOUT, elector + " does not report the status of SEER");
@@ -289,14 +292,14 @@ final class SimulatedRun {
 
   // ---- requests
 
-  private void arrive(int request) {
+  private void scheduleRequest(int request) {
     if (request < experiment.requests().size()) {
       Experiment.Request next = experiment.requests().get(request);
       simulation.at(
           begin + next.atNanos(),
           () -> {
             call(cluster.ids().get(next.source()), request, replica -> submit(replica, request));
-            arrive(request + 1);
+            scheduleRequest(request + 1);
           });
     }
   }
@@ -321,18 +324,19 @@ final class SimulatedRun {
 
   // ---- leaders
 
-  private void watch() {
+  private void pollLeaders() {
     for (int partition = 0; partition < leaders.length; partition++) {
-      Optional<ReplicaId> now = cluster.leader(partitions.get(partition));
-      if (now.isEmpty()) {
+      Optional<ReplicaId> currentLeader = cluster.leader(partitions.get(partition));
+      if (currentLeader.isEmpty()) {
         unavailableMillis += WATCH_NANOS / 1e6;
-      } else if (!now.get().equals(cluster.ids().get(leaders[partition]))) {
-        leaders[partition] = cluster.ids().indexOf(now.get());
-        leads.add(new Lead((simulation.now() - begin) / 1e9, partition, leaders[partition]));
+      } else if (!currentLeader.get().equals(cluster.ids().get(leaders[partition]))) {
+        leaders[partition] = cluster.ids().indexOf(currentLeader.get());
+        leaderPeriods.add(
+            new LeaderPeriod((simulation.now() - begin) / 1e9, partition, leaders[partition]));
       }
     }
     if (simulation.now() < begin + experiment.trace().endSeconds() * 1e9) {
-      simulation.at(simulation.now() + WATCH_NANOS, this::watch);
+      simulation.at(simulation.now() + WATCH_NANOS, this::pollLeaders);
     }
   }
 }

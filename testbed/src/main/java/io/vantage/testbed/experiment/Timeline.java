@@ -2,7 +2,7 @@ package io.vantage.testbed.experiment;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
-import io.vantage.testbed.experiment.Run.Lead;
+import io.vantage.testbed.experiment.Run.LeaderPeriod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * Draws a run over time: its injections, its leaders, and its delays compared with {@code native}.
  */
 final class Timeline {
-  private static final String BEST = "vantage";
+  private static final String PREFERRED_STRATEGY = "vantage";
   private static final double LEFT = 120;
   private static final double RIGHT = 880;
-  private static final double LANE = 18;
+  private static final double LANE_HEIGHT = 18;
   private static final double GAP = 26;
-  private static final double DELAYS = 150;
+  private static final double DELAY_PLOT_HEIGHT = 150;
 
   private final Trial trial;
   private final InjectionTrace trace;
@@ -38,11 +38,11 @@ final class Timeline {
             : String.format(Locale.ROOT, " (%.0f %% saved according to SEER)", run.savedPercent());
     String title =
         "%s: %s, moves: %d%s".formatted(trial.cell().title(), strategy, run.moves(), saved);
-    double led = 2 * GAP + LANE * trial.cell().replicas();
-    double delays = led + LANE * trial.experiment().partitions() + 2 * GAP;
-    this.svg = new Svg(RIGHT + 110, delays + DELAYS + 44, title);
-    injections();
-    leaders(run.leads(), led + 8);
+    double leadersTop = 2 * GAP + LANE_HEIGHT * trial.cell().replicas();
+    double delaysTop = leadersTop + LANE_HEIGHT * trial.experiment().partitions() + 2 * GAP;
+    this.svg = new Svg(RIGHT + 110, delaysTop + DELAY_PLOT_HEIGHT + 44, title);
+    drawInjections();
+    drawLeaders(run.leaderPeriods(), leadersTop + 8);
     Map<String, List<double[]>> curves =
         ImmutableMap.of(Trial.NATIVE, perSecond(trial.fixed()), strategy, perSecond(List.of(run)));
     double max =
@@ -52,8 +52,8 @@ final class Timeline {
             .filter(Double::isFinite)
             .max()
             .orElse(1);
-    Axis up = new Axis(0, max, delays + DELAYS, delays);
-    svg.plot(time, "seconds", up, "mean delay in ms", curves);
+    Axis delayAxis = new Axis(0, max, delaysTop + DELAY_PLOT_HEIGHT, delaysTop);
+    svg.plot(time, "seconds", delayAxis, "mean delay in ms", curves);
   }
 
   /**
@@ -62,7 +62,9 @@ final class Timeline {
    */
   static Optional<String> draw(Trial trial) {
     List<String> strategies = trial.cell().strategies();
-    return (strategies.contains(BEST) ? Stream.of(BEST) : strategies.stream())
+    return (strategies.contains(PREFERRED_STRATEGY)
+            ? Stream.of(PREFERRED_STRATEGY)
+            : strategies.stream())
         .findFirst()
         .map(strategy -> new Timeline(trial, strategy).svg.finish());
   }
@@ -85,11 +87,11 @@ final class Timeline {
         .toList();
   }
 
-  private void injections() {
+  private void drawInjections() {
     svg.text(LEFT, 2 * GAP - 8, "start", "injections");
     Cell cell = trial.cell();
     for (int i = 0; i < cell.replicas(); i++) {
-      double bottom = 2 * GAP + LANE * (i + 1) - 2;
+      double bottom = 2 * GAP + LANE_HEIGHT * (i + 1) - 2;
       String name = "r" + (i + 1) + " " + cell.sites().label(cell.replicaSites()[i]);
       svg.text(LEFT - 8, bottom - 3, "end", name);
       svg.line(LEFT, bottom, RIGHT, bottom, "#bbbbbb");
@@ -99,8 +101,8 @@ final class Timeline {
       double x = time.at(injection.timeSeconds());
       Double end = ends.put(List.of(injection.kind(), injection.replica()), x);
       if (injection.strength() > 0) {
-        double height = (LANE - 4) * injection.strength() / strongest(injection.kind());
-        double top = 2 * GAP + LANE * (injection.replica() + 1) - 2 - height;
+        double height = (LANE_HEIGHT - 4) * injection.strength() / strongest(injection.kind());
+        double top = 2 * GAP + LANE_HEIGHT * (injection.replica() + 1) - 2 - height;
         double width = (end == null ? RIGHT : end) - x;
         String hint = injection.kind() + " " + injection.value();
         svg.box(x, top, width, height, LineStyle.colour(injection.replica()), hint);
@@ -116,20 +118,21 @@ final class Timeline {
         .orElseThrow();
   }
 
-  private void leaders(List<Lead> all, double begin) {
+  private void drawLeaders(List<LeaderPeriod> all, double begin) {
     for (int partition = 0; partition < trial.experiment().partitions(); partition++) {
-      svg.text(LEFT - 8, begin + LANE * partition + 12, "end", "leader of p" + (partition + 1));
+      svg.text(
+          LEFT - 8, begin + LANE_HEIGHT * partition + 12, "end", "leader of p" + (partition + 1));
     }
     Map<Integer, Double> ends = new HashMap<>();
-    for (Lead lead : Lists.reverse(all)) {
-      double top = begin + LANE * lead.partition();
-      double x = time.at(lead.timeSeconds());
-      Double end = ends.put(lead.partition(), x);
+    for (LeaderPeriod period : Lists.reverse(all)) {
+      double top = begin + LANE_HEIGHT * period.partition();
+      double x = time.at(period.timeSeconds());
+      Double end = ends.put(period.partition(), x);
       double width = Math.max(0, (end == null ? RIGHT : end) - x);
-      String name = "r" + (lead.replica() + 1);
-      svg.box(x, top, width, LANE - 3, LineStyle.colour(lead.replica()), name);
+      String name = "r" + (period.replica() + 1);
+      svg.box(x, top, width, LANE_HEIGHT - 3, LineStyle.colour(period.replica()), name);
       if (width > 22) {
-        svg.box(x + 2, top + 1.5, 16, LANE - 6, "#ffffff", name);
+        svg.box(x + 2, top + 1.5, 16, LANE_HEIGHT - 6, "#ffffff", name);
         svg.text(x + 10, top + 12, "middle", name);
       }
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * Holds all runs of one cell with one seed.
+ * Holds all runs of one {@link Cell} with one seed.
  *
  * @param runs first the runs with fixed leaders, by the name of the replica, and then those of the
  *     strategies, by their name
@@ -57,7 +57,7 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
         runs.put(
             name,
             leader < 0
-                ? runner.run(experiment, initial(experiment), name)
+                ? runner.run(experiment, initialRotation(experiment), name)
                 : runner.run(experiment, leader, SeerSettings.OFF));
       } catch (Exception e) {
         String why =
@@ -69,7 +69,7 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     return new Trial(cell, experiment, Maps.toMap(names, runs::get));
   }
 
-  private static int initial(Experiment experiment) {
+  private static int initialRotation(Experiment experiment) {
     return (int) Math.floorMod(experiment.seed(), (long) experiment.rotations());
   }
 
@@ -101,12 +101,12 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
   }
 
   /** Summarises one run, or several runs that have served the same requests. */
-  private Outcome outcome(List<Run> same) {
+  private Outcome outcome(List<Run> runsToCombine) {
     int[] intervals = experiment.intervals();
     int first = (int) Arrays.stream(intervals).filter(interval -> interval < 0).count();
     double[] means = new double[experiment.trace().boundaries().length];
     int[] counts = new int[means.length];
-    for (Run run : same) {
+    for (Run run : runsToCombine) {
       for (int i = first; i < intervals.length; i++) {
         means[intervals[i]] += run.delaysMillis()[i];
         counts[intervals[i]]++;
@@ -115,15 +115,15 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     Arrays.setAll(means, k -> means[k] / counts[k]);
     return new Outcome(
         Doubles.concat(
-            same.stream()
+            runsToCombine.stream()
                 .map(run -> Arrays.copyOfRange(run.delaysMillis(), first, intervals.length))
                 .toArray(double[][]::new)),
         means,
-        same.size() * experiment.partitions() * experiment.trace().endSeconds() / 3600,
-        same.stream().mapToInt(Run::moves).sum(),
-        same.stream().mapToDouble(Run::unavailableMillis).sum(),
-        same.stream().mapToInt(Run::failures).sum(),
-        same.stream().mapToDouble(this::savingError).average().orElseThrow());
+        runsToCombine.size() * experiment.partitions() * experiment.trace().endSeconds() / 3600,
+        runsToCombine.stream().mapToInt(Run::moves).sum(),
+        runsToCombine.stream().mapToDouble(Run::unavailableMillis).sum(),
+        runsToCombine.stream().mapToInt(Run::failures).sum(),
+        runsToCombine.stream().mapToDouble(this::savingError).average().orElseThrow());
   }
 
   /**
@@ -131,8 +131,9 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
    * the initial leaders.
    */
   private double savingError(Run run) {
-    Run stayed = fixed().get(initial(experiment));
-    double saved = 1 - StatUtils.mean(run.delaysMillis()) / StatUtils.mean(stayed.delaysMillis());
+    Run withoutMoves = fixed().get(initialRotation(experiment));
+    double saved =
+        1 - StatUtils.mean(run.delaysMillis()) / StatUtils.mean(withoutMoves.delaysMillis());
     return run.savedPercent() - 100 * saved;
   }
 
@@ -158,7 +159,7 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     for (List<Integer> group : groups.values()) {
       for (int half = 0; half < 2; half++) {
         List<Integer> others = everySecond(group, 1 - half);
-        int leader = best(others.isEmpty() ? group : others, fixed);
+        int leader = bestLeader(others.isEmpty() ? group : others, fixed);
         for (int request : everySecond(group, half)) {
           delays[request] = delay(request, leader, fixed);
         }
@@ -176,7 +177,7 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
   }
 
   /** Returns the replica that serves the requests best. */
-  private int best(List<Integer> requests, List<Run> fixed) {
+  private int bestLeader(List<Integer> requests, List<Run> fixed) {
     double[] sums = new double[fixed.size()];
     requests.forEach(
         request -> Arrays.setAll(sums, leader -> sums[leader] + delay(request, leader, fixed)));

@@ -43,8 +43,8 @@ import java.util.stream.IntStream;
  */
 public final class ClusterProcesses implements AutoCloseable {
   /**
-   * This timeout is long, because a restarted replica has to catch up while it shares the CPU with
-   * the others.
+   * How long to wait until a replica is ready. It is long, because a restarted replica has to catch
+   * up while it shares the CPU with the others.
    */
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
@@ -52,15 +52,15 @@ public final class ClusterProcesses implements AutoCloseable {
   private static final Duration PORTS_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * This timeout is long, because seven replicas on two cores need more than a minute to discover a
-   * network.
+   * How long to wait until the network is discovered. It is long, because seven replicas on two
+   * cores need more than a minute to discover a network.
    */
   private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(180);
 
   /**
    * The load average per core at which starting a cluster takes several times longer than usual.
    */
-  private static final double OVERLOAD = 4;
+  private static final double OVERLOAD_PER_CORE = 4;
 
   /** The shortest and the longest time between two checks of a condition. */
   private static final long MIN_POLL_NANOS = 50_000_000;
@@ -176,7 +176,8 @@ public final class ClusterProcesses implements AutoCloseable {
                 "replica " + replica.id() + " has ended; see " + replica.outputFile());
           }
           HealthResponse health = api(number, HealthApi.class).getHealth();
-          if (!health.ready()) { // The message of a timeout quotes this exception.
+          // The message of a timeout quotes this exception.
+          if (!health.ready()) {
             throw ApiException.unavailable(String.join("; ", health.reasons()));
           }
           return true;
@@ -275,7 +276,7 @@ public final class ClusterProcesses implements AutoCloseable {
   public static void await(String what, Duration timeout, Callable<Boolean> condition) {
     long begin = System.nanoTime();
     long end = begin + timeout.toNanos();
-    String last = "";
+    String lastError = "";
     try {
       while (System.nanoTime() < end) {
         try {
@@ -283,7 +284,7 @@ public final class ClusterProcesses implements AutoCloseable {
             return;
           }
         } catch (IOException | CliException | ApiException e) {
-          last = " (" + e.getMessage() + ")";
+          lastError = " (" + e.getMessage() + ")";
         }
         // Poll less often over time, to leave the CPU to the processes that are starting.
         long waited = System.nanoTime() - begin;
@@ -291,14 +292,14 @@ public final class ClusterProcesses implements AutoCloseable {
       }
       throw new IllegalStateException(
           "timed out after %d s waiting for %s%s%s"
-              .formatted(timeout.toSeconds(), what, last, overload()));
+              .formatted(timeout.toSeconds(), what, lastError, overload()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while waiting for " + what, e);
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new IllegalStateException("failed while waiting for " + what + last + ": " + e, e);
+      throw new IllegalStateException("failed while waiting for " + what + lastError + ": " + e, e);
     }
   }
 
@@ -309,7 +310,7 @@ public final class ClusterProcesses implements AutoCloseable {
   public static String overload() {
     double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
     int cores = Runtime.getRuntime().availableProcessors();
-    return load < OVERLOAD * cores
+    return load < OVERLOAD_PER_CORE * cores
         ? ""
         : "; this machine is overloaded (load %.0f on %d cores): end other programs and try again"
             .formatted(load, cores);

@@ -40,7 +40,7 @@ public final class CommandLoad implements AutoCloseable {
   private static final int PRIORITY = 77;
   private static final long FIRST_ADDRESS = 0x020d_0000_0000L;
 
-  /** This counter is shared, so that concurrent loads add different rules. */
+  /** Numbers the rules. The counter is shared, so that concurrent loads add different rules. */
   private static final AtomicInteger SEQUENCE = new AtomicInteger();
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(10);
@@ -61,7 +61,7 @@ public final class CommandLoad implements AutoCloseable {
    * Starts the load.
    *
    * @param replicas a client for each replica that gets requests
-   * @param switches the switches that get the rules, in turn
+   * @param switches the switches to add the rules to, round robin
    * @param clients the number of concurrent clients
    * @param pause the pause between two requests of a client
    */

@@ -12,12 +12,12 @@ import java.nio.ByteBuffer;
 /**
  * Builds the packet-ins of one switch, and matches the controller's responses to them.
  *
- * <p>Pair i of switch s has the source address 02:00:ss:ss:ii:ii and the destination
- * 06:00:ss:ss:ii:ii, so a response shows which packet-in it answers. The class uses plain buffers,
- * because it must be faster than the controller.
+ * <p>Each packet has a pair of MAC addresses. Pair i of switch s has the source address
+ * 02:00:ss:ss:ii:ii and the destination 06:00:ss:ss:ii:ii, so a response shows which packet-in it
+ * answers. The class uses plain buffers, because it must be faster than the controller.
  */
 final class AddressPairs {
-  private static final int FRAME = 60;
+  private static final int FRAME_BYTES = 60;
   private static final int TEST_ETHER_TYPE = 0x88b5;
 
   private final boolean isVersion10;
@@ -45,7 +45,7 @@ final class AddressPairs {
   }
 
   private static byte[] packetIn(OpenFlowVersion version, int inPort, int to, int from) {
-    ByteBuffer frame = ByteBuffer.allocate(FRAME);
+    ByteBuffer frame = ByteBuffer.allocate(FRAME_BYTES);
     frame.putInt(to).putShort((short) 0).putInt(from).putShort((short) 0);
     frame.putShort((short) TEST_ETHER_TYPE);
     while (frame.hasRemaining()) {
@@ -62,7 +62,7 @@ final class AddressPairs {
   /** Copies one of the two packet-ins into the buffer, with the addresses of the given pair. */
   static void write(byte[] packetIn, ByteBuffer out, int pair, int xid) {
     int start = out.position();
-    int frame = start + packetIn.length - FRAME;
+    int frame = start + packetIn.length - FRAME_BYTES;
     out.put(packetIn).putInt(start + 4, xid);
     out.putShort(frame + 4, (short) pair).putShort(frame + 10, (short) pair);
   }
@@ -70,14 +70,15 @@ final class AddressPairs {
   // ---- responses, which are read without changing the position of the buffer
 
   /** Returns the pair that a flow-mod concerns, or a negative number. */
-  int ofFlowMod(ByteBuffer in, int at, int length) {
+  int pairInFlowMod(ByteBuffer in, int at, int length) {
+    // The byte range of the flow-mod in which the match has its MAC addresses.
     int match = isVersion10 ? 14 : 52;
     int end = isVersion10 ? 26 : 48 + (in.getShort(at + 50) & 0xffff);
     return find(in, at + match, at + Math.min(length, end));
   }
 
   /** Returns the pair of the packet in a packet-out, or a negative number. */
-  int ofPacketOut(ByteBuffer in, int at, int length) {
+  int pairInPacketOut(ByteBuffer in, int at, int length) {
     int actionsLength = in.getShort(at + (isVersion10 ? 14 : 16)) & 0xffff;
     int frame = (isVersion10 ? 16 : 24) + actionsLength;
     return find(in, at + frame, at + Math.min(length, frame + 12));

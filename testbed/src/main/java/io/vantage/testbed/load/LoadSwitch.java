@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
  * of the unanswered packet-ins.
  */
 final class LoadSwitch {
-  private static final int BUFFER = 1 << 18;
-  private static final int RESERVE = 8_192;
+  private static final int BUFFER_BYTES = 1 << 18;
+  private static final int RESERVED_REPLY_BYTES = 8_192;
   private static final int PORTS = 2;
   private static final int GET_CONFIG_REQUEST = 7;
   private static final UnpooledByteBufAllocator HEAP = new UnpooledByteBufAllocator(false);
@@ -38,10 +38,13 @@ final class LoadSwitch {
   private final AddressPairs pairs;
   private final LoadReport report;
   final SocketChannel channel;
-  private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER);
-  private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER);
+  private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
+  private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private final int[] order;
+
+  /** For each address pair, when its unanswered packet-in was sent, or 0 if there is none. */
   private final long[] sentNanos;
+
   int announced;
   private int next;
   private int outstanding;
@@ -74,8 +77,10 @@ final class LoadSwitch {
     out.put(hello.nioBuffer());
   }
 
-  /** Returns whether all destination addresses have been announced. */
-  boolean announced() {
+  /**
+   * Returns whether each destination address has sent a packet, so that the controller knows it.
+   */
+  boolean hasAnnouncedAll() {
     return announced == order.length;
   }
 
@@ -92,17 +97,17 @@ final class LoadSwitch {
     if (!ready) {
       return;
     }
-    while (!announced() && fits()) {
+    while (!hasAnnouncedAll() && hasRoomForPacketIn()) {
       AddressPairs.write(pairs.announcement, out, order[announced++], xid++);
     }
     int window = options.floods() || stalled ? Integer.MAX_VALUE : options.window;
-    while (announced() && outstanding < window && fits()) {
+    while (hasAnnouncedAll() && outstanding < window && hasRoomForPacketIn()) {
       request(nowNanos);
     }
   }
 
-  private boolean fits() {
-    return out.remaining() >= pairs.request.length + RESERVE;
+  private boolean hasRoomForPacketIn() {
+    return out.remaining() >= pairs.request.length + RESERVED_REPLY_BYTES;
   }
 
   private void request(long nowNanos) {
@@ -153,11 +158,11 @@ final class LoadSwitch {
     switch (in.get(at + 1)) {
       case MessageType.FLOW_MOD -> {
         report.flowMods++;
-        answered(pairs.ofFlowMod(in, at, length), nowNanos);
+        answered(pairs.pairInFlowMod(in, at, length), nowNanos);
       }
       case MessageType.PACKET_OUT -> {
         report.packetOuts++;
-        answered(pairs.ofPacketOut(in, at, length), nowNanos);
+        answered(pairs.pairInPacketOut(in, at, length), nowNanos);
       }
       case MessageType.ERROR -> report.errors++;
       default -> out.put(reply(Unpooled.wrappedBuffer(in.slice(at, length))).nioBuffer());
@@ -199,6 +204,7 @@ final class LoadSwitch {
     ByteBuf reply = Unpooled.buffer();
     switch (MessageType.of(request)) {
       case MessageType.ECHO_REQUEST, MessageType.BARRIER_REQUEST ->
+          // The reply is a copy of the request, with the next message type.
           reply.writeBytes(request.slice()).setByte(1, request.getByte(1) + 1);
       case MessageType.FEATURES_REQUEST -> {
         List<Port> ports = version == OpenFlowVersion.OF_1_0 ? ports() : List.of();

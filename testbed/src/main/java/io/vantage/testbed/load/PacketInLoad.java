@@ -56,7 +56,7 @@ final class PacketInLoad {
       long start = System.nanoTime();
       loop(selector, options.seconds, true);
       report.seconds = (System.nanoTime() - start) / 1e9;
-      report.cpuTime = cpuTime().flatMap(now -> before.map(now::minus));
+      report.cpuTime = cpuTime().flatMap(after -> before.map(after::minus));
       report.residentMegabytes = options.pid.flatMap(PacketInLoad::residentMegabytes);
       return report;
     } finally {
@@ -86,18 +86,18 @@ final class PacketInLoad {
   /**
    * Serves the connections for the given time, or until one of them fails.
    *
-   * @param load whether to send packet-ins. If false, the method returns as soon as all switches
-   *     are ready.
+   * @param sendPacketIns whether to send packet-ins. If false, the method returns as soon as all
+   *     switches are ready.
    */
-  private void loop(Selector selector, double seconds, boolean load) throws IOException {
+  private void loop(Selector selector, double seconds, boolean sendPacketIns) throws IOException {
     long start = System.nanoTime();
     long lastSweep = start;
     while (System.nanoTime() - start < seconds * 1e9
         && report.failure.isEmpty()
-        && (load || !allReady())) {
+        && (sendPacketIns || !allReady())) {
       // Read the clock before polling, so that a pause of this thread does not count as loss.
       long now = System.nanoTime();
-      poll(selector, load);
+      poll(selector, sendPacketIns);
       if (now - lastSweep > LOST_AFTER_NANOS) {
         switches.forEach(s -> s.expire(now, LOST_AFTER_NANOS));
         lastSweep = now;
@@ -105,10 +105,10 @@ final class PacketInLoad {
     }
   }
 
-  private void poll(Selector selector, boolean load) throws IOException {
+  private void poll(Selector selector, boolean sendPacketIns) throws IOException {
     long now = System.nanoTime();
     for (LoadSwitch each : switches) {
-      if (load) {
+      if (sendPacketIns) {
         each.fill(now);
       }
       attempt(each, each::write);

@@ -31,8 +31,8 @@ public final class SimulatedReplica {
   private final Limits limits;
   private final Machine machine;
   private boolean started;
-  private ScheduledExecutorService wire;
-  private ScheduledExecutorService switches;
+  private ScheduledExecutorService networkThread;
+  private ScheduledExecutorService openflowThread;
   private List<ScheduledExecutorService> callers;
   private Transport.Endpoint endpoint;
   private Transport.Receiver inbox;
@@ -71,8 +71,8 @@ public final class SimulatedReplica {
    * @param failed is called if the replica fails to start, or if its disk fails
    */
   void run(Consumer<SimulatedReplica> created, Consumer<Throwable> failed) {
-    wire = thread("replica-net");
-    switches = thread("openflow");
+    networkThread = thread("replica-net");
+    openflowThread = thread("openflow");
     callers = Stream.generate(() -> thread("http")).limit(CALLERS).toList();
     Load.Probe load = () -> new Load(machine.utilisation(), machine.ownShare(), 0.1);
     try {
@@ -111,7 +111,7 @@ public final class SimulatedReplica {
 
   /** Returns the event loop on which the replica handles its switches. */
   public ScheduledExecutorService switchLoop() {
-    return switches;
+    return openflowThread;
   }
 
   /** Calls the API as one of the {@link #CALLERS} clients, which are numbered from 0. */
@@ -130,7 +130,7 @@ public final class SimulatedReplica {
   /** Notifies this replica that another process has exited, as a refused TCP connection would. */
   public void notifyExit(ReplicaId other) {
     if (inbox != null) {
-      wire.execute(() -> inbox.ended(other));
+      networkThread.execute(() -> inbox.ended(other));
     }
   }
 
@@ -145,7 +145,7 @@ public final class SimulatedReplica {
               Simulation here = Simulation.current().orElseThrow();
               here.trace(from, "sends", subject, Arrays.hashCode(payload));
               return CompletableFuture.supplyAsync(
-                      () -> receiver.receive(from, subject, payload), wire)
+                      () -> receiver.receive(from, subject, payload), networkThread)
                   .thenCompose(answer -> answer);
             });
     endpoint =
@@ -155,7 +155,7 @@ public final class SimulatedReplica {
               ReplicaId to, String subject, byte[] payload, Duration timeout) {
             return inner
                 .request(to, subject, payload, timeout)
-                .whenCompleteAsync((answer, error) -> {}, wire);
+                .whenCompleteAsync((answer, error) -> {}, networkThread);
           }
 
           @Override

@@ -20,7 +20,7 @@ public final class TaskCosts {
    */
   private static final Pattern KIND = Pattern.compile("[a-z]+(-[a-z]+(?=-|$))?");
 
-  private static final String OTHERS = "others";
+  private static final String DEFAULT_KIND = "others";
 
   /** Caches the costs by thread name, because they are needed for every task. */
   private static final Map<String, Long> BY_THREAD = new ConcurrentHashMap<>();
@@ -33,7 +33,7 @@ public final class TaskCosts {
         thread,
         each -> {
           String kind = kind(each);
-          return Long.parseLong(NANOS.getString(NANOS.containsKey(kind) ? kind : OTHERS));
+          return Long.parseLong(NANOS.getString(NANOS.containsKey(kind) ? kind : DEFAULT_KIND));
         });
   }
 
@@ -43,6 +43,6 @@ public final class TaskCosts {
    */
   public static String kind(String thread) {
     Matcher matcher = KIND.matcher(thread);
-    return matcher.lookingAt() ? matcher.group() : OTHERS;
+    return matcher.lookingAt() ? matcher.group() : DEFAULT_KIND;
   }
 }

@@ -22,9 +22,9 @@ import org.jgrapht.nio.graphml.SimpleGraphMLEventDrivenImporter;
 /**
  * Reads networks from GraphML files, as published by the Internet Topology Zoo.
  *
- * <p>The nodes become the switches s1, s2 and so on in document order, each with one host. A link
- * gets the delay of its length if both nodes have a Latitude and a Longitude. Other links have no
- * delay, which causes a warning.
+ * <p>The nodes become the switches s1, s2 and so on in document order, each with one host. A link's
+ * delay is computed from its length if both nodes have a Latitude and a Longitude. Other links have
+ * no delay, which causes a warning.
  */
 final class GraphMlTopology {
   private static final long MAX_BYTES = 32L << 20;
@@ -64,21 +64,21 @@ final class GraphMlTopology {
   private String text(Path path) {
     try {
       if (Files.isRegularFile(path) && Files.size(path) > MAX_BYTES) {
-        throw bad("is larger than " + (MAX_BYTES >> 20) + " MiB");
+        throw invalidFile("is larger than " + (MAX_BYTES >> 20) + " MiB");
       }
       return Files.readString(path);
     } catch (NoSuchFileException e) {
-      throw bad("does not exist");
+      throw invalidFile("does not exist");
     } catch (MalformedInputException e) {
-      throw bad("is not XML: its bytes are not UTF-8");
+      throw invalidFile("is not XML: its bytes are not UTF-8");
     } catch (IOException e) {
-      throw bad("cannot be read: " + e.getMessage());
+      throw invalidFile("cannot be read: " + e.getMessage());
     }
   }
 
   private void parse(String text) {
     if (!text.contains("<graphml")) {
-      throw bad("is not GraphML: no <graphml> element");
+      throw invalidFile("is not GraphML: no <graphml> element");
     }
     SimpleGraphMLEventDrivenImporter importer = new SimpleGraphMLEventDrivenImporter();
     importer.setSchemaValidation(false);
@@ -92,13 +92,13 @@ final class GraphMlTopology {
     try {
       importer.importInput(new StringReader(text));
     } catch (ImportException e) {
-      throw bad("is not XML: " + Optional.ofNullable(e.getCause()).orElse(e).getMessage());
+      throw invalidFile("is not XML: " + Optional.ofNullable(e.getCause()).orElse(e).getMessage());
     }
     if (nodes.isEmpty()) {
-      throw bad("has no nodes");
+      throw invalidFile("has no nodes");
     }
     if (nodes.size() > MAX_NODES) {
-      throw bad("has " + nodes.size() + " nodes; at most " + MAX_NODES + " are possible");
+      throw invalidFile("has " + nodes.size() + " nodes; at most " + MAX_NODES + " are possible");
     }
   }
 
@@ -142,7 +142,7 @@ final class GraphMlTopology {
 
   private long numberOf(String node, Map<String, Long> numbers) {
     return Optional.ofNullable(numbers.get(node))
-        .orElseThrow(() -> bad("has an edge to node '" + node + "', which does not exist"));
+        .orElseThrow(() -> invalidFile("has an edge to node '" + node + "', which does not exist"));
   }
 
   private Optional<Coordinates> coordinates(String node, Map<String, String> attributes) {
@@ -155,13 +155,14 @@ final class GraphMlTopology {
       return Optional.of(
           new Coordinates(Double.parseDouble(latitude), Double.parseDouble(longitude)));
     } catch (NumberFormatException e) {
-      throw bad("node " + node + ": '" + latitude + "', '" + longitude + "' are not degrees");
+      throw invalidFile(
+          "node " + node + ": '" + latitude + "', '" + longitude + "' are not degrees");
     } catch (IllegalArgumentException e) {
-      throw bad("node " + node + ": " + e.getMessage());
+      throw invalidFile("node " + node + ": " + e.getMessage());
     }
   }
 
-  private IllegalArgumentException bad(String what) {
+  private IllegalArgumentException invalidFile(String what) {
     return new IllegalArgumentException("topology file '" + file + "' " + what);
   }
 }

@@ -18,7 +18,8 @@ public final class Locations {
    * Returns the values by key. A key is {@code place.} followed by a datapath ID or the name of a
    * replica. Switches without coordinates are omitted.
    *
-   * @param replicas for r1, r2 and so on, the number of the switch next to it. It may be empty.
+   * @param replicas for r1, r2 and so on, the number of the switch at the replica's site. The array
+   *     may be empty.
    */
   public static Map<String, String> of(TopologySpec topology, int[] replicas) {
     Map<String, SwitchNode> nodes = new LinkedHashMap<>();

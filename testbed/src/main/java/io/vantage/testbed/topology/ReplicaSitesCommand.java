@@ -35,7 +35,7 @@ public abstract class ReplicaSitesCommand extends LocalCommand {
    *
    * @param replicas the number of replicas. If it is empty, the number of sites in {@code --at} is
    *     used, or else {@code defaultCount}.
-   * @throws IllegalArgumentException with a message that names the option and the rule
+   * @throws IllegalArgumentException if the number of replicas or a site is invalid
    */
   protected final int[] replicaSites(Sites sites, Optional<Integer> replicas, int defaultCount) {
     int count = replicas.orElse(at.isEmpty() ? defaultCount : at.size());

@@ -25,7 +25,9 @@ import org.jgrapht.graph.WeightedMultigraph;
  */
 public final class Sites {
   private static final double HOP_MILLIS = 0.05;
-  private static final int STARTS_TIMES_PAIRS = 1_000_000;
+
+  /** Limits the time of {@link #median}: (first sites tried) x (pairs of sites) is at most this. */
+  private static final int MAX_SEARCH_EFFORT = 1_000_000;
 
   private final TopologySpec topology;
   private final double[][] delays;
@@ -56,7 +58,8 @@ public final class Sites {
    * Returns the sites for the replicas: the named ones, or else the {@link #median}.
    *
    * @param at the names of the sites, or an empty list
-   * @throws IllegalArgumentException with a message that names the site and the rule
+   * @throws IllegalArgumentException if a name is unknown, ambiguous or repeated, or if the number
+   *     of names differs from the number of replicas
    */
   public int[] replicaSites(int replicas, List<String> at) {
     checkArgument(
@@ -103,13 +106,13 @@ public final class Sites {
    * Returns the k-median of the network: the sites that minimise the sum of the delays from every
    * switch to its nearest site.
    *
-   * <p>This is a heuristic. From each of many first sites, it adds the others greedily, and then
-   * swaps sites as long as that lowers the sum.
+   * <p>This is a heuristic. It tries many first sites. For each of them, it adds the other sites
+   * greedily, and then swaps sites as long as that lowers the sum.
    */
   public int[] median(int replicas) {
     checkArgument(
         replicas <= size(), "--replicas %s: %s has only %s switches", replicas, name(), size());
-    int starts = Math.max(1, Math.min(size(), STARTS_TIMES_PAIRS / (size() * size())));
+    int starts = Math.max(1, Math.min(size(), MAX_SEARCH_EFFORT / (size() * size())));
     int[] best = medianFrom(0, replicas);
     for (int start = 1; start < starts; start++) {
       int[] other = medianFrom(start * size() / starts, replicas);
@@ -137,6 +140,7 @@ public final class Sites {
     return chosen;
   }
 
+  /** Puts the best site at one index of {@code chosen}. Returns whether that site has changed. */
   private boolean improve(int[] chosen, int index, double cost) {
     int before = chosen[index];
     int best = before;

@@ -35,7 +35,7 @@ public final class Topologies {
    * single,4}, or for the path of a GraphML file, alone or after {@code zoo,}. Omitted numbers have
    * Mininet's defaults.
    *
-   * @throws IllegalArgumentException with a message that names the input and the rule
+   * @throws IllegalArgumentException if the text does not describe a valid topology
    */
   public static TopologySpec of(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
@@ -56,14 +56,15 @@ public final class Topologies {
       case "abilene" -> GraphMlTopology.builtIn("abilene");
       case "internet2" -> GraphMlTopology.builtIn("internet2");
       case "minimal" -> single(2);
-      case "single" -> single(next("k", 2, 1, MAX_NODES / 2));
-      case "linear" -> linear(next("k", 2, 1, MAX_NODES / 2));
-      case "ring" -> ring(next("n", 6, 3, MAX_NODES / 2));
-      case "fattree" -> fatTree(next("k", 4, 2, 24));
-      case "tree" -> tree(next("depth", 1, 1, MAX_NODES), next("fanout", 2, 1, MAX_NODES));
+      case "single" -> single(nextNumber("k", 2, 1, MAX_NODES / 2));
+      case "linear" -> linear(nextNumber("k", 2, 1, MAX_NODES / 2));
+      case "ring" -> ring(nextNumber("n", 6, 3, MAX_NODES / 2));
+      case "fattree" -> fatTree(nextNumber("k", 4, 2, 24));
+      case "tree" ->
+          tree(nextNumber("depth", 1, 1, MAX_NODES), nextNumber("fanout", 2, 1, MAX_NODES));
       case "torus" -> torus();
       default ->
-          throw bad(
+          throw invalid(
               "must be single,N linear,N ring,N tree,DEPTH,FANOUT fattree,K torus,X,Y"
                   + " abilene internet2 or the path of a GraphML file");
     };
@@ -71,12 +72,12 @@ public final class Topologies {
 
   private void checkSize(double nodes) {
     if (nodes > MAX_NODES) {
-      throw bad("has more than " + MAX_NODES + " switches and hosts");
+      throw invalid("has more than " + MAX_NODES + " switches and hosts");
     }
   }
 
   /** Returns the next number, by its key or by its position, or the default if it is omitted. */
-  private int next(String key, int defaultValue, int min, int max) {
+  private int nextNumber(String key, int defaultValue, int min, int max) {
     String word =
         words.stream()
             .filter(each -> each.startsWith(key + "="))
@@ -87,21 +88,21 @@ public final class Topologies {
     String given = word.substring(word.indexOf('=') + 1);
     Integer value = Ints.tryParse(given);
     if (value == null) {
-      throw bad("'" + given + "' is not a whole number");
+      throw invalid("'" + given + "' is not a whole number");
     } else if (value < min || value > max) {
-      throw bad(key + " must be from " + min + " to " + max + ", got " + value);
+      throw invalid(key + " must be from " + min + " to " + max + ", got " + value);
     }
     return value;
   }
 
   private void requireNoMore() {
     if (!words.isEmpty()) {
-      throw bad("unknown argument '" + words.get(0).replaceFirst("=.*", "") + "'");
+      throw invalid("unknown argument '" + words.get(0).replaceFirst("=.*", "") + "'");
     }
   }
 
-  private IllegalArgumentException bad(String rule) {
-    return new IllegalArgumentException("topology '" + text + "': " + rule);
+  private IllegalArgumentException invalid(String problem) {
+    return new IllegalArgumentException("topology '" + text + "': " + problem);
   }
 
   // ---- networks
@@ -109,7 +110,7 @@ public final class Topologies {
   /** Returns one switch with n hosts. */
   private static TopologySpec single(int n) {
     TopologyBuilder b = new TopologyBuilder("single," + n);
-    grow(1, n, b);
+    addSubtree(1, n, b);
     return b.build();
   }
 
@@ -144,8 +145,8 @@ public final class Topologies {
    * I + J. Every switch has one host, at port 1.
    */
   private TopologySpec torus() {
-    int x = next("x", 3, 3, MAX_TORUS_SIDE);
-    int y = next("y", x, 3, MAX_TORUS_SIDE);
+    int x = nextNumber("x", 3, 3, MAX_TORUS_SIDE);
+    int y = nextNumber("y", x, 3, MAX_TORUS_SIDE);
     checkSize(2.0 * x * y);
     TopologyBuilder b = new TopologyBuilder("torus," + x + "," + y);
     for (int i = 0; i < x; i++) {
@@ -171,15 +172,15 @@ public final class Topologies {
   private TopologySpec tree(int depth, int fanout) {
     checkSize(fanout == 1 ? depth + 1.0 : (Math.pow(fanout, depth + 1.0) - 1) / (fanout - 1.0));
     TopologyBuilder b = new TopologyBuilder("tree," + depth + "," + fanout);
-    grow(depth, fanout, b);
+    addSubtree(depth, fanout, b);
     return b.build();
   }
 
-  private static long grow(int depth, int fanout, TopologyBuilder b) {
+  private static long addSubtree(int depth, int fanout, TopologyBuilder b) {
     long node = b.addSwitch();
     for (int i = 0; i < fanout; i++) {
       if (depth > 1) {
-        b.addLink(node, grow(depth - 1, fanout, b));
+        b.addLink(node, addSubtree(depth - 1, fanout, b));
       } else {
         b.addHost(node);
       }
@@ -194,7 +195,7 @@ public final class Topologies {
    */
   private TopologySpec fatTree(int k) {
     if (k % 2 != 0) {
-      throw bad("k must be even");
+      throw invalid("k must be even");
     }
     checkSize(5.0 * k * k / 4 + k * k * k / 4.0);
     TopologyBuilder b = new TopologyBuilder("fattree," + k);

@@ -9,6 +9,7 @@ import java.util.Optional;
 
 /** Builds a topology from nodes and links, and numbers the ports as Mininet does. */
 final class TopologyBuilder {
+  /** The address 10.0.0.0 as a number. */
   private static final int NETWORK = 10 << 24;
 
   private final String name;

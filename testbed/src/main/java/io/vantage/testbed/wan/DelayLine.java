@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Delays one direction of a relayed connection. It buffers what it reads from one channel until
- * that is due at the other, and keeps the order.
+ * Delays one direction of a relayed connection. It reads data from one channel, buffers it until
+ * its delay has passed, and writes it to the other channel in the same order.
  *
  * <p>The buffer is limited. When it is full, or while the path is cut, the sender has to wait. All
  * state is confined to the event loop that both channels share.
@@ -41,8 +41,8 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   DelayLine opposite;
 
   private long bufferedBytes;
-  private long lineFreeNanos = System.nanoTime();
-  private long lastDueNanos = lineFreeNanos;
+  private long transmissionEndNanos = System.nanoTime();
+  private long lastDueNanos = transmissionEndNanos;
   private boolean waiting;
 
   /**
@@ -90,11 +90,14 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   }
 
   private void enqueue(ByteBuf bytes) {
-    Wan.Conditions now = conditions.get();
-    double sending = bytes.readableBytes() / now.bytesPerSecond() * TimeUnit.SECONDS.toNanos(1);
-    lineFreeNanos = later(System.nanoTime(), lineFreeNanos) + (long) sending;
+    Wan.Conditions current = conditions.get();
+    double transmissionNanos =
+        bytes.readableBytes() / current.bytesPerSecond() * TimeUnit.SECONDS.toNanos(1);
+    transmissionEndNanos =
+        later(System.nanoTime(), transmissionEndNanos) + (long) transmissionNanos;
     lastDueNanos =
-        later(lastDueNanos, lineFreeNanos + Math.max(0, now.delayNanos() - WAKE_UP_NANOS));
+        later(
+            lastDueNanos, transmissionEndNanos + Math.max(0, current.delayNanos() - WAKE_UP_NANOS));
     buffer.add(new Chunk(lastDueNanos, bytes));
     deliver();
   }
@@ -154,7 +157,7 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
     bufferedBytes = 0;
   }
 
-  /** Resumes the opposite line, which writes to this line's channel. */
+  /** Resumes the opposite direction, because it writes to the channel that has become writable. */
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     opposite.deliver();

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Relays TCP connections with the delays of a {@link Wan}. A route listens only while its target
- * listens, so that connections to a stopped replica are refused, as on a real network.
+ * Relays TCP connections with the delays of a {@link Wan}. The relay accepts connections for a
+ * target only while that target is listening itself, so that connections to a stopped replica are
+ * refused, as on a real network.
  */
 public final class TcpRelay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TcpRelay.class);
@@ -83,8 +84,8 @@ public final class TcpRelay implements AutoCloseable {
   }
 
   /**
-   * Fails at once if an address is in use, because the relay could later only retry in the
-   * background.
+   * Fails at once if an address is in use. Later, such an error could only be logged, because the
+   * relay binds its addresses in the background.
    */
   private static void requireFree(Route route) {
     try (ServerSocket probe = new ServerSocket()) {
@@ -116,7 +117,9 @@ public final class TcpRelay implements AutoCloseable {
         .bind(route.listen);
   }
 
-  /** Returns a bootstrap for connections that do not read until they are told to. */
+  /**
+   * Returns a bootstrap for connections that do not read until their {@link DelayLine} is opened.
+   */
   private static Bootstrap connector(EventLoop loop) {
     return new Bootstrap()
         .group(loop)
@@ -174,7 +177,7 @@ public final class TcpRelay implements AutoCloseable {
     private final List<Route> routes = new ArrayList<>();
     private final List<Channel> listening = new ArrayList<>();
     private boolean probing;
-    private boolean present;
+    private boolean isTargetListening;
 
     Target(InetSocketAddress address, EventLoop loop) {
       this.address = address;
@@ -205,11 +208,11 @@ public final class TcpRelay implements AutoCloseable {
       if (loop.isShuttingDown()) {
         return;
       }
-      if (done.isSuccess() && !present) {
-        present = true;
+      if (done.isSuccess() && !isTargetListening) {
+        isTargetListening = true;
         routes.forEach(this::open);
       } else if (!done.isSuccess()) {
-        present = false;
+        isTargetListening = false;
         listening.forEach(Channel::close);
         listening.clear();
         loop.schedule(this::probe, PROBE_MILLIS, TimeUnit.MILLISECONDS);
@@ -217,13 +220,13 @@ public final class TcpRelay implements AutoCloseable {
     }
 
     private void open(Route route) {
-      if (present) {
+      if (isTargetListening) {
         bind(route).addListener((ChannelFuture bound) -> loop.execute(() -> opened(route, bound)));
       }
     }
 
     private void opened(Route route, ChannelFuture bound) {
-      if (bound.isSuccess() && present) {
+      if (bound.isSuccess() && isTargetListening) {
         listening.add(bound.channel());
       } else if (bound.isSuccess()) {
         bound.channel().close();

@@ -38,8 +38,8 @@ public final class Wan {
   record Disturbance(double extraMillis, boolean cut, double megabitsPerSecond) {
     static final Disturbance NONE = new Disturbance(0, false, 0);
 
-    Disturbance withCut(boolean now) {
-      return new Disturbance(extraMillis, now, megabitsPerSecond);
+    Disturbance withCut(boolean isCut) {
+      return new Disturbance(extraMillis, isCut, megabitsPerSecond);
     }
   }
 

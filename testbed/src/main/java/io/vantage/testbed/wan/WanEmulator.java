@@ -27,7 +27,10 @@ import java.util.stream.Stream;
  * topology. Each replica is at the site of a switch, and messages take the shortest path.
  */
 public final class WanEmulator implements WanApi, AutoCloseable {
-  /** The web UI of a local replica may show and change the delays. */
+  /**
+   * The origins that may call the API from a browser. The web UI of a local replica may show and
+   * change the delays.
+   */
   private static final Pattern LOCAL_WEB_UI =
       Pattern.compile("http://(localhost|127(\\.[0-9]+){3}):" + LocalReplica.HTTP_PORT);
 
@@ -122,7 +125,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
 
   /** Returns the addresses at which a switch reaches the replicas, in the order of the replicas. */
   public List<InetSocketAddress> controllers(SwitchNode sw) {
-    int from = end(name(sw));
+    int from = endpointNumber(name(sw));
     return IntStream.range(0, replicaSites.length).mapToObj(to -> address(from, to)).toList();
   }
 
@@ -130,21 +133,21 @@ public final class WanEmulator implements WanApi, AutoCloseable {
 
   @Override
   public synchronized WanStatus changeEndpoint(String name, WanChange change) {
-    int end = end(name);
+    int end = endpointNumber(name);
     checkField(change.mbps().isEmpty(), "mbps", "applies only to a path");
     if (change.extraMs().isPresent() && !wan.isReplica(end)) {
       throw ApiException.badRequest(
           "extraMs", "applies to replicas only; for a switch, name a path");
     }
     change.extraMs().ifPresent(millis -> wan.delay(end, millis));
-    change.cut().ifPresent(now -> wan.cut(end, now));
+    change.cut().ifPresent(isCut -> wan.cut(end, isCut));
     return status();
   }
 
   @Override
   public synchronized WanStatus changePath(String a, String b, WanChange change) {
-    int from = end(a);
-    int to = end(b);
+    int from = endpointNumber(a);
+    int to = endpointNumber(b);
     if (from == to || !(wan.isReplica(from) || wan.isReplica(to))) {
       throw ApiException.badRequest(
           "path",
@@ -169,7 +172,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
   }
 
   /** Returns the number of the endpoint with this replica ID or datapath ID. */
-  private int end(String name) {
+  private int endpointNumber(String name) {
     int end = names.indexOf(name);
     try {
       end = end < 0 ? names.indexOf(DatapathId.parse(name).toString()) : end;
@@ -202,14 +205,14 @@ public final class WanEmulator implements WanApi, AutoCloseable {
     }
     paths.addAll(toSwitches);
     List<WanSwitch> switches = new ArrayList<>();
-    for (int dpid = replicas; dpid < names.size(); dpid++) {
-      int end = dpid;
+    for (int endpoint = replicas; endpoint < names.size(); endpoint++) {
+      int end = endpoint;
       List<Double> rtts = IntStream.range(0, replicas).mapToObj(r -> rttMillis(end, r)).toList();
-      String site = sites.label(dpid - replicas);
-      Optional<Coordinates> at = sites.topology().switches().get(dpid - replicas).coordinates();
+      String site = sites.label(endpoint - replicas);
+      Optional<Coordinates> at = sites.topology().switches().get(endpoint - replicas).coordinates();
       switches.add(
           new WanSwitch(
-              names.get(dpid),
+              names.get(endpoint),
               site,
               at.map(Coordinates::latitude),
               at.map(Coordinates::longitude),

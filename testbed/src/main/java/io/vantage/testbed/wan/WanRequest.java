@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
  * response.
  */
 final class WanRequest {
-  private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -59,7 +59,7 @@ final class WanRequest {
   /** Sends a request and prints the response, which is always the status of the whole network. */
   void send(Function<WanApi, WanStatus> request) {
     try {
-      print(request.apply(new ApiClient(List.of(url), DEADLINE).of(WanApi.class)));
+      print(request.apply(new ApiClient(List.of(url), TIMEOUT).of(WanApi.class)));
     } catch (ApiException e) {
       throw e.status() == ApiException.UNAVAILABLE
           ? ApiException.unavailable(

@@ -38,12 +38,10 @@ public final class Datapath {
   public interface Outlet {
     void transmit(int port, Frame frame);
 
-    /** Receives a packet-in, with the cookie of its rule on the switch. */
+    /** Receives a packet-in, whose cookie is that of the flow rule that matched. */
     void packetIn(PacketIn packet);
 
-    /**
-     * Receives the removal of a rule, if the rule was added with a request for this notification.
-     */
+    /** Called when a rule has been removed, if its flow-mod asked for a flow-removed message. */
     void flowRemoved(FlowRemoved removed);
   }
 
@@ -89,7 +87,7 @@ public final class Datapath {
   }
 
   /** Brings a port up or down, and returns it. */
-  public Port setUp(int number, boolean up) {
+  public Port setPortState(int number, boolean up) {
     CountedPort old = countedPorts.get(number);
     Port port = new Port(dpid, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
     countedPorts.put(number, new CountedPort(port, old.received, old.sent));
@@ -108,8 +106,9 @@ public final class Datapath {
   }
 
   /**
-   * Gives the pipeline access to the switch while it processes one frame. All copies of the frame
-   * share its hop limits.
+   * Gives the pipeline access to the switch while it processes one frame. Each copy that the
+   * pipeline sends inherits the counters of the original {@link Frame}, which stop forwarding
+   * loops.
    */
   private final class FrameContext implements Pipeline.Tables {
     private final Frame original;
@@ -164,7 +163,7 @@ public final class Datapath {
     if (message instanceof SwitchMessage.FlowMod mod) {
       change(mod);
     } else if (message instanceof SwitchMessage.PacketOut out) {
-      check(out.actions(), true);
+      check(out.actions(), /* packetOut= */ true);
       new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
           .apply(out.actions());
     } else if (message instanceof SwitchMessage.ClearCookies clear) {
@@ -190,8 +189,8 @@ public final class Datapath {
 
   private void change(SwitchMessage.FlowMod mod) {
     FlowRule rule = mod.rule();
-    int last = Math.max(rule.table(), rule.gotoTable().orElse(0));
-    check(last < tables.size(), "OFPFMFC_BAD_TABLE_ID");
+    int highestTable = Math.max(rule.table(), rule.gotoTable().orElse(0));
+    check(highestTable < tables.size(), "OFPFMFC_BAD_TABLE_ID");
     if (mod.command() == SwitchMessage.FlowMod.Command.DELETE) {
       tables
           .get(rule.table())
@@ -200,7 +199,7 @@ public final class Datapath {
       return;
     }
     rule.meter().ifPresent(meter -> check(meters.containsKey(meter), "OFPMMFC_UNKNOWN_METER"));
-    check(rule.actions(), false);
+    check(rule.actions(), /* packetOut= */ false);
     rule.actions().forEach(action -> checkField(action, rule.match()));
     tables.get(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
   }
@@ -208,14 +207,14 @@ public final class Datapath {
   private void check(List<Action> actions, boolean packetOut) {
     for (Action action : actions) {
       if (action instanceof Action.Output output) {
-        check(isKnown(output.port(), packetOut), "OFPBAC_BAD_OUT_PORT");
+        check(isValidOutputPort(output.port(), packetOut), "OFPBAC_BAD_OUT_PORT");
       } else if (action instanceof Action.ToGroup to) {
         check(groups.has(to.group()), "OFPBAC_BAD_OUT_GROUP");
       }
     }
   }
 
-  private static boolean isKnown(int port, boolean packetOut) {
+  private static boolean isValidOutputPort(int port, boolean packetOut) {
     return switch (port) {
       case 0, PortNumbers.NORMAL, PortNumbers.ANY -> false;
       case PortNumbers.TABLE -> packetOut;
@@ -224,7 +223,8 @@ public final class Datapath {
   }
 
   /**
-   * Checks that the match guarantees the field that an action sets (OpenFlow 1.3, section A.2.5).
+   * Checks that a rule that sets a field matches only packets that have this field (OpenFlow 1.3,
+   * section A.2.5).
    */
   private static void checkField(Action action, Match match) {
     if (action instanceof Action.SetField set) {
@@ -259,7 +259,7 @@ public final class Datapath {
       return;
     }
     long now = clock.getAsLong();
-    removeIf(each -> each.isTooOld(now), FlowRemoved.Reason.HARD_TIMEOUT);
+    removeIf(each -> each.hasReachedHardTimeout(now), FlowRemoved.Reason.HARD_TIMEOUT);
     removeIf(each -> each.isIdle(now), FlowRemoved.Reason.IDLE_TIMEOUT);
   }
 

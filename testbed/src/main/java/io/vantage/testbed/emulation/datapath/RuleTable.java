@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * A flow table that uses tuple space search. Rules with the same priority and the same match masks
- * share a hash table, so one probe covers all of them.
+ * share a hash table, so one lookup checks all of them.
  */
 final class RuleTable {
   /** The subtables, with the highest priority first. */
@@ -67,16 +67,16 @@ final class RuleTable {
   }
 
   private Subtable subtableOf(FlowRule rule) {
-    List<FieldMask> parts =
+    List<FieldMask> masks =
         rule.match().fields().stream()
             .map(each -> new FieldMask(each.field(), each.highMask(), each.mask()))
             .toList();
     for (Subtable subtable : subtables) {
-      if (subtable.priority == rule.priority() && subtable.parts.equals(parts)) {
+      if (subtable.priority == rule.priority() && subtable.masks.equals(masks)) {
         return subtable;
       }
     }
-    Subtable added = new Subtable(rule.priority(), parts, new HashMap<>());
+    Subtable added = new Subtable(rule.priority(), masks, new HashMap<>());
     subtables.add(added);
     subtables.sort(Comparator.comparingInt(Subtable::priority).reversed());
     return added;
@@ -94,14 +94,14 @@ final class RuleTable {
   private record FieldMask(Field field, long highMask, long mask) {}
 
   /** The rules with the same priority and the same masks, indexed by their match values. */
-  private record Subtable(int priority, List<FieldMask> parts, Map<List<Long>, Entry> rules) {
+  private record Subtable(int priority, List<FieldMask> masks, Map<List<Long>, Entry> rules) {
     /**
      * Returns the masked field values of a packet, or empty if the packet lacks one of the fields.
      */
     Optional<List<Long>> values(PacketFields packet) {
-      long[] values = new long[2 * parts.size()];
-      for (int i = 0; i < parts.size(); i++) {
-        FieldMask part = parts.get(i);
+      long[] values = new long[2 * masks.size()];
+      for (int i = 0; i < masks.size(); i++) {
+        FieldMask part = masks.get(i);
         if (!packet.has(part.field)) {
           return Optional.empty();
         }
@@ -137,7 +137,7 @@ final class RuleTable {
       usedNanos = nowNanos;
     }
 
-    boolean isTooOld(long nowNanos) {
+    boolean hasReachedHardTimeout(long nowNanos) {
       return isOver(rule.hardTimeoutSeconds(), addedNanos, nowNanos);
     }
 
