@@ -50,29 +50,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica without its servers: switches and users cannot connect to it directly. Simulations thus
- * run the same parts in the same order as a process. Start and close once.
+ * Wires up all parts of a replica except its servers, which {@link ReplicaServer} adds. Simulations
+ * use this class directly, so they run the same parts in the same order as a real process.
+ *
+ * <p>Start and close an instance only once.
  */
 public final class Controller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
 
   /**
-   * The environment of a replica.
+   * The dependencies that differ between a real replica and a simulated one.
    *
    * @param transport carries messages between replicas
    * @param load measures the load of this replica
-   * @param limits of the logs
-   * @param diskFailed ends the process immediately
+   * @param limits the size limits of the Raft logs
+   * @param diskFailed called when the disk fails. It must end the process immediately.
    */
   public record Environment(
       Transport transport, Load.Probe load, Limits limits, Consumer<Throwable> diskFailed) {
     static Environment real(PeerTls tls) {
       return new Environment(
-          new TcpTransport(tls), new MachineLoad(), Limits.defaults(), Environment::end);
+          new TcpTransport(tls), new MachineLoad(), Limits.defaults(), Environment::halt);
     }
 
-    /** Exits without another message or write; a restarted replica continues from its log. */
-    private static void end(Throwable failure) {
+    /**
+     * Halts the process, so that it sends and writes nothing more. After a restart, the replica
+     * continues from its log.
+     */
+    private static void halt(Throwable failure) {
       String cause = Throwables.getRootCause(failure).toString();
       LOG.error(
           "the disk has failed, is full or is gone; stopping this replica: {}", cause, failure);
@@ -91,7 +96,7 @@ public final class Controller implements AutoCloseable {
 
   private final ReplicaSettings settings;
   private final Cluster cluster;
-  private final Network outside;
+  private final Network externalNetwork;
   final LinkDiscovery discovery;
   final Paths paths;
   final RecentEvents events;
@@ -107,7 +112,7 @@ public final class Controller implements AutoCloseable {
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
 
   /**
-   * Connects the parts without starting them.
+   * Creates the parts of the replica, but does not start them.
    *
    * @throws IllegalStateException if the data directory cannot be used
    */
@@ -117,7 +122,8 @@ public final class Controller implements AutoCloseable {
         new ClusterSettings(
             settings.replica(),
             settings.members(),
-            settings.joins() || Restart.ofThisProcess().count() > 0, // its disk may be empty now
+            // After a restart, the disk may be empty, so the replica must not form a new cluster.
+            settings.joins() || Restart.ofThisProcess().count() > 0,
             settings.partitions(),
             settings.dataDirectory(),
             settings.timing(),
@@ -127,8 +133,8 @@ public final class Controller implements AutoCloseable {
     RequestCounters traffic = new RequestCounters();
     this.cluster = openCluster(membership, environment, id -> traffic.counted(id, view.open(id)));
     events.follow(cluster);
-    Network plain = new ReplicatedNetwork(cluster, view);
-    Network network = traffic.fromInside(plain, cluster);
+    Network uncounted = new ReplicatedNetwork(cluster, view);
+    Network network = traffic.fromInside(uncounted, cluster);
     Clock clock = Clock.systemUTC();
     SecureRandom random = new SecureRandom();
     this.discovery = new LinkDiscovery(network, clock, random, settings.probeInterval());
@@ -156,12 +162,12 @@ public final class Controller implements AutoCloseable {
             name -> apps().strategy(name, settings.seer().vantage()));
     southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
-    this.drain = new Drain(cluster, plain, settings.seer().transferTimeout());
-    this.outside = traffic.fromOutside(plain, cluster);
+    this.drain = new Drain(cluster, uncounted, settings.seer().transferTimeout());
+    this.externalNetwork = traffic.fromOutside(uncounted, cluster);
     this.apps =
         new AppControl(
             cluster,
-            outside,
+            externalNetwork,
             dispatcher.apps(),
             BuiltInApps.running(settings.apps()),
             settings.dataDirectory().resolve("apps"),
@@ -169,7 +175,7 @@ public final class Controller implements AutoCloseable {
     this.backups =
         new Backups(
             cluster,
-            plain,
+            uncounted,
             view,
             apps,
             settings.assignment(),
@@ -203,7 +209,7 @@ public final class Controller implements AutoCloseable {
         BuiltInApps.running(settings.apps()).stream().map(BuiltInApps::create).toList());
     apps.start(joined);
     drainTimer.every(Drain.INTERVAL, () -> drain.reconcile(joined.isDone()));
-    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, outside.view())::check);
+    upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, externalNetwork.view())::check);
     return joined;
   }
 
@@ -211,9 +217,12 @@ public final class Controller implements AutoCloseable {
     return cluster;
   }
 
-  /** Returns the network for requests from outside, which count as user traffic. */
+  /**
+   * Returns the network for API clients and installed apps. SEER counts their requests as external
+   * traffic.
+   */
   public Network network() {
-    return outside;
+    return externalNetwork;
   }
 
   /** Returns the part that handles switches. */
@@ -237,21 +246,26 @@ public final class Controller implements AutoCloseable {
     return seer;
   }
 
-  /** Stops all parts, outermost first; takes a few seconds at most. */
+  /**
+   * Stops all parts, each before the parts that it depends on. This takes a few seconds at most.
+   */
   @Override
   public void close() {
-    closing("SEER", seer::close);
-    closing("switch moves", moves::close);
-    closing("the upgrade", upgradeTimer::end);
-    closing("the drain", drainTimer::end);
-    closing("the southbound", southbound::close);
-    closing("app control", apps::close);
-    closing("the apps", dispatcher::close);
-    closing("the cluster", cluster::close);
+    closeAndLogFailure("SEER", seer::close);
+    closeAndLogFailure("switch moves", moves::close);
+    closeAndLogFailure("the upgrade", upgradeTimer::end);
+    closeAndLogFailure("the drain", drainTimer::end);
+    closeAndLogFailure("the southbound", southbound::close);
+    closeAndLogFailure("app control", apps::close);
+    closeAndLogFailure("the apps", dispatcher::close);
+    closeAndLogFailure("the cluster", cluster::close);
     timers.shutdownNow();
   }
 
-  static void closing(String what, Runnable step) {
+  /**
+   * Runs one step of a shutdown. A failure is only logged, so that the remaining steps still run.
+   */
+  static void closeAndLogFailure(String what, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {

@@ -54,20 +54,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica with its OpenFlow server and REST API. Start and close once; {@link #health} is
- * thread-safe.
+ * A complete replica: a {@link Controller} together with the OpenFlow server and the REST API.
+ *
+ * <p>Start and close an instance only once. Any thread may call {@link #health}.
  */
 public final class ReplicaServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaServer.class);
   private static final int REFRESH_SECONDS = 2;
   private static final int RESTORE_POLL_MILLIS = 100;
-  private static final Duration STOP_DEADLINE = Duration.ofSeconds(15);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
   private final ReplicaSettings settings;
 
   private final Identity identity;
   private final Optional<Reloading<SslContext>> switchTls;
-  private final ScheduledExecutorService files = Async.thread("credentials");
+  private final ScheduledExecutorService scheduler = Async.thread("credentials");
   private final Controller controller;
   private final OpenFlowServer switches;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -75,7 +76,7 @@ public final class ReplicaServer implements AutoCloseable {
   private volatile Optional<RestServer> rest = Optional.empty();
 
   /**
-   * Connects the parts of a node without starting them.
+   * Creates the parts of the replica, but does not start them.
    *
    * @throws IllegalStateException if the data directory or a certificate cannot be used
    */
@@ -84,11 +85,11 @@ public final class ReplicaServer implements AutoCloseable {
     PeerTls peerTls = new PeerTls();
     this.identity = identity(settings, peerTls);
     this.switchTls = settings.openflow().tls().map(ReplicaServer::switchTls);
-    OpenFlowSettings listening = openflow();
+    OpenFlowSettings openflowSettings = openflow();
     this.controller = new Controller(settings, Controller.Environment.real(peerTls));
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
-    this.switches = new OpenFlowServer(listening, southbound);
+    this.switches = new OpenFlowServer(openflowSettings, southbound);
     southbound.setRelays(
         new ConnectionRelays(
             switches,
@@ -139,9 +140,9 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   /**
-   * Checks the files that the settings name, without starting anything.
+   * Checks the certificate and key files in the settings, without starting anything.
    *
-   * @throws IllegalStateException if one is missing or faulty
+   * @throws IllegalStateException if a file is missing or invalid
    */
   public static void check(ReplicaSettings settings) {
     if (settings.credentials().isPresent()) {
@@ -163,13 +164,13 @@ public final class ReplicaServer implements AutoCloseable {
     try {
       return new Reloading<>(
           Stream.concat(Stream.of(tls.certificate(), tls.key()), tls.trusted().stream()).toList(),
-          () -> context(tls));
+          () -> sslContext(tls));
     } catch (IOException e) {
       throw new IllegalStateException("openflow.tls: " + e.getMessage(), e);
     }
   }
 
-  private static SslContext context(TlsSettings tls) throws IOException {
+  private static SslContext sslContext(TlsSettings tls) throws IOException {
     List<X509Certificate> chain = Pem.certificates(tls.certificate());
     SslContextBuilder builder =
         SslContextBuilder.forServer(Pem.key(tls.key(), chain.get(0)), chain);
@@ -190,47 +191,47 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   private SwitchConnectivity connectivity(DatapathId dpid) {
-    Reachability reach = controller.southbound().reachability();
+    Reachability reachability = controller.southbound().reachability();
     return new SwitchConnectivity(
-        reach.live(dpid),
-        reach.lost(dpid),
-        reach.relay(dpid),
+        reachability.live(dpid),
+        reachability.lost(dpid),
+        reachability.relay(dpid),
         controller.southbound().duplicates.alarm(dpid));
   }
 
   /**
-   * Runs a node until the process receives a stop signal.
+   * Runs a replica until the process receives a stop signal.
    *
-   * @param started called once the node listens
-   * @throws IllegalStateException if it cannot start
+   * @param started called as soon as the replica is listening
+   * @throws IllegalStateException if the replica cannot start
    */
   public static void run(ReplicaSettings settings, Consumer<ReplicaServer> started)
       throws InterruptedException {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> LOG.error("thread {} failed", thread.getName(), failure));
     Restart.ofThisProcess().awaitDisk(settings.dataDirectory());
-    ReplicaServer node = new ReplicaServer(settings);
-    Runtime.getRuntime().addShutdownHook(new Thread(node::stop, "stop"));
-    node.start();
-    started.accept(node);
+    ReplicaServer server = new ReplicaServer(settings);
+    Runtime.getRuntime().addShutdownHook(new Thread(server::stop, "stop"));
+    server.start();
+    started.accept(server);
     new CountDownLatch(1).await();
   }
 
-  /** Closes the node, or gives up after a while so that the process can end. */
+  /** Closes the replica. Gives up after {@link #STOP_TIMEOUT}, so that the process can exit. */
   private void stop() {
-    Thread closing = Async.daemon("stop-node", this::close);
-    closing.start();
-    Uninterruptibles.joinUninterruptibly(closing, STOP_DEADLINE);
-    if (closing.isAlive()) {
-      LOG.error("the node did not stop within {} s", STOP_DEADLINE.toSeconds());
+    Thread closer = Async.daemon("stop-replica", this::close);
+    closer.start();
+    Uninterruptibles.joinUninterruptibly(closer, STOP_TIMEOUT);
+    if (closer.isAlive()) {
+      LOG.error("the replica did not stop within {} s", STOP_TIMEOUT.toSeconds());
     }
   }
 
   /**
    * Starts listening and joins the cluster. Returns before the replica is {@link #ready}.
    *
-   * @throws IllegalStateException if an address cannot be bound; the caller must then close the
-   *     node
+   * @throws IllegalStateException if an address cannot be bound. The caller must then close this
+   *     object.
    */
   public void start() {
     LOG.info(
@@ -240,16 +241,16 @@ public final class ReplicaServer implements AutoCloseable {
         controller.cluster().partitions().size() - 1,
         settings.dataDirectory());
     try {
-      controller.start().whenComplete(this::joined);
+      controller.start().whenComplete(this::onJoined);
       if (settings.openflow().awaitsRestore()) {
         LOG.info(
             "openflow.await-restore is set, so switches are accepted only after 'vantage restore'");
-        files.execute(this::listenOnceRestored);
+        scheduler.execute(this::listenAfterRestore);
       } else {
         openflowAddress = Optional.of(switches.start());
       }
       rest = Optional.of(startRestServer());
-      files.scheduleWithFixedDelay(
+      scheduler.scheduleWithFixedDelay(
           this::refreshCredentials, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
     } catch (CompletionException | UncheckedIOException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -262,9 +263,9 @@ public final class ReplicaServer implements AutoCloseable {
         && !controller.network().view().configuration().containsKey(Backups.RESTORED_KEY);
   }
 
-  private void listenOnceRestored() {
+  private void listenAfterRestore() {
     if (awaitsRestore()) {
-      files.schedule(this::listenOnceRestored, RESTORE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      scheduler.schedule(this::listenAfterRestore, RESTORE_POLL_MILLIS, TimeUnit.MILLISECONDS);
       return;
     }
     try {
@@ -274,7 +275,7 @@ public final class ReplicaServer implements AutoCloseable {
     }
   }
 
-  private void joined(Void unused, Throwable failure) {
+  private void onJoined(Void unused, Throwable failure) {
     if (failure == null) {
       LOG.info("every partition has a leader, and this replica is up to date");
       ready.complete(null);
@@ -288,7 +289,10 @@ public final class ReplicaServer implements AutoCloseable {
     return Health.of(controller.cluster(), openflowAddress.isPresent() || awaitsRestore());
   }
 
-  /** Completes when every partition has a leader and this replica is up to date. */
+  /**
+   * Returns a future that completes when every partition has a leader and this replica is up to
+   * date.
+   */
   public CompletableFuture<Void> ready() {
     return ready;
   }
@@ -297,31 +301,37 @@ public final class ReplicaServer implements AutoCloseable {
     return controller.network().view().topology();
   }
 
-  /** Returns whether discovery knows of every port that is up if it has a link; for one replica. */
+  /**
+   * Returns whether link discovery has classified every port that is up, as an edge port or as part
+   * of a link. The result is meaningful only in a cluster of one replica.
+   */
   public boolean hasSettledPorts() {
     return topology().ports().values().stream()
         .allMatch(port -> !port.up() || controller.discovery.isSettled(port.connectPoint()));
   }
 
-  /** Returns the OpenFlow port; 0 before the start. */
+  /** Returns the OpenFlow port, or 0 if the replica is not listening yet. */
   public int openflowPort() {
     return openflowAddress.map(InetSocketAddress::getPort).orElse(0);
   }
 
-  /** Returns the port of the REST API; 0 before the start. */
+  /** Returns the port of the REST API, or 0 if the replica is not listening yet. */
   public int httpPort() {
     return rest.map(RestServer::port).orElse(0);
   }
 
-  /** Stops all parts, outermost first; takes a few seconds at most. */
+  /**
+   * Stops all parts, each before the parts that it depends on. This takes a few seconds at most.
+   */
   @Override
   public void close() {
-    files.shutdownNow();
-    Controller.closing("remote apps", controller.remoteApps()::close);
-    Controller.closing("the REST API", () -> rest.ifPresent(RestServer::close));
-    // First, so that connections closed below do not count as lost switches.
-    Controller.closing("the southbound", controller.southbound()::close);
-    Controller.closing("the OpenFlow server", switches::close);
+    scheduler.shutdownNow();
+    Controller.closeAndLogFailure("remote apps", controller.remoteApps()::close);
+    Controller.closeAndLogFailure("the REST API", () -> rest.ifPresent(RestServer::close));
+    // Close the southbound before the OpenFlow server, so that it does not report the closed
+    // connections as lost switches.
+    Controller.closeAndLogFailure("the southbound", controller.southbound()::close);
+    Controller.closeAndLogFailure("the OpenFlow server", switches::close);
     controller.close();
     LOG.info("replica {} has stopped", settings.replica());
   }

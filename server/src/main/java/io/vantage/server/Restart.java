@@ -13,56 +13,67 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The return of a replica that has ended because of its disk. The launcher starts a new process
- * ({@code scripts/supervise}), which waits until the disk works again.
+ * Handles the restart of a replica that exited because its disk failed. The launcher ({@code
+ * scripts/supervise}) starts a new process, which waits until the disk works again.
  *
- * @param count restarts in quick succession; 0 in a process that a user has started
+ * @param count the number of restarts in quick succession, or 0 if a user started this process
  */
 public record Restart(int count) {
-  /** Asks the launcher for a restart; {@code EX_TEMPFAIL} of {@code sysexits.h}. */
+  /**
+   * The exit code that asks the launcher for a restart. It is {@code EX_TEMPFAIL} of {@code
+   * sysexits.h}.
+   */
   static final int EXIT_CODE = 75;
 
   private static final Logger LOG = LoggerFactory.getLogger(Restart.class);
-  private static final int LONGEST_PAUSE_SECONDS = 30;
+  private static final int MAX_BACKOFF_SECONDS = 30;
   private static final int PROBE_BYTES = 1 << 20;
 
-  /** Returns what the launcher says about this process. */
+  /** Returns the restart count that the launcher passed to this process. */
   public static Restart ofThisProcess() {
     return new Restart(
         Optional.ofNullable(System.getenv("VANTAGE_RESTARTS")).map(Ints::tryParse).orElse(0));
   }
 
   /**
-   * After a restart, waits without a deadline until the directory exists and takes writes. It is
-   * not created: its disk may only be unmounted.
+   * Waits until the data directory exists and is writable, if this process is a restart. There is
+   * no timeout. A missing directory is not created, because its disk may just be unmounted.
    */
   public void awaitDisk(Path directory) throws InterruptedException {
     if (count == 0) {
       return;
     }
-    TimeUnit.SECONDS.sleep(Math.min(2 * (count - 1), LONGEST_PAUSE_SECONDS));
-    Optional<String> told = Optional.empty();
-    for (var now = obstacle(directory); now.isPresent(); now = obstacle(directory)) {
-      if (!now.equals(told)) {
-        told = now;
-        LOG.warn("waiting until {} {}", directory, now.get());
-        System.err.println("waiting until " + directory + " " + now.get()); // the log may be full
+    TimeUnit.SECONDS.sleep(Math.min(2 * (count - 1), MAX_BACKOFF_SECONDS));
+    Optional<String> lastLogged = Optional.empty();
+    for (var condition = unmetCondition(directory);
+        condition.isPresent();
+        condition = unmetCondition(directory)) {
+      if (!condition.equals(lastLogged)) {
+        lastLogged = condition;
+        LOG.warn("waiting until {} {}", directory, condition.get());
+        // Also print the message, because the log file may be on the full disk.
+        System.err.println("waiting until " + directory + " " + condition.get());
       }
       TimeUnit.SECONDS.sleep(1);
     }
   }
 
-  private static Optional<String> obstacle(Path directory) {
+  /**
+   * Returns what to wait for, as the end of the sentence "waiting until DIRECTORY ...". The result
+   * is empty if the directory is usable.
+   */
+  private static Optional<String> unmetCondition(Path directory) {
     if (!Files.isDirectory(directory)) {
       return Optional.of("exists again; an empty directory is filled from the other replicas");
     }
     try {
-      // Every log needs new files, and every snapshot a successor.
+      // Each Raft log needs space for new files, and each snapshot needs space for the next one.
       long needed = 4L * PROBE_BYTES + snapshotBytes(directory);
       if (directory.toFile().getUsableSpace() < needed) {
         return Optional.of("has %d MB free".formatted((needed >> 20) + 1));
       }
-      Path probe = directory.resolve("probe"); // quotas and bad disks show only in real writes
+      // Only a real write detects an exceeded disk quota or a broken disk.
+      Path probe = directory.resolve("probe");
       try (FileOutputStream out = new FileOutputStream(probe.toFile())) {
         out.write(new byte[PROBE_BYTES]);
         out.getFD().sync();
@@ -71,7 +82,7 @@ public record Restart(int count) {
       }
       return Optional.empty();
     } catch (IOException | UncheckedIOException e) {
-      return Optional.of("takes writes: " + e.getMessage());
+      return Optional.of("is writable: " + e.getMessage());
     }
   }
 

@@ -1,11 +1,11 @@
 #!/bin/bash
 # Checks this machine and says how to fix what is missing: 'vantage doctor [--json]'.
-# A script, because Java itself may be missing. Exits with 1 if Vantage cannot run here.
+# This is a shell script, because Java itself may be missing. It exits with 1 if Vantage cannot run here.
 set -u
 PATH=$PATH:/usr/sbin:/sbin
 
 least_java=17
-# Releases of Debian and Ubuntu differ in the versions that they have.
+# The available versions depend on the release of Debian or Ubuntu.
 command -v javac >/dev/null ||
   jdk=$(apt-cache --names-only search '^openjdk-(17|21|25)-jdk-headless$' 2>/dev/null | sort 2>/dev/null | sed 's/ .*//;q')
 jdk=${jdk:-openjdk-17-jdk-headless}
@@ -14,7 +14,7 @@ sudo='sudo '
 install="${sudo}apt-get install"
 things=() states=() founds=() remedies=()
 
-# finding THING good|limited|bad FOUND [WHAT TO DO]
+# Records the result of a check. Usage: finding THING good|limited|bad FOUND [WHAT TO DO]
 finding() {
   things+=("$1") states+=("$2") founds+=("$3") remedies+=("${4:-}")
 }
@@ -23,7 +23,7 @@ first_line() {
   timeout 5 "$@" 2>&1 </dev/null | sed -n '/[^ ]/{s/\x1b\[[0-9;]*m//g;p;q}'
 }
 
-# program THING bad|limited PACKAGE COMMAND...
+# Checks that a program is installed. Usage: program THING bad|limited PACKAGE COMMAND...
 program() {
   if command -v "$4" >/dev/null; then
     finding "$1" good "$(first_line "${@:4}")"

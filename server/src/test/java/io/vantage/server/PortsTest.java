@@ -287,7 +287,7 @@ class PortsTest {
         new Identity(
             settings("local", Map.of("http.names", List.of("c.example.org"))), new PeerTls());
 
-    assertThat(Credentials.endsSoon(identity.keys().chain().get(0))).isFalse();
+    assertThat(Credentials.expiresSoon(identity.keys().chain().get(0))).isFalse();
     assertThat(Credentials.hostsIn(identity.keys().chain().get(0)))
         .contains("192.0.2.1", "c.example.org");
     for (Path secret :

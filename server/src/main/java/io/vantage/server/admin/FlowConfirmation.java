@@ -18,12 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until the switches have confirmed some flow rules, or have refused one of them. Create one
- * instance per REST request.
+ * Waits until the switches have confirmed all rules of one request, or have rejected one of them.
  *
- * <p>Events are handled on the thread that applies commits, which must not be delayed. So for each
- * event, only the changed rule is checked. All rules are checked only at the start, and after a
- * snapshot has replaced the state.
+ * <p>Events are handled on the thread that applies commits, so the handler must be fast and checks
+ * only the rule of its event. All rules are checked only at the start, and after a snapshot has
+ * replaced the state.
  */
 final class FlowConfirmation {
   private final NetworkView view;
@@ -43,10 +42,10 @@ final class FlowConfirmation {
   }
 
   /**
-   * Blocks until every rule has been confirmed. Fails with an {@link ApiException} if a switch
-   * refuses a rule or time runs out.
+   * Blocks until every rule has been confirmed.
    *
    * @param commits the last commit of the rules in each partition
+   * @throws ApiException if a switch rejects a rule, or the timeout expires
    */
   void await(ReplicatedState state, List<Commit> commits, Duration timeout) {
     long start = System.nanoTime();
@@ -69,11 +68,11 @@ final class FlowConfirmation {
                       rule.priority(),
                       MatchText.text(rule.match()),
                       new MissingReferences(view).reason(entry),
-                      rule.hasTimeout() ? "" : "; " + remedy(rule)));
+                      rule.hasTimeout() ? "" : "; " + removalHint(rule)));
         });
   }
 
-  private static String remedy(FlowRule rule) {
+  private static String removalHint(FlowRule rule) {
     return "it stays listed as FAILED until you remove it: vantage flow remove %s%s --priority %d --match '%s'"
         .formatted(
             rule.dpid(),
@@ -93,7 +92,7 @@ final class FlowConfirmation {
     }
   }
 
-  /** Returns the error for a timeout, which names a switch that has not confirmed. */
+  /** Returns the message for a timeout. It names a switch that has not confirmed its rules. */
   private String timeoutMessage(Duration timeout) {
     List<FlowKey> missing = keys.stream().filter(key -> !isAdded(key)).toList();
     FlowKey first = missing.isEmpty() ? keys.get(0) : missing.get(0);
@@ -106,8 +105,8 @@ final class FlowConfirmation {
   }
 
   /**
-   * Completes with an empty result once all rules are {@code ADDED}, or with the first one that
-   * failed. Fails after the timeout.
+   * Returns a future that completes with an empty result when all rules are {@code ADDED}, or with
+   * the first rule that failed. The future fails at the deadline.
    */
   CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
     NetworkView.Subscription subscription =

@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * The health of this replica.
  *
- * @param reasons why it is not ready; empty if it is
+ * @param reasons the reasons why the replica is not ready, or an empty list if it is ready
  */
 public record Health(List<String> reasons) {
   /**
-   * Checks the health. A replica is ready if it could take over from another one. For that, it must
-   * know the leader of every partition, listen for switches, have applied everything that was
-   * committed before it joined, and not lag behind.
+   * Checks whether this replica is ready to take over from another one. It is ready if it knows the
+   * leader of every partition, listens for switches, has applied everything that was committed
+   * before it joined, and does not lag behind.
    */
   public static Health of(Cluster cluster, boolean listens) {
     // A replica is excluded from the cluster if, for example, it was removed as a member.

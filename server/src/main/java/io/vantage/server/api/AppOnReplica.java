@@ -7,14 +7,19 @@ import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** The status of an app on a replica, as replicas tell each other and the REST API shows it. */
-@Description("An app on one replica. Has no counters unless it runs there.")
+/**
+ * The status of an app on one replica. Replicas send this record to each other, and the REST API
+ * returns it.
+ */
+@Description(
+    "The status of an app on one replica. Counters are present only if the app runs there.")
 public record AppOnReplica(
     @Description("State on this replica; unknown if the replica does not answer.") State state,
     @Description("Number of the start or stop request that led to this state.") long attempt,
     @Description("Running version; empty for a built-in app.") String version,
     @Description("SHA-256 of the running jar; empty for a built-in app.") String sha256,
-    @Description("Why it does not run although it should, else empty.") String reason,
+    @Description("Why the app is not running although it should be. Otherwise empty.")
+        String reason,
     @Description("Packets passed to the app.") Optional<Long> packets,
     @Description("Packets that skipped the app because it was too slow.")
         Optional<Long> skippedPackets,
@@ -51,9 +56,9 @@ public record AppOnReplica(
     STOPPED,
     /** The replica is fetching the jar. */
     FETCHING,
-    /** It could not be started. */
+    /** The app could not be started. */
     FAILED,
-    /** It did harm and is no longer called. */
+    /** The app misbehaved, so the replica no longer calls it. */
     SUSPENDED,
     /** The replica has not received the app yet. */
     PENDING,
@@ -65,7 +70,7 @@ public record AppOnReplica(
    * Returns the status of an app that this replica has received.
    *
    * @param version the version of the running jar, or empty for a built-in app
-   * @param log the replica's log file; empty for standard error
+   * @param log the replica's log file, or empty if it logs to standard error
    */
   public static AppOnReplica of(
       State state,
@@ -93,7 +98,7 @@ public record AppOnReplica(
         statistics.map(AppStatistics::allocatedBytes));
   }
 
-  /** Returns the status of an app that is not there. */
+  /** Returns the status of an app that the replica does not have, or has not reported. */
   public static AppOnReplica missing(State state, String reason) {
     return of(state, 0, "", "", reason, Optional.empty(), Optional.empty());
   }

@@ -46,23 +46,25 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The contents of a backup. Its file is a line that names the format, then a gzip stream, then the
- * SHA-256 of both. The stream has the time, the records of the state as {@link NetworkTypes}
- * encodes them, and the jars; each record and jar is preceded by its length, and a length of 0 ends
- * each list.
+ * The contents of a backup, and their file format.
  *
- * @param jars those of the installed apps
+ * <p>The file consists of a header line that names the format, a gzip stream, and the SHA-256
+ * checksum of both. The stream contains the creation time, the records of the state as encoded by
+ * {@link NetworkTypes}, and the jars. Each record and each jar is preceded by its length. A length
+ * of 0 ends each of the two lists.
+ *
+ * @param jars the jars of the installed apps
  */
 public record BackupFile(Instant created, DesiredState state, List<byte[]> jars) {
-  private static final String NAME = "Vantage backup, format ";
-  private static final byte[] HEAD = (NAME + "1\n").getBytes(US_ASCII);
+  private static final String MAGIC = "Vantage backup, format ";
+  private static final byte[] HEADER = (MAGIC + "1\n").getBytes(US_ASCII);
   private static final int CHECKSUM_BYTES = 32;
   private static final long MAX_UNPACKED_BYTES = 1L << 30;
 
-  /** Returns the file. */
+  /** Encodes this backup as a file. */
   public byte[] toBytes() {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    file.writeBytes(HEAD);
+    file.writeBytes(HEADER);
     try (var out = new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(file)))) {
       out.writeLong(created.toEpochMilli());
       write(Iterables.transform(records(), NetworkTypes.CODEC::encode), out);
@@ -97,13 +99,15 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
   }
 
   /**
-   * Reads a whole file.
+   * Decodes a backup file.
    *
-   * @throws IllegalArgumentException if it is not an intact backup; the message says why
+   * @throws IllegalArgumentException if the file is not an intact backup. The message gives the
+   *     reason.
    */
   public static BackupFile of(byte[] file) {
-    String head = new String(file, 0, Math.min(file.length, HEAD.length), US_ASCII);
-    checkArgument(head.startsWith(NAME), "is not a backup; 'vantage import' reads YAML and JSON");
+    String header = new String(file, 0, Math.min(file.length, HEADER.length), US_ASCII);
+    checkArgument(
+        header.startsWith(MAGIC), "is not a backup; 'vantage import' reads YAML and JSON");
     int end = Math.max(0, file.length - CHECKSUM_BYTES);
     checkArgument(
         Arrays.equals(
@@ -111,14 +115,14 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
             Arrays.copyOfRange(file, end, file.length)),
         "is damaged or incomplete: its checksum does not match");
     checkArgument(
-        Arrays.equals(head.getBytes(US_ASCII), HEAD), "has the format of a newer release");
-    InputStream packed = new ByteArrayInputStream(file, HEAD.length, end - HEAD.length);
+        Arrays.equals(header.getBytes(US_ASCII), HEADER), "has the format of a newer release");
+    InputStream packed = new ByteArrayInputStream(file, HEADER.length, end - HEADER.length);
     try (InputStream unpacked =
         ByteStreams.limit(new GZIPInputStream(packed), MAX_UNPACKED_BYTES)) {
       DataInputStream in = new DataInputStream(new BufferedInputStream(unpacked));
       Instant created = Instant.ofEpochMilli(in.readLong());
       List<Object> records = read(in, bytes -> NetworkTypes.CODEC.decode(bytes, Object.class));
-      return new BackupFile(created, state(records), read(in, jar -> jar)).checked();
+      return new BackupFile(created, state(records), read(in, jar -> jar)).requireAllJars();
     } catch (IOException | IncompatibleUpdateException e) {
       throw new IllegalArgumentException("cannot be read by this release: " + e.getMessage(), e);
     }
@@ -135,25 +139,26 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
 
   private static DesiredState state(List<Object> records) {
     Map<DatapathId, PartitionId> partitions =
-        only(AssignSwitch.class, records)
+        ofType(AssignSwitch.class, records)
             .collect(toMap(AssignSwitch::dpid, AssignSwitch::partition));
     return new DesiredState(
-        only(SwitchInfo.class, records)
+        ofType(SwitchInfo.class, records)
             .map(sw -> new KnownSwitch(sw, partitions.get(sw.id())))
             .toList(),
-        only(PutMeter.class, records).map(PutMeter::meter).toList(),
-        only(PutGroup.class, records).map(PutGroup::group).toList(),
-        only(AddFlows.class, records).flatMap(add -> add.rules().stream()).toList(),
-        only(StateEntry.class, records).collect(toImmutableMap(StateEntry::key, StateEntry::value)),
-        only(SetConfiguration.class, records)
+        ofType(PutMeter.class, records).map(PutMeter::meter).toList(),
+        ofType(PutGroup.class, records).map(PutGroup::group).toList(),
+        ofType(AddFlows.class, records).flatMap(add -> add.rules().stream()).toList(),
+        ofType(StateEntry.class, records)
+            .collect(toImmutableMap(StateEntry::key, StateEntry::value)),
+        ofType(SetConfiguration.class, records)
             .collect(toImmutableMap(SetConfiguration::key, SetConfiguration::value)));
   }
 
-  private static <T> Stream<T> only(Class<T> type, List<Object> records) {
+  private static <T> Stream<T> ofType(Class<T> type, List<Object> records) {
     return records.stream().filter(type::isInstance).map(type::cast);
   }
 
-  private BackupFile checked() {
+  private BackupFile requireAllJars() {
     Set<String> present =
         jars.stream().map(jar -> Hashing.sha256().hashBytes(jar).toString()).collect(toSet());
     installed(state)

@@ -37,13 +37,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Reads the desired state of a running cluster, and brings it to another. Thread-safe. Methods
- * block, with deadlines, and fail with a {@link ApiException}.
+ * Reads the desired state of a running cluster, and restores it in the same or another cluster.
+ *
+ * <p>This class is thread-safe. Its methods block, always with a timeout, and report failures with
+ * an {@link ApiException}.
  *
  * @param view the view of {@code network}
  * @param assignment chooses partitions for restored switches
- * @param isInternalOwner owners whose rules and state are neither read nor changed
- * @param isInternalKey the same for configuration keys, which hold only in this cluster
+ * @param isInternalOwner selects the owners whose rules and state are neither backed up nor
+ *     restored
+ * @param isInternalKey selects the configuration keys that are neither backed up nor restored,
+ *     because they are valid only in this cluster
  */
 public record Backups(
     Cluster cluster,
@@ -54,20 +58,22 @@ public record Backups(
     Predicate<String> isInternalOwner,
     Predicate<String> isInternalKey) {
 
-  /** The configuration key that a cluster has once a restore into it has been completed. */
+  /** The configuration key that is set when a restore has completed. */
   public static final String RESTORED_KEY = "backup.restored";
 
-  /** Longer than the cluster's own deadlines. */
-  private static final Duration DEADLINE = Duration.ofSeconds(30);
+  /** The timeout of each step. It is longer than the cluster's own timeouts. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Attempts to read the state, and by how much the pause between them grows. */
-  private static final int ATTEMPTS = 20;
+  /** The maximum number of attempts to read a consistent state. */
+  private static final int MAX_ATTEMPTS = 20;
 
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  /** The amount by which the pause grows with each attempt. */
+  private static final Duration BACKOFF_STEP = Duration.ofMillis(20);
 
-  /** Limits of what is under way at once, so that other requests get their turn. */
+  /** The maximum number of commands in flight. It keeps a restore from starving other requests. */
   private static final int WINDOW_COMMANDS = 256;
 
+  /** The maximum total size of the commands in flight. */
   private static final int WINDOW_BYTES = 256 << 10;
 
   private static final String NO_MAJORITY =
@@ -77,12 +83,12 @@ public record Backups(
       "not committed by the deadline; a part may have changed, so send it again";
 
   /**
-   * Returns a backup.
+   * Creates a backup of the current state.
    *
    * @param stale see {@link #read}
    */
   public BackupFile backup(boolean stale) {
-    Instant begun = Instant.now();
+    Instant created = Instant.now();
     DesiredState state = read(stale);
     List<byte[]> jars = new ArrayList<>();
     BackupFile.installed(state)
@@ -94,23 +100,24 @@ public record Backups(
                       .of(app)
                       .exceptionallyCompose(
                           e -> CompletableFuture.failedFuture(ApiException.unavailable(missing)));
-              jars.add(Await.result(jar, DEADLINE, missing));
+              jars.add(Await.result(jar, TIMEOUT, missing));
             });
-    return new BackupFile(begun, state, jars);
+    return new BackupFile(created, state, jars);
   }
 
   /**
-   * Returns the state, with every change that was acknowledged before the call.
+   * Returns the desired state, including every change that was acknowledged before this call.
    *
-   * @param stale whether what this replica has applied is enough, which needs no majority
+   * @param stale whether to return this replica's local copy instead, which may be out of date but
+   *     needs no majority
    */
   DesiredState read(boolean stale) {
     if (stale && !cluster.isOperational()) {
       throw ApiException.unavailable(
           "this replica has not caught up since its start, or has a fault, so its copy may be incomplete; GET /health says why, and another replica may be ready");
     }
-    for (int attempt = 0; attempt < (stale ? 1 : ATTEMPTS); attempt++) {
-      Uninterruptibles.sleepUninterruptibly(PAUSE.multipliedBy(attempt));
+    for (int attempt = 0; attempt < (stale ? 1 : MAX_ATTEMPTS); attempt++) {
+      Uninterruptibles.sleepUninterruptibly(BACKOFF_STEP.multipliedBy(attempt));
       List<PartitionId> data = view.dataPartitions();
       if (!stale) {
         commit(barriers(data), NO_MAJORITY);
@@ -123,7 +130,10 @@ public record Backups(
     throw ApiException.unavailable("a switch is between two partitions on this replica; try again");
   }
 
-  /** Returns a command for each partition that changes nothing: no key or app has an empty name. */
+  /**
+   * Returns a no-op command for each partition. The commands change nothing, because no key and no
+   * app has an empty name.
+   */
   private static List<NetworkCommand> barriers(List<PartitionId> data) {
     List<NetworkCommand> all = new ArrayList<>(List.of(new RemoveConfiguration("")));
     data.forEach(partition -> all.add(new ForgetState(partition, "")));
@@ -142,22 +152,26 @@ public record Backups(
             state.configuration(), key -> !isInternalKey.test(key) && !key.equals(RESTORED_KEY)));
   }
 
-  /** A status names the version of its intent, which differs after a restore; the app renews it. */
+  /**
+   * Returns whether an entry is the status of an intent. A status is not backed up, because it
+   * refers to a version of the intent that changes in a restore. The intents app writes it again.
+   */
   private static boolean isIntentStatus(StateKey key) {
     return key.app().equals(Intent.OWNER)
         && key.collection().equals(StateKey.ofMap(Intents.STATUS_MAP));
   }
 
   /**
-   * Makes the state that of a backup, and returns what differed. Not atomic; after a failure, a
-   * second call does the rest.
+   * Restores a backup, and returns the changes that this required. The restore is not atomic. If it
+   * fails, a second call applies the remaining changes.
    *
-   * @param dryRun whether to change nothing
+   * @param dryRun whether to only compute the changes, without applying them
    */
   public Difference restore(BackupFile backup, boolean dryRun) {
-    Difference difference = new Difference(read(false), placed(withoutInternals(backup.state())));
+    Difference difference =
+        new Difference(read(false), assignPartitions(withoutInternals(backup.state())));
     if (!dryRun) {
-      backup.jars().forEach(jar -> Await.result(apps.jars.share(jar), DEADLINE, NO_MAJORITY));
+      backup.jars().forEach(jar -> Await.result(apps.jars.share(jar), TIMEOUT, NO_MAJORITY));
       apply(difference);
       if (!view.configuration().containsKey(RESTORED_KEY)) {
         commit(List.of(new NetworkCommand.SetConfiguration(RESTORED_KEY, "true")), INTERRUPTED);
@@ -167,11 +181,13 @@ public record Backups(
   }
 
   /**
-   * Switches keep their partitions if they were in just those of this cluster; else they spread.
+   * Assigns the switches of a backup to partitions. They keep their partitions if the backup uses
+   * exactly the partitions of this cluster, and if the assignment policy is regional. Otherwise,
+   * they are assigned again.
    */
-  private DesiredState placed(DesiredState state) {
+  private DesiredState assignPartitions(DesiredState state) {
     List<PartitionId> data = view.dataPartitions();
-    boolean fits =
+    boolean samePartitions =
         state.switches().stream()
             .map(KnownSwitch::partition)
             .collect(toSet())
@@ -180,7 +196,7 @@ public record Backups(
     for (KnownSwitch each : state.switches()) {
       DatapathId id = each.sw().id();
       switches.add(
-          fits && assignment.isRegional(id)
+          samePartitions && assignment.isRegional(id)
               ? each
               : new KnownSwitch(each.sw(), assignment.choose(id, cluster.ids(), data, Map.of())));
     }
@@ -193,7 +209,7 @@ public record Backups(
         state.configuration());
   }
 
-  /** Commits a difference; returns when this replica shows it. */
+  /** Commits the changes, and returns when this replica has applied them. */
   void apply(Difference difference) {
 
     List<List<NetworkCommand>> windows = new ArrayList<>();
@@ -201,10 +217,13 @@ public record Backups(
     windows.forEach(window -> commit(window, INTERRUPTED));
   }
 
-  /** Splits a step into what may be under way at once; refuses a command that is too large. */
+  /**
+   * Splits a step into windows of commands that may be in flight together. Rejects a command that
+   * is too large.
+   */
   private static List<List<NetworkCommand>> windows(List<? extends NetworkCommand> step) {
     List<List<NetworkCommand>> windows = new ArrayList<>();
-    int room = 0;
+    int bytesLeft = 0;
     for (NetworkCommand command : step) {
       int bytes = NetworkTypes.CODEC.encode(command).length;
       if (bytes > NetworkCommands.MAX_BYTES) {
@@ -212,12 +231,12 @@ public record Backups(
             "body",
             "has an item of %d bytes, but at most %d fit: %.200s"
                 .formatted(bytes, NetworkCommands.MAX_BYTES, command));
-      } else if (room <= 0) {
+      } else if (bytesLeft <= 0) {
         windows.add(new ArrayList<>());
-        room = WINDOW_BYTES;
+        bytesLeft = WINDOW_BYTES;
       }
       Iterables.getLast(windows).add(command);
-      room -= Math.max(bytes, WINDOW_BYTES / WINDOW_COMMANDS);
+      bytesLeft -= Math.max(bytes, WINDOW_BYTES / WINDOW_COMMANDS);
     }
     return windows;
   }
@@ -226,14 +245,14 @@ public record Backups(
   long count(StateKey counter, long delta) {
     PartitionId partition = view.partitionOf(counter);
     return Await.result(
-            network.submit(new AddToCounter(partition, counter, delta)), DEADLINE, NO_MAJORITY)
+            network.submit(new AddToCounter(partition, counter, delta)), TIMEOUT, NO_MAJORITY)
         .value();
   }
 
-  private void commit(List<NetworkCommand> commands, String late) {
+  private void commit(List<NetworkCommand> commands, String timeoutMessage) {
     Await.result(
         Async.allOf(commands.stream().map(each -> network.change(() -> each)).toList()),
-        DEADLINE,
-        late);
+        TIMEOUT,
+        timeoutMessage);
   }
 }

@@ -41,7 +41,10 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What must change for one state to become another. Switches are added, but never removed. */
+/**
+ * The changes that turn one desired state into another. Switches may be added, but they are never
+ * removed.
+ */
 public final class Difference {
   /** The items of one kind that differ, by key. */
   private record Delta<K, V>(
@@ -68,14 +71,17 @@ public final class Difference {
       return of(edit).keySet().stream()
           .map(
               key -> {
-                var both = items.entriesDiffering().get(key);
-                V before = both == null ? removed().get(key) : both.leftValue();
-                V after = both == null ? items.entriesOnlyOnRight().get(key) : both.rightValue();
-                return new ItemChange(edit, name.apply(key), shown(before), shown(after));
+                var differing = items.entriesDiffering().get(key);
+                V before = differing == null ? removed().get(key) : differing.leftValue();
+                V after =
+                    differing == null
+                        ? items.entriesOnlyOnRight().get(key)
+                        : differing.rightValue();
+                return new ItemChange(edit, name.apply(key), format(before), format(after));
               });
     }
 
-    private Optional<String> shown(V value) {
+    private Optional<String> format(V value) {
       return Optional.ofNullable(value).map(text).map(Object::toString);
     }
   }
@@ -103,10 +109,11 @@ public final class Difference {
   private final Delta<StateKey, String> entries;
   private final Delta<String, String> configuration;
 
-  Difference(DesiredState now, DesiredState wanted) {
-    Set<DatapathId> known = now.switches().stream().map(each -> each.sw().id()).collect(toSet());
+  Difference(DesiredState current, DesiredState target) {
+    Set<DatapathId> known =
+        current.switches().stream().map(each -> each.sw().id()).collect(toSet());
     List<KnownSwitch> unknown =
-        wanted.switches().stream().filter(each -> !known.contains(each.sw().id())).toList();
+        target.switches().stream().filter(each -> !known.contains(each.sw().id())).toList();
     switches =
         new Delta<>(
             between(List.of(), unknown, each -> each.sw().id()),
@@ -114,32 +121,33 @@ public final class Difference {
             each -> "partition " + each.partition());
     meters =
         new Delta<>(
-            between(now.meters(), wanted.meters(), OnSwitch::of),
+            between(current.meters(), target.meters(), OnSwitch::of),
             key -> "meter " + key,
             Export::of);
     groups =
         new Delta<>(
-            between(now.groups(), wanted.groups(), OnSwitch::of),
+            between(current.groups(), target.groups(), OnSwitch::of),
             key -> "group " + key,
             Export::of);
     flows =
         new Delta<>(
-            between(now.flows(), wanted.flows(), FlowRule::key),
+            between(current.flows(), target.flows(), FlowRule::key),
             Difference::name,
             rule -> Export.of(rule).without(List.of("table", "priority", "match")));
     entries =
         new Delta<>(
-            Maps.difference(now.entries(), wanted.entries()), Difference::name, text -> text);
+            Maps.difference(current.entries(), target.entries()), Difference::name, text -> text);
     configuration =
         new Delta<>(
-            Maps.difference(now.configuration(), wanted.configuration()),
+            Maps.difference(current.configuration(), target.configuration()),
             Difference::name,
             Difference::value);
   }
 
   private static <K, V> MapDifference<K, V> between(
-      List<V> now, List<V> wanted, Function<V, K> key) {
-    return Maps.difference(Maps.uniqueIndex(now, key::apply), Maps.uniqueIndex(wanted, key::apply));
+      List<V> current, List<V> target, Function<V, K> key) {
+    return Maps.difference(
+        Maps.uniqueIndex(current, key::apply), Maps.uniqueIndex(target, key::apply));
   }
 
   private static String name(FlowKey key) {
@@ -158,7 +166,10 @@ public final class Difference {
     return key.startsWith(Apps.KEY_PREFIX) ? key.replace('.', ' ') : "configuration " + key;
   }
 
-  /** Shows the requested state of an app in words. */
+  /**
+   * Formats a configuration value. The desired state of an app is shown in words, such as "running
+   * 1.0".
+   */
   private static String value(String text) {
     return DesiredApp.parse(text)
         .filter(app -> app.text().equals(text))
@@ -179,7 +190,7 @@ public final class Difference {
     return Stream.of(Edit.values()).allMatch(edit -> count(edit) == 0);
   }
 
-  /** Returns the first changes, by kind. */
+  /** Returns up to {@code limit} changes, grouped by the kind of item. */
   public List<ItemChange> changes(int limit) {
     return all()
         .flatMap(
@@ -189,9 +200,12 @@ public final class Difference {
   }
 
   /**
-   * Returns the commands in steps, each of which must be committed before the next. Apps stop
-   * before their state changes, and start after it is complete. What a rule refers to exists before
-   * the rule and after it, and new rules come before old ones go.
+   * Returns the commands that apply the changes, as a list of steps. Each step must be committed
+   * before the next one starts.
+   *
+   * <p>Apps are stopped before their state changes, and started after it is complete. Groups and
+   * meters are added before the rules that use them, and removed after those rules. New rules are
+   * added before old rules are removed.
    */
   List<List<? extends NetworkCommand>> steps(NetworkView view) {
     return List.of(
@@ -214,7 +228,11 @@ public final class Difference {
         configure(true));
   }
 
-  /** Returns the commands that start apps, or all others that set values. */
+  /**
+   * Returns commands that set configuration values.
+   *
+   * @param starts true for the commands that start apps, false for all others
+   */
   private List<NetworkCommand> configure(boolean starts) {
     return each(
         Maps.filterEntries(

@@ -13,13 +13,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** A walk through a document that goes on after errors, and collects them. Used by one thread. */
+/**
+ * Traverses a JSON document and collects errors, instead of stopping at the first one. This class
+ * is not thread-safe.
+ */
 final class DocumentWalk {
   private static final int MAX_ERRORS = 20;
 
   private final List<FieldError> errors = new ArrayList<>();
 
-  /** Returns the first errors; their fields are paths in the document. */
+  /** Returns the first errors. The field of each error is a path in the document. */
   List<FieldError> errors() {
     return errors.stream().limit(MAX_ERRORS).toList();
   }
@@ -28,7 +31,10 @@ final class DocumentWalk {
     return new IllegalArgumentException("unknown " + what + Spelling.hint(name, known));
   }
 
-  /** Reads each field of an object. YAML has null for an object whose last field was deleted. */
+  /**
+   * Passes each field of an object to a reader. Null counts as an empty object, because that is
+   * what remains in YAML when a user deletes the last field.
+   */
   void fields(String path, JsonNode object, BiConsumer<String, JsonNode> reader) {
     checkArgument(
         object.isObject() || object.isNull(), "must be an object, got %s", Types.kind(object));
@@ -37,7 +43,7 @@ final class DocumentWalk {
             at(path.isEmpty() ? name : path + "." + name, () -> reader.accept(name, value)));
   }
 
-  /** Runs a step, and records what it refuses. */
+  /** Runs a step. If the step rejects its input, the error is recorded for this path. */
   void at(String path, Runnable step) {
     try {
       if (errors.size() < MAX_ERRORS) {

@@ -36,17 +36,19 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The part of the desired state that people have asked for, as a document; {@link Import} reads it.
- * Items have the form of the API's requests. Equal states give equal documents.
+ * Converts the part of the desired state that users have configured to a document, which {@link
+ * Import} can read. The items have the same form as the requests of the API. Equal states produce
+ * equal documents.
  *
- * @param apps built-in and installed apps by name
- * @param isApp owners whose rules, groups and meters follow from settings, and so are left out
+ * @param apps the built-in and installed apps, by name
+ * @param isApp selects the owners that are apps. Their rules, groups and meters are left out,
+ *     because apps derive them from their settings.
  */
 record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String> isApp) {
   static final int FORMAT = 1;
 
-  /** A rule that has only defaults. */
-  private static final JsonNode PLAIN =
+  /** A rule in which every field has its default value. */
+  private static final JsonNode DEFAULT_RULE =
       Json.MAPPER.valueToTree(
           Json.requestReader(FlowRequest.class).apply(object().put("actions", "drop")));
 
@@ -66,16 +68,16 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   }
 
   private ObjectNode app(String name, DesiredApp app) {
-    ObjectNode shown = object().put("running", app.run());
+    ObjectNode json = object().put("running", app.run());
     Map<String, JsonNode> settings = new TreeMap<>();
     settings(state, name).forEachEntry(settings::put);
     if (!settings.isEmpty()) {
-      shown.putObject("settings").setAll(settings);
+      json.putObject("settings").setAll(settings);
     }
-    return shown;
+    return json;
   }
 
-  /** Returns the settings of an app that somebody has set. */
+  /** Returns the settings of an app that a user has set explicitly. */
   static ObjectNode settings(DesiredState state, String app) {
     return JsonSettings.object(state.configuration().getOrDefault(Apps.settingsKey(app), "{}"));
   }
@@ -85,7 +87,9 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
   }
 
   /**
-   * Returns the intents, sorted by name. Fails with a {@link ApiException} if one is unreadable.
+   * Returns the intents, sorted by name.
+   *
+   * @throws ApiException if an intent cannot be decoded
    */
   static Map<String, Intent> intents(DesiredState state) {
     Map<String, Intent> all = new TreeMap<>();
@@ -103,15 +107,18 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
 
   private Map<String, ObjectNode> switches() {
     Map<String, ObjectNode> all = new TreeMap<>();
-    Function<DatapathId, ObjectNode> on = id -> all.computeIfAbsent(id.toString(), key -> object());
+    Function<DatapathId, ObjectNode> sectionOf =
+        id -> all.computeIfAbsent(id.toString(), key -> object());
     state.meters().stream()
         .filter(meter -> !isApp.test(meter.owner()))
         .sorted(Comparator.comparingInt(Meter::id))
-        .forEach(it -> on.apply(it.dpid()).withObjectProperty("meters").set(id(it.id()), of(it)));
+        .forEach(
+            it -> sectionOf.apply(it.dpid()).withObjectProperty("meters").set(id(it.id()), of(it)));
     state.groups().stream()
         .filter(group -> !isApp.test(group.owner()))
         .sorted(Comparator.comparing(Group::id, Integer::compareUnsigned))
-        .forEach(it -> on.apply(it.dpid()).withObjectProperty("groups").set(id(it.id()), of(it)));
+        .forEach(
+            it -> sectionOf.apply(it.dpid()).withObjectProperty("groups").set(id(it.id()), of(it)));
     state.flows().stream()
         .filter(rule -> !isApp.test(rule.owner()))
         .map(rule -> Map.entry(rule, of(rule)))
@@ -119,7 +126,9 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
             Comparator.comparingInt((Map.Entry<FlowRule, ObjectNode> it) -> it.getKey().table())
                 .thenComparingInt(it -> -it.getKey().priority())
                 .thenComparing(it -> it.getValue().path("match").asText()))
-        .forEach(it -> on.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
+        .forEach(
+            it ->
+                sectionOf.apply(it.getKey().dpid()).withArrayProperty("flows").add(it.getValue()));
     return all;
   }
 
@@ -127,17 +136,21 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     return Integer.toUnsignedString(number);
   }
 
-  /** Returns a rule without its switch and defaults, with its match and actions on a line each. */
+  /**
+   * Converts a rule to JSON, without its datapath ID and without default values. The match and the
+   * actions are each written as one string.
+   */
   static ObjectNode of(FlowRule rule) {
-    ObjectNode shown = Json.MAPPER.valueToTree(FlowRequest.of(rule));
-    shown.remove("dpid");
-    shown.put("match", MatchText.text(rule.match()));
-    shown.put("actions", text(rule.actions()));
-    shown
-        .properties()
+    ObjectNode json = Json.MAPPER.valueToTree(FlowRequest.of(rule));
+    json.remove("dpid");
+    json.put("match", MatchText.text(rule.match()));
+    json.put("actions", text(rule.actions()));
+    json.properties()
         .removeIf(
-            it -> !it.getKey().equals("priority") && it.getValue().equals(PLAIN.get(it.getKey())));
-    return rule.match().equals(Match.ANY) ? shown.without("match") : shown;
+            it ->
+                !it.getKey().equals("priority")
+                    && it.getValue().equals(DEFAULT_RULE.get(it.getKey())));
+    return rule.match().equals(Match.ANY) ? json.without("match") : json;
   }
 
   private static String text(List<Action> actions) {

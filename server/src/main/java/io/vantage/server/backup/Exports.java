@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Exports the desired state as text, and imports such a text. Thread-safe. */
+/**
+ * Exports the desired state as YAML or JSON, and imports such a file. This class is thread-safe.
+ */
 public record Exports(Backups backups, SeerControl seer) {
   private static final StateKey INTENT_NUMBERS =
       new StateKey(Intent.OWNER, StateKey.COUNTERS, Intents.NUMBERS);
@@ -22,13 +24,14 @@ public record Exports(Backups backups, SeerControl seer) {
   /**
    * Returns the desired state as text.
    *
-   * @param stale whether this replica's copy is enough, which needs no majority
+   * @param stale whether to use this replica's local copy, which may be out of date but needs no
+   *     majority
    */
   public byte[] write(ExportFormat format, boolean stale) {
     return Notation.valueOf(format.name()).write(current(stale).toJson());
   }
 
-  /** Changes the desired state to that of a text, unless this is a dry run. */
+  /** Imports a file and returns the changes. A dry run only computes the changes. */
   public Difference apply(byte[] text, boolean dryRun) {
     Notation notation = Notation.of(text);
     JsonNode document = notation.read(text);
@@ -43,7 +46,7 @@ public record Exports(Backups backups, SeerControl seer) {
             ? Long.parseLong(current.state().entries().getOrDefault(INTENT_NUMBERS, "0"))
                 + file.newIntents()
             : backups.count(INTENT_NUMBERS, file.newIntents());
-    Difference difference = new Difference(current.state(), file.wanted(lastNumber));
+    Difference difference = new Difference(current.state(), file.targetState(lastNumber));
     if (!dryRun) {
       backups.apply(difference);
     }

@@ -52,18 +52,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a document in the form of {@link Export}, and lays it over the present state. A section of
- * the document replaces all that an export would have in it; a missing section, or a missing app,
- * leaves things as they are. Changes nothing. Used by one thread.
+ * Reads a document in the format of {@link Export}, and computes the state that results from
+ * applying it. It does not change the cluster.
+ *
+ * <p>Each section of the document replaces everything that an export would contain in that section.
+ * If a section or an app is missing from the document, it stays unchanged. This class is not
+ * thread-safe.
  */
 final class Import {
-  /** Leaves room for the rest of a command. */
+  /**
+   * The maximum size of one value. It leaves space for the rest of the command that stores the
+   * value.
+   */
   private static final int MAX_ITEM_BYTES = 48_000;
 
-  /** Stands for the number of a new intent while it is checked. */
-  private static final IntentId NO_NUMBER = new IntentId(IntentId.MAX);
+  /** The placeholder for the ID of a new intent during validation. */
+  private static final IntentId PLACEHOLDER_ID = new IntentId(IntentId.MAX);
 
-  /** An error that begins with the path of a setting. */
+  /** Matches an error message that begins with the path of a setting. */
   private static final Pattern SETTING = Pattern.compile("((\\w++)[^ :]*+):? (.*)");
 
   private record AppSection(boolean running, Optional<ObjectNode> settings) {}
@@ -80,7 +86,7 @@ final class Import {
 
   private final AppControl apps;
   private final SeerControl seer;
-  private final Export now;
+  private final Export current;
   private final Predicate<String> isInternalKey;
   private final DocumentWalk walk = new DocumentWalk();
   private final Map<String, String> configuration;
@@ -90,19 +96,22 @@ final class Import {
   private final Map<OnSwitch, Group> groups;
   private final Map<OnSwitch, Meter> meters;
 
-  Import(AppControl apps, SeerControl seer, Export now, Predicate<String> isInternalKey) {
+  Import(AppControl apps, SeerControl seer, Export current, Predicate<String> isInternalKey) {
     this.apps = apps;
     this.seer = seer;
-    this.now = now;
+    this.current = current;
     this.isInternalKey = isInternalKey;
-    configuration = new TreeMap<>(now.state().configuration());
-    entries = new TreeMap<>(now.state().entries());
-    flows = new LinkedHashMap<>(Maps.uniqueIndex(now.state().flows(), FlowRule::key));
-    groups = new LinkedHashMap<>(Maps.uniqueIndex(now.state().groups(), OnSwitch::of));
-    meters = new LinkedHashMap<>(Maps.uniqueIndex(now.state().meters(), OnSwitch::of));
+    configuration = new TreeMap<>(current.state().configuration());
+    entries = new TreeMap<>(current.state().entries());
+    flows = new LinkedHashMap<>(Maps.uniqueIndex(current.state().flows(), FlowRule::key));
+    groups = new LinkedHashMap<>(Maps.uniqueIndex(current.state().groups(), OnSwitch::of));
+    meters = new LinkedHashMap<>(Maps.uniqueIndex(current.state().meters(), OnSwitch::of));
   }
 
-  /** Reads a document, once. Returns its first errors, whose fields are paths in it. */
+  /**
+   * Reads a document, and returns its first errors. The field of each error is a path in the
+   * document. Call this method only once.
+   */
   List<FieldError> read(JsonNode document) {
     if (!document.path("format").equals(IntNode.valueOf(Export.FORMAT))) {
       return List.of(
@@ -126,17 +135,17 @@ final class Import {
     return walk.errors();
   }
 
-  /** Returns how many intents need a number. */
+  /** Returns the number of new intents, each of which needs an ID. */
   int newIntents() {
     return newIntents.size();
   }
 
   /**
-   * Returns the state that the document asks for.
+   * Returns the state that results from the import.
    *
-   * @param lastNumber the highest of the numbers that are reserved for new intents
+   * @param lastNumber the highest of the IDs that have been reserved for the new intents
    */
-  DesiredState wanted(long lastNumber) {
+  DesiredState targetState(long lastNumber) {
     int number = Math.toIntExact(lastNumber - newIntents.size());
     for (Map.Entry<String, IntentRequest> each : newIntents.entrySet()) {
       put(each.getKey(), each.getValue().toIntent(new IntentId(++number)));
@@ -159,9 +168,9 @@ final class Import {
           checkArgument(!isInternalKey.test(new Key(key).name()), "is internal to the cluster");
           checkArgument(
               !key.startsWith(Apps.KEY_PREFIX), "belongs to an app; change it under apps");
-          String value = fitting(textReader.apply(node));
+          String value = requireMaxSize(textReader.apply(node));
           if (key.equals(SeerSettings.STRATEGY_KEY)
-              && !value.equals(now.state().configuration().get(key))) {
+              && !value.equals(current.state().configuration().get(key))) {
             seer.requireStrategy("body", value);
           }
           configuration.put(key, value);
@@ -169,22 +178,23 @@ final class Import {
   }
 
   private void app(String name, JsonNode node) {
-    DesiredApp app = now.apps().get(name);
+    DesiredApp app = current.apps().get(name);
     if (app == null) {
-      throw unknown("app", name, now.apps().keySet());
+      throw unknown("app", name, current.apps().keySet());
     }
-    AppSection sent = appReader.apply(node);
-    if (sent.running != app.run()) {
-      configuration.put(DesiredApp.key(name), app.next(sent.running, "").text());
+    AppSection request = appReader.apply(node);
+    if (request.running != app.run()) {
+      configuration.put(DesiredApp.key(name), app.next(request.running, "").text());
     }
-    String text = sent.settings.map(JsonNode::toString).orElse("{}");
+    String text = request.settings.map(JsonNode::toString).orElse("{}");
     ObjectNode settings =
-        JsonSettings.object(text); // with numbers of the same types as when stored
-    if (!settings.equals(Export.settings(now.state(), name))) {
+        // Parse the text again, so that numbers have the same Java types as in the stored settings.
+        JsonSettings.object(text);
+    if (!settings.equals(Export.settings(current.state(), name))) {
       Optional<StoredSettings> stored = apps.settings(name);
       checkField(stored.isPresent(), "settings", "app %s has none", name);
       try {
-        configuration.put(Apps.settingsKey(name), fitting(text));
+        configuration.put(Apps.settingsKey(name), requireMaxSize(text));
         stored.get().check(settings);
       } catch (IllegalArgumentException e) {
         Matcher named = SETTING.matcher(String.valueOf(e.getMessage()));
@@ -196,7 +206,7 @@ final class Import {
   }
 
   private void intents(JsonNode section) {
-    Map<String, Intent> known = Export.intents(now.state());
+    Map<String, Intent> known = Export.intents(current.state());
     known.keySet().stream()
         .filter(name -> !section.has(name))
         .map(IntentStore::keyOf)
@@ -206,10 +216,10 @@ final class Import {
         section,
         (name, node) -> {
           Intent old = known.get(new Key(name).name());
-          IntentRequest sent = intentReader.apply(node);
-          Intent intent = sent.toIntent(old == null ? NO_NUMBER : old.id());
+          IntentRequest request = intentReader.apply(node);
+          Intent intent = request.toIntent(old == null ? PLACEHOLDER_ID : old.id());
           if (old == null) {
-            newIntents.put(name, sent);
+            newIntents.put(name, request);
           } else if (!intent.equals(old)) {
             put(name, intent);
           }
@@ -221,11 +231,11 @@ final class Import {
   }
 
   private void switches(JsonNode section) {
-    flows.values().removeIf(rule -> !now.isApp().test(rule.owner()));
-    groups.values().removeIf(group -> !now.isApp().test(group.owner()));
-    meters.values().removeIf(meter -> !now.isApp().test(meter.owner()));
+    flows.values().removeIf(rule -> !current.isApp().test(rule.owner()));
+    groups.values().removeIf(group -> !current.isApp().test(group.owner()));
+    meters.values().removeIf(meter -> !current.isApp().test(meter.owner()));
     Set<DatapathId> known =
-        now.state().switches().stream().map(it -> it.sw().id()).collect(toSet());
+        current.state().switches().stream().map(it -> it.sw().id()).collect(toSet());
     walk.fields(
         "switches",
         section,
@@ -269,24 +279,29 @@ final class Import {
     }
   }
 
-  private void flow(DatapathId dpid, FlowRequest sent) {
-    checkField(sent.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
-    FlowRule rule = sent.toRule(dpid);
+  private void flow(DatapathId dpid, FlowRequest request) {
+    checkField(request.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
+    FlowRule rule = request.toRule(dpid);
     checkArgument(
         !rule.hasTimeout(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");
   }
 
-  private <K, V> void add(Map<K, V> all, K key, V item, Function<V, String> owner, String same) {
-    String own = owner.apply(item);
-    checkField(!now.isApp().test(own), "owner", "%s makes its own; choose another name", own);
+  private <K, V> void add(
+      Map<K, V> all, K key, V item, Function<V, String> owner, String keyFields) {
+    String itemOwner = owner.apply(item);
+    checkField(
+        !current.isApp().test(itemOwner),
+        "owner",
+        "%s makes its own; choose another name",
+        itemOwner);
     V other = all.putIfAbsent(key, item);
     if (other != null) {
-      String whose =
-          now.isApp().test(owner.apply(other))
+      String otherItem =
+          current.isApp().test(owner.apply(other))
               ? "one of app " + owner.apply(other)
               : "an earlier one";
-      throw new IllegalArgumentException("has the same " + same + " as " + whose);
+      throw new IllegalArgumentException("has the same " + keyFields + " as " + otherItem);
     }
   }
 
@@ -296,7 +311,7 @@ final class Import {
     return id.intValue();
   }
 
-  private static String fitting(String value) {
+  private static String requireMaxSize(String value) {
     int bytes = value.getBytes(UTF_8).length;
     checkArgument(bytes <= MAX_ITEM_BYTES, "has %s bytes; at most %s fit", bytes, MAX_ITEM_BYTES);
     return value;

@@ -34,18 +34,25 @@ import java.util.stream.IntStream;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** How a document is written as text. */
+/** The text formats of an export, with the code that reads and writes them. */
 enum Notation {
   YAML,
   JSON;
 
-  /** SnakeYAML takes quadratic time for a word or a comment. Stored values have up to 48 KiB. */
+  /**
+   * The maximum length of a YAML line. SnakeYAML needs quadratic time for a long word or comment.
+   * The limit is well above the 48 KiB that a stored value can have.
+   */
   private static final int MAX_LINE_BYTES = 256 << 10;
 
-  /** Strings that no reader of YAML takes for anything else. */
-  private static final Pattern PLAIN = Pattern.compile("[A-Za-z]([\\w=,./ -]|:(?=\\w))*+(?<! )");
+  /** Matches strings that need no quotes, because no YAML parser reads them as another type. */
+  private static final Pattern SAFE_WITHOUT_QUOTES =
+      Pattern.compile("[A-Za-z]([\\w=,./ -]|:(?=\\w))*+(?<! )");
 
-  /** YAML reads these as octal: the ID of another switch. */
+  /**
+   * Matches numbers that YAML reads as octal. A datapath ID with leading zeros would silently
+   * become the ID of another switch.
+   */
   private static final Pattern OCTAL = Pattern.compile("-?0[\\d_]+");
 
   private static final YAMLMapper YAML_MAPPER = new YAMLMapper(yaml());
@@ -72,19 +79,19 @@ enum Notation {
 
               @Override
               public boolean needToQuoteValue(String value) {
-                return !PLAIN.matcher(value).matches() || isReservedKeyword(value);
+                return !SAFE_WITHOUT_QUOTES.matcher(value).matches() || isReservedKeyword(value);
               }
             })
         .build();
   }
 
-  /** Returns the notation of a text. */
+  /** Detects the format of a text. */
   static Notation of(byte[] text) {
     String start = new String(text, 0, Math.min(text.length, 100), UTF_8);
     return start.stripLeading().startsWith("{") ? JSON : YAML;
   }
 
-  /** Returns the text, with one value on each line. */
+  /** Formats a document, with one value on each line. */
   byte[] write(JsonNode document) {
     try {
       if (this == YAML) {
@@ -101,7 +108,11 @@ enum Notation {
     }
   }
 
-  /** Returns the document in a text; fails with a {@link ApiException} that names the line. */
+  /**
+   * Parses a document.
+   *
+   * @throws ApiException if the text is invalid. The error names the line.
+   */
   JsonNode read(byte[] text) {
     if (this == YAML) {
       requireShortLines(text);
@@ -144,7 +155,10 @@ enum Notation {
     return (this == YAML ? YAML_MAPPER : JSON_MAPPER).createParser(text);
   }
 
-  /** Refuses what would silently get another meaning than its writer had in mind. */
+  /**
+   * Wraps a parser so that it rejects YAML aliases and octal numbers. Both would silently be read
+   * differently than the author intended.
+   */
   private static JsonParser strict(JsonParser plain) {
     return new JsonParserDelegate(plain) {
       @Override
@@ -162,10 +176,10 @@ enum Notation {
   }
 
   /**
-   * Returns errors about a text that {@link #read} has accepted, with the line before each field. A
-   * missing field has the line of what should contain it.
+   * Adds line numbers to the errors of a text that {@link #read} has accepted. A missing field gets
+   * the line of its parent.
    *
-   * @param errors their fields are paths such as {@code switches.1.flows[0].match}
+   * @param errors the errors, whose fields are paths such as {@code switches.1.flows[0].match}
    */
   List<FieldError> withLines(byte[] text, List<FieldError> errors) {
     int[] lines = new int[errors.size()];
@@ -188,10 +202,11 @@ enum Notation {
   }
 
   /**
-   * Reads the value at which the parser stands, and notes the lines of errors in it.
+   * Reads the value at the parser's position, and stores the line numbers of the errors inside this
+   * value.
    *
-   * @param length of the value's path
-   * @param inside indices of the errors whose fields begin with that path
+   * @param length the length of the value's path
+   * @param inside the indexes of the errors whose fields begin with that path
    */
   private static void findLines(
       JsonParser parser, int length, int[] inside, List<FieldError> errors, int[] lines)

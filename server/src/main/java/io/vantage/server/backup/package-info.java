@@ -1,7 +1,8 @@
 /**
- * Backup and restore, export and import, with their REST operations. All four start from a {@link
- * io.vantage.network.DesiredState}. A restore reads the wanted state from a binary file, an import
- * from text that replaces parts of the present state; both then commit the {@code Difference} as
+ * Backup, restore, export and import. All four work on a {@link io.vantage.network.DesiredState}.
+ *
+ * <p>A restore reads the target state from a binary file. An import reads it from YAML or JSON that
+ * replaces parts of the current state. Both then compute the {@code Difference} and commit it as
  * ordinary commands.
  */
 package io.vantage.server.backup;

@@ -24,25 +24,27 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * How a client finds the token for a replica, and the authority for its HTTPS. The variables {@code
- * VANTAGE_TOKEN} and {@code VANTAGE_CA} come first. Otherwise, a replica on this machine tells
- * where its token is, and others have a directory in {@code ~/.vantage/hosts}.
+ * Finds the token and the CA certificate that a client needs for a replica.
+ *
+ * <p>The environment variables {@code VANTAGE_TOKEN} and {@code VANTAGE_CA} take precedence.
+ * Without them, the client asks a replica on this machine where its token file is. For a replica on
+ * another machine, it looks in {@code ~/.vantage/hosts}.
  */
 public final class ClientCredentials {
   private ClientCredentials() {}
 
   /**
-   * Returns the token for a replica; empty if this user has none, or others could read it on its
-   * way.
+   * Returns the token for a replica. The result is empty if this user has no token, or if the token
+   * would be sent unencrypted to another machine.
    *
-   * @param timeout for the replica's answer
-   * @throws IOException if a replica on this machine does not answer
+   * @param timeout the time to wait for the replica's response
+   * @throws IOException if a replica on this machine does not respond
    */
   public static Optional<String> token(String url, Duration timeout) throws IOException {
     URI uri = URI.create(url);
     Optional<String> given = variable("VANTAGE_TOKEN");
     if (uri.getScheme().equals("https")) {
-      return given.or(() -> readable(ofHost(uri).tokenFile()));
+      return given.or(() -> tryReadToken(ofHost(uri).tokenFile()));
     }
     InetAddress address = InetAddress.getByName(uri.getHost());
     if (!address.isLoopbackAddress()) {
@@ -63,17 +65,20 @@ public final class ClientCredentials {
     InetSocketAddress replica =
         new InetSocketAddress(address, uri.getPort() < 0 ? 80 : uri.getPort());
     return local.tokenFiles().stream()
-        .flatMap(file -> readable(Path.of(file)).stream())
+        .flatMap(file -> tryReadToken(Path.of(file)).stream())
         .filter(token -> Credentials.proof(token, challenge, replica).equals(local.proof()))
         .findFirst();
   }
 
-  /** An empty one counts: else a failed 'token create' would make a script the administrator. */
+  /**
+   * Returns the value of an environment variable. An empty value counts as set. Otherwise, a script
+   * whose {@code vantage token create} failed would fall back to the administrator's token.
+   */
   private static Optional<String> variable(String name) {
     return Optional.ofNullable(System.getenv(name)).map(String::strip);
   }
 
-  private static Optional<String> readable(Path file) {
+  private static Optional<String> tryReadToken(Path file) {
     try {
       boolean plausible = Files.isRegularFile(file) && Files.size(file) <= 1024;
       return plausible ? Optional.of(Credentials.tokenIn(file)) : Optional.empty();
@@ -86,7 +91,10 @@ public final class ClientCredentials {
     return new Credentials(LocalCluster.credentialsFor(uri.getHost().replaceAll("[\\[\\]]", "")));
   }
 
-  /** Makes a connection trust the cluster's authority, if one is known, and else the system's. */
+  /**
+   * Makes a connection trust the cluster's CA, if its certificate is available. Otherwise, the
+   * connection trusts the system's CAs.
+   */
   static void trust(HttpsURLConnection connection) throws IOException {
     Path known =
         ofHost(URI.create(connection.getURL().toString())).certificate(Credentials.AUTHORITY);
@@ -108,20 +116,20 @@ public final class ClientCredentials {
 
   /** Returns the error for a replica whose certificate has been rejected. */
   static ApiException untrusted(String url, IOException cause) {
-    String why =
+    String reason =
         String.valueOf(cause.getMessage()).contains("PKIX")
             ? "its authority is unknown, or its certificate has expired; VANTAGE_CA must name the cluster's ca.crt"
             : "its certificate is not for this host; 'vantage certificate issue' adds one";
-    return ApiException.forbidden("cannot trust " + url + ": " + why);
+    return ApiException.forbidden("cannot trust " + url + ": " + reason);
   }
 
-  /** Returns the error for a replica that has refused a request for its token. */
+  /** Returns the error for a request whose token a replica has rejected. */
   static ApiException refusedBy(String url) {
-    String how = url.startsWith("https") ? "set" : "use sudo, or set";
+    String advice = url.startsWith("https") ? "set" : "use sudo, or set";
     return ApiException.unauthorized(
         variable("VANTAGE_TOKEN").isPresent()
             ? url + " refuses the token in VANTAGE_TOKEN: it is empty, unknown, revoked or expired"
             : "this user has no valid token for %s; %s VANTAGE_TOKEN (see 'vantage token --help')"
-                .formatted(url, how));
+                .formatted(url, advice));
   }
 }

@@ -3,7 +3,7 @@ package io.vantage.server.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The configuration is invalid; the message lists each problem on its own line. */
+/** Thrown if the configuration is invalid. The message lists each problem on its own line. */
 public final class BadConfigurationException extends RuntimeException {
   private final transient List<ConfigProblem> problems;
 

@@ -5,10 +5,10 @@ import com.typesafe.config.ConfigOrigin;
 /**
  * A problem in a configuration.
  *
- * @param source file or other origin
- * @param line counted from 1; 0 if unknown
- * @param key full name of the key, for example {@code vantage.http.port}; empty if the problem
- *     concerns the whole file
+ * @param source the file or other origin of the configuration
+ * @param line the line number, starting at 1, or 0 if it is unknown
+ * @param key the full name of the key, for example {@code vantage.http.port}. It is empty if the
+ *     problem concerns the whole file.
  * @param rule what is wrong and what is allowed
  */
 public record ConfigProblem(String source, int line, String key, String rule) {

@@ -18,34 +18,42 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads the typed values of a section. Collects problems instead of throwing, so that one run
- * reports them all. An invalid value reads as a harmless placeholder, which is never used because
- * the whole configuration is then refused. Not thread-safe.
+ * Reads and validates the values in one section of a configuration. It collects problems instead of
+ * throwing exceptions, so that the user sees all of them at once. For an invalid value, it returns
+ * a placeholder. The placeholder is never used, because the whole configuration is then rejected.
+ * This class is not thread-safe.
  *
- * @param prefix of the section's keys, for example {@code vantage.}
- * @param problems receives every problem found
+ * @param prefix the prefix of the section's keys, for example {@code vantage.}
+ * @param problems receives every problem that is found
  */
 record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) {
-  /** Returns the values of an inner section; throws {@link ConfigException} if it is none. */
+  /**
+   * Returns the values of a nested section.
+   *
+   * @throws ConfigException if the value is not an object
+   */
   ConfigValues section(String name) {
     return new ConfigValues(config.getConfig(name), prefix + name + ".", problems);
   }
 
-  /** Returns the objects in a list, and reports keys other than these. */
+  /**
+   * Returns the objects in a list. Any key in them that is not one of {@code keys} is reported as a
+   * problem.
+   */
   List<ConfigValues> objects(String key, String... keys) {
     List<ConfigValues> objects = new ArrayList<>();
     for (Config each :
         this.<List<? extends Config>>read(
             key, "must be a list of objects", config::getConfigList, any -> true, List.of())) {
-      String place = "%s%s[%d].".formatted(prefix, key, objects.size());
-      ConfigValues object = new ConfigValues(each, place, problems);
+      String objectPrefix = "%s%s[%d].".formatted(prefix, key, objects.size());
+      ConfigValues object = new ConfigValues(each, objectPrefix, problems);
       object.checkKeys(Maps.uniqueIndex(List.of(keys), name -> name));
       objects.add(object);
     }
     return objects;
   }
 
-  /** Reports keys, also in inner sections, that the reference does not have. */
+  /** Reports every key that is not in {@code reference}, including keys in nested sections. */
   void checkKeys(Map<String, ?> reference) {
     for (Map.Entry<String, ConfigValue> each : config.root().entrySet()) {
       String name = each.getKey();
@@ -83,7 +91,7 @@ record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) 
         key, rule, path -> parser.apply(config.getString(path).strip()), any -> true, placeholder);
   }
 
-  /** Returns the value with the given name, in upper or lower case. */
+  /** Returns the value that the key selects by name. The name is case-insensitive. */
   <T> T choice(String key, Map<String, T> values) {
     return choice(key, "must be one of " + String.join(", ", values.keySet()), values);
   }
@@ -124,8 +132,8 @@ record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) 
             config.getValue(key).valueType() != ConfigValueType.NUMBER
                 && value.compareTo(min) >= 0
                 && value.compareTo(max) <= 0,
-        // The longest, so that a valid heartbeat is not reported because of an invalid
-        // election-timeout.
+        // The placeholder is the maximum. Otherwise, an invalid election-timeout would cause a
+        // false error about a valid heartbeat.
         max);
   }
 
@@ -163,19 +171,19 @@ record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) 
     return placeholder;
   }
 
-  /** Reports that the value of a key is invalid if a rule does not hold. */
-  void require(boolean holds, String key, String rule) {
-    if (!holds) {
+  /** Reports a problem with a key if a condition is false. */
+  void require(boolean condition, String key, String rule) {
+    if (!condition) {
       reject(key, rule);
     }
   }
 
-  /** Reports that the value of a key is invalid, unless another problem has been reported. */
+  /** Reports a problem with a key, unless this key already has one. */
   void reject(String key, String rule) {
     if (problems.stream().noneMatch(problem -> problem.key().equals(prefix + key))) {
       ConfigValue value = config.root().getOrDefault(key, config.root());
-      boolean plain = !(value instanceof ConfigObject || value instanceof ConfigList);
-      String got = plain ? ", got " + value.render() : "";
+      boolean isScalar = !(value instanceof ConfigObject || value instanceof ConfigList);
+      String got = isScalar ? ", got " + value.render() : "";
       problems.add(ConfigProblem.at(value.origin(), prefix + key, rule + got));
     }
   }

@@ -27,8 +27,9 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures Logback. Until settings are applied, warnings go to standard error. This is code
- * rather than {@code logback.xml}, which would load 400 classes more at every start.
+ * Configures Logback. Until the settings are applied, warnings go to standard error. The
+ * configuration is code instead of a {@code logback.xml}, because parsing that file would load 400
+ * more classes at every start.
  */
 public final class LoggingSetup extends ContextAwareBase implements Configurator {
   private static final String FILE_LINE =
@@ -53,17 +54,21 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /** Logs to standard error from now on, the libraries too, in a layout that is not yet started. */
+  /**
+   * Sends all further log messages, including those of libraries, to standard error.
+   *
+   * @param layout the layout of the lines, which must not be started yet
+   */
   public static void apply(String level, PatternLayout layout) {
     LoggerContext loggers = reset(Level.valueOf(level), Level.valueOf(level));
     add(loggers, console(), text(loggers, layout));
   }
 
   /**
-   * Logs as a replica's settings say from now on.
+   * Applies the logging settings of a replica.
    *
-   * @param onScreen also logs to the screen, in short lines; at level info, without the internals
-   *     of the cluster
+   * @param onScreen whether to also print short lines on the screen. At level info, this also turns
+   *     off the internal messages of the cluster.
    */
   public static void apply(ReplicaId replica, LoggingSettings settings, boolean onScreen) {
     LoggerContext loggers = reset(Level.convertAnSLF4JLevel(settings.level()), Level.WARN);
@@ -73,7 +78,8 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     Optional<Path> file = settings.directory().map(it -> it.resolve(replica + ".log"));
     boolean json = settings.format() == LoggingSettings.Format.JSON;
     boolean inFile =
-        file.filter(path -> !path.toString().contains("%")) // Logback has no way to escape it
+        // Logback cannot escape a percent sign in a file name.
+        file.filter(path -> !path.toString().contains("%"))
             .map(path -> rolling(loggers, path, settings))
             .filter(appender -> add(loggers, appender, json ? json() : text(loggers, FILE_LINE)))
             .isPresent();
@@ -95,20 +101,23 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
     return "%d{HH:mm:ss.SSS} %-5level " + replica + " %logger{0}: %msg%n";
   }
 
-  private static LoggerContext reset(Level own, Level libraries) {
+  private static LoggerContext reset(Level ownLevel, Level libraryLevel) {
     LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
     loggers.reset();
-    setLevels(loggers, own, libraries);
+    setLevels(loggers, ownLevel, libraryLevel);
     return loggers;
   }
 
-  private static void setLevels(LoggerContext loggers, Level own, Level libraries) {
-    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(own);
-    LIBRARIES.forEach(name -> loggers.getLogger(name).setLevel(libraries));
+  private static void setLevels(LoggerContext loggers, Level ownLevel, Level libraryLevel) {
+    loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(ownLevel);
+    LIBRARIES.forEach(name -> loggers.getLogger(name).setLevel(libraryLevel));
     NOISY.forEach(name -> loggers.getLogger(name).setLevel(Level.ERROR));
   }
 
-  /** Returns false if the appender cannot start; Logback would drop messages without a word. */
+  /**
+   * Adds an appender, and returns whether it has started. Callers must check the result, because
+   * Logback would silently drop the messages.
+   */
   private static boolean add(
       LoggerContext loggers,
       OutputStreamAppender<ILoggingEvent> appender,
@@ -136,15 +145,16 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
       LoggerContext loggers, Path path, LoggingSettings settings) {
     RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
     file.setFile(path.toString());
-    FixedWindowRollingPolicy older = new FixedWindowRollingPolicy();
-    older.setParent(file);
-    older.setFileNamePattern(path + ".%i.gz");
-    older.setMaxIndex(settings.files());
-    file.setRollingPolicy(started(loggers, older));
-    SizeBasedTriggeringPolicy<ILoggingEvent> when = new SizeBasedTriggeringPolicy<>();
-    when.setMaxFileSize(new FileSize(settings.maxFileBytes()));
-    when.setCheckIncrement(new Duration(0)); // by default, only once a minute
-    file.setTriggeringPolicy(started(loggers, when));
+    FixedWindowRollingPolicy rotation = new FixedWindowRollingPolicy();
+    rotation.setParent(file);
+    rotation.setFileNamePattern(path + ".%i.gz");
+    rotation.setMaxIndex(settings.files());
+    file.setRollingPolicy(started(loggers, rotation));
+    SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();
+    trigger.setMaxFileSize(new FileSize(settings.maxFileBytes()));
+    // Check the size at every message. By default, Logback checks it only once a minute.
+    trigger.setCheckIncrement(new Duration(0));
+    file.setTriggeringPolicy(started(loggers, trigger));
     return file;
   }
 

@@ -14,17 +14,18 @@ import java.util.Optional;
 import org.slf4j.event.Level;
 
 /**
- * The settings of a node; {@code reference.conf} explains each key.
+ * The settings of a replica. {@code reference.conf} explains each key.
  *
- * @param members the founders, or where to find the members; including this replica
- * @param joins whether this replica waits until a cluster adds it
- * @param credentials directory with certificates; empty for that of the user
- * @param partitions number of data partitions of a new cluster
- * @param timing timeouts of the consensus protocol
- * @param transferTimeout after which a leadership transfer is aborted
- * @param assignment determines the partition of a new switch
- * @param apps names of apps, in the order in which they see packets
- * @param probeInterval time between two link probes of a port
+ * @param members the initial members of a new cluster, or the addresses of the members of an
+ *     existing one. The list includes this replica.
+ * @param joins whether this replica waits until an existing cluster adds it
+ * @param credentials the directory with the certificates, or empty for the user's default directory
+ * @param partitions the number of data partitions of a new cluster
+ * @param timing the timeouts of Raft
+ * @param transferTimeout the time after which a leadership transfer is aborted
+ * @param assignment chooses the partition of a new switch
+ * @param apps the names of the apps, in the order in which they get packets
+ * @param probeInterval the time between two link probes on a port
  */
 public record ReplicaSettings(
     ReplicaId replica,
@@ -43,7 +44,7 @@ public record ReplicaSettings(
     SeerSettings seer,
     LoggingSettings logging) {
 
-  /** Returns whether a host is this machine for certain, without asking DNS. */
+  /** Returns whether a host is {@code localhost} or a loopback address. DNS is not used. */
   public static boolean isLoopback(String host) {
     return InetAddresses.isInetAddress(host)
         ? InetAddresses.forString(host).isLoopbackAddress()
@@ -55,7 +56,7 @@ public record ReplicaSettings(
   }
 
   /**
-   * The OpenFlow server.
+   * The settings of the OpenFlow server.
    *
    * @param echoInterval time between two measurements of a switch's round-trip time
    * @param tls empty for plain TCP
@@ -76,19 +77,19 @@ public record ReplicaSettings(
   public record TlsSettings(Path certificate, Path key, Optional<Path> trusted) {}
 
   /**
-   * The server of the REST API.
+   * The settings of the HTTP server.
    *
-   * @param names host names of this server, besides those of the members
-   * @param wan API of the emulated network that connects this replica, if there is one
+   * @param names the host names of this server, in addition to those of the replicas
+   * @param wan the URL of the WAN emulator's API, if this replica is connected through the emulator
    */
   public record HttpSettings(String bind, int port, List<String> names, Optional<URI> wan) {}
 
   /**
-   * Logging.
+   * The logging settings.
    *
-   * @param level minimum severity to log
-   * @param directory of the log file; empty to log to standard error only
-   * @param files number of rotated files to keep
+   * @param level the minimum severity to log
+   * @param directory the directory of the log file, or empty to log only to standard error
+   * @param files the number of rotated files to keep
    */
   public record LoggingSettings(
       Level level, Format format, Optional<Path> directory, long maxFileBytes, int files) {

@@ -42,13 +42,14 @@ import java.util.stream.IntStream;
 import org.slf4j.event.Level;
 
 /**
- * Reads {@link ReplicaSettings} from a HOCON file on top of {@code reference.conf}, which has all
- * valid keys with their defaults. Reports all problems at once, with file, line, key and rule.
+ * Reads {@link ReplicaSettings} from a HOCON file. {@code reference.conf} provides all valid keys
+ * and their defaults. The reader reports all problems at once, each with its file, line, key and
+ * the violated rule.
  */
 public final class SettingsReader {
   private static final String ROOT = "vantage";
   private static final int MAX_PARTITIONS = 64;
-  private static final Duration TENTH = Duration.ofMillis(100);
+  private static final Duration TENTH_OF_A_SECOND = Duration.ofMillis(100);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private static final Map<String, Boolean> FLAGS = ImmutableMap.of("false", false, "true", true);
@@ -81,16 +82,17 @@ public final class SettingsReader {
   }
 
   /**
-   * Reads values by their keys, such as {@code http.port}, in the same way.
+   * Reads the settings from a map with keys such as {@code http.port}, and validates them like a
+   * file.
    *
-   * @param base directory where relative paths start
+   * @param base the directory against which relative paths are resolved
    */
   public static ReplicaSettings read(Map<String, ?> values, Path base) {
     return new SettingsReader(base.toAbsolutePath().normalize())
         .read(() -> ConfigFactory.parseMap(values).atPath(ROOT), "the command line");
   }
 
-  /** Returns the text of a file with values as {@link #read(Map, Path)} takes them. */
+  /** Formats a map with keys such as {@code http.port} as a configuration file. */
   public static String text(Map<String, ?> values) {
     return ConfigFactory.parseMap(values)
         .atPath(ROOT)
@@ -98,7 +100,7 @@ public final class SettingsReader {
         .render(ConfigRenderOptions.concise().setFormatted(true).setJson(false));
   }
 
-  /** Returns the values in a file as {@link #text} takes them. */
+  /** Reads a configuration file into a map. This is the inverse of {@link #text}. */
   public static Map<String, Object> values(Path file) {
     Map<String, Object> values = new TreeMap<>();
     ConfigFactory.parseFile(file.toFile())
@@ -110,24 +112,27 @@ public final class SettingsReader {
 
   private ReplicaSettings read(Supplier<Config> values, String source) {
     try {
-      Config own = values.get();
+      Config userConfig = values.get();
       Config reference = ConfigFactory.parseResources(SettingsReader.class, "/reference.conf");
-      Config merged = own.withFallback(reference).resolve();
-      new ConfigValues(own.resolveWith(merged), "", problems).checkKeys(reference.root());
-      ReplicaSettings settings = node(new ConfigValues(merged, "", problems).section(ROOT));
+      Config merged = userConfig.withFallback(reference).resolve();
+      new ConfigValues(userConfig.resolveWith(merged), "", problems).checkKeys(reference.root());
+      ReplicaSettings settings =
+          replicaSettings(new ConfigValues(merged, "", problems).section(ROOT));
       if (problems.isEmpty()) {
         return settings;
       }
     } catch (ConfigException e) {
-      if (problems.isEmpty()) { // else a section is not an object, as already reported
-        problems.add(broken(source, e));
+      // If there are problems already, the cause is a section that is not an object, and that has
+      // been reported.
+      if (problems.isEmpty()) {
+        problems.add(syntaxProblem(source, e));
       }
     }
     problems.sort(Comparator.comparing(ConfigProblem::source).thenComparing(ConfigProblem::line));
     throw new BadConfigurationException(problems);
   }
 
-  private static ConfigProblem broken(String source, ConfigException e) {
+  private static ConfigProblem syntaxProblem(String source, ConfigException e) {
     String message = String.valueOf(e.getMessage()).replaceAll("\\s*\\n\\s*", " ");
     String rule = message.replaceFirst("^.*?: \\d+: ", "");
     return e.origin() == null
@@ -135,10 +140,10 @@ public final class SettingsReader {
         : ConfigProblem.at(e.origin(), "", rule);
   }
 
-  private ReplicaSettings node(ConfigValues values) {
-    int before = problems.size();
+  private ReplicaSettings replicaSettings(ConfigValues values) {
+    int problemsBefore = problems.size();
     List<Replica> members = members(values);
-    boolean membersAreValid = problems.size() == before;
+    boolean membersAreValid = problems.size() == problemsBefore;
     List<String> names = members.stream().map(member -> member.id().name()).toList();
     String replica = values.name("replica");
     if (membersAreValid && !names.contains(replica)) {
@@ -159,7 +164,9 @@ public final class SettingsReader {
             .or(() -> Optional.of(base).filter(here -> Files.exists(here.resolve("ca.crt")))),
         partitions,
         timing(values.section("cluster")),
-        values.section("cluster").duration("transfer-timeout", TENTH, MINUTE.multipliedBy(5)),
+        values
+            .section("cluster")
+            .duration("transfer-timeout", TENTH_OF_A_SECOND, MINUTE.multipliedBy(5)),
         assignment(values.section("assignment"), partitions),
         openflow(values.section("openflow")),
         new HttpSettings(
@@ -187,11 +194,11 @@ public final class SettingsReader {
     List<Replica> members = new ArrayList<>();
     Set<String> seen = new HashSet<>();
     for (ConfigValues each : objects) {
-      int before = problems.size();
+      int problemsBefore = problems.size();
       String id = each.name("id");
       String host = each.name("host");
       int port = each.integer("port", 1, 65535);
-      if (problems.size() > before) {
+      if (problems.size() > problemsBefore) {
         continue;
       }
       String address = host + ":" + port;
@@ -235,16 +242,18 @@ public final class SettingsReader {
   }
 
   private static Timing timing(ConfigValues values) {
-    Duration longest = Duration.ofSeconds(20);
+    Duration maxHeartbeat = Duration.ofSeconds(20);
     int election =
         (int) values.duration("election-timeout", Duration.ofMillis(50), MINUTE).toMillis();
-    int heartbeat = (int) values.duration("heartbeat", Duration.ofMillis(10), longest).toMillis();
+    int heartbeat =
+        (int) values.duration("heartbeat", Duration.ofMillis(10), maxHeartbeat).toMillis();
     values.require(
         heartbeat <= election / 3,
         "heartbeat",
         "must be at most a third of election-timeout (" + election + "ms)");
     return Timing.of(election, Math.min(heartbeat, election / 3))
-        .withProposal(values.duration("proposal-deadline", TENTH, MINUTE.multipliedBy(5)));
+        .withProposal(
+            values.duration("proposal-deadline", TENTH_OF_A_SECOND, MINUTE.multipliedBy(5)));
   }
 
   private static Optional<URI> wan(String text) {
@@ -285,7 +294,7 @@ public final class SettingsReader {
     return certificate.flatMap(chain -> key.map(secret -> new TlsSettings(chain, secret, trusted)));
   }
 
-  /** Returns a readable file; empty for an empty name. */
+  /** Returns the path of a file that must be readable, or empty if the value is an empty string. */
   private Optional<Path> file(ConfigValues values, String key) {
     Optional<Path> file = path(values, key);
     if (file.isPresent() && !(Files.isReadable(file.get()) && Files.isRegularFile(file.get()))) {
@@ -294,7 +303,10 @@ public final class SettingsReader {
     return file;
   }
 
-  /** Returns a path, relative to the configuration file; empty for an empty name. */
+  /**
+   * Returns a path resolved against the configuration file's directory, or empty if the value is an
+   * empty string.
+   */
   private Optional<Path> path(ConfigValues values, String key) {
     return Optional.of(values.text(key))
         .filter(name -> !name.isEmpty())
@@ -358,14 +370,14 @@ public final class SettingsReader {
 
   private LoggingSettings logging(ConfigValues values) {
     return new LoggingSettings(
-        values.choice("level", named(Level.class)),
-        values.choice("format", named(LoggingSettings.Format.class)),
+        values.choice("level", constantsByName(Level.class)),
+        values.choice("format", constantsByName(LoggingSettings.Format.class)),
         path(values, "directory"),
         values.bytes("max-file-size", 4096),
         values.integer("files", 1, 1000));
   }
 
-  private static <E extends Enum<E>> Map<String, E> named(Class<E> type) {
+  private static <E extends Enum<E>> Map<String, E> constantsByName(Class<E> type) {
     return Maps.uniqueIndex(EnumSet.allOf(type), each -> each.name().toLowerCase(Locale.ROOT));
   }
 }

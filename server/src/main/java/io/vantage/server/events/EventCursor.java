@@ -23,12 +23,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The position of a subscriber in the event stream. Subscribers have no queues of their own: all
- * read the logs of recent events, and one that falls too far behind is overrun. Used by one thread
- * at a time.
+ * Tracks the position of one subscriber in the event stream, and writes its next events.
+ *
+ * <p>Subscribers have no queues of their own. They all read the shared {@link EventLog} of each
+ * partition. A subscriber that falls too far behind gets an overrun event, which ends its stream.
+ * Only one thread at a time may use a cursor.
  */
 final class EventCursor {
-  /** Bytes of one write, in equal parts for the partitions; events may exceed them. */
+  /**
+   * The target size of one write, which is divided equally among the partitions. A large event may
+   * exceed it.
+   */
   private static final int WRITE_BYTES = 64 << 10;
 
   private final RecentEvents recent;
@@ -42,8 +47,9 @@ final class EventCursor {
   /**
    * Selects the events for a subscriber.
    *
-   * @param partitions may grow
-   * @param dpid if present, only events about this switch pass
+   * @param partitions the partitions to follow. The set grows when partitions are added to the
+   *     cluster.
+   * @param dpid if present, only events about this switch are selected
    */
   record Filter(Set<EventType> types, Set<PartitionId> partitions, Optional<DatapathId> dpid) {
     /** Returns whether an event of a selected partition passes. */
@@ -58,40 +64,45 @@ final class EventCursor {
     private final EventLog log;
     private EventLog.Entry last;
 
-    /** Number of the newest entry when the subscriber came; older leaders do not concern it. */
-    private long begun;
+    /**
+     * The number of the newest entry when the subscriber connected. Earlier leadership changes are
+     * not sent.
+     */
+    private long subscribedAt;
 
-    private boolean wasNear;
+    private boolean hasCaughtUp;
 
     Source(PartitionId partition, Optional<EventPosition> from) {
       this.partition = partition;
       this.log = recent.log(partition);
       EventLog.Entry newest = log.newest();
       this.last = from.isPresent() ? EventLog.Entry.NONE : newest;
-      this.begun = newest.number;
+      this.subscribedAt = newest.number;
       seen.put(partition, from.orElse(newest.position));
     }
 
-    /** Writes some events; returns whether there may be more. */
+    /** Writes a batch of events, and returns whether more may be available. */
     boolean write(ByteArrayOutputStream out) {
       long behind = log.newest().number - last.number;
-      boolean near = behind <= maxBehind;
-      wasNear |= near; // who starts far back has not fallen behind
-      if (wasNear && !near) {
+      boolean isCaughtUp = behind <= maxBehind;
+      // A subscriber that resumes from an old position is not too slow. It can be overrun only
+      // after it has caught up once.
+      hasCaughtUp |= isCaughtUp;
+      if (hasCaughtUp && !isCaughtUp) {
         overrun = true;
         out.writeBytes(text(new Event.Overrun(behind), Optional.empty()));
         out.write('\n');
         return false;
       }
-      int enough = out.size() + WRITE_BYTES / sources.size();
-      while (out.size() < enough) {
+      int sizeLimit = out.size() + WRITE_BYTES / sources.size();
+      while (out.size() < sizeLimit) {
         Optional<EventLog.Entry> next = log.after(last);
         if (next.isEmpty()) {
           return false;
         }
         last = next.get();
         if (last.event instanceof Leadership) {
-          if (last.number > begun && filter.passes(last.event)) {
+          if (last.number > subscribedAt && filter.passes(last.event)) {
             out.writeBytes(last.text(this::text));
             out.write('\n');
           }
@@ -118,8 +129,10 @@ final class EventCursor {
     }
 
     /**
-     * @param floor position after which no event is missing
-     * @param from log index of the first event that may be available
+     * Tells the subscriber that events are missing.
+     *
+     * @param floor the position after which no event is missing
+     * @param from the log index of the first event that may be available
      */
     private void writeGap(
         String reason, EventPosition floor, long from, ByteArrayOutputStream out) {
@@ -127,15 +140,16 @@ final class EventCursor {
       writeWithId(text(new Event.Gap(reason, from), Optional.empty()), out);
     }
 
-    /** Begins with the first event if the position seen is not in this log. */
-    private void startOver(Cluster cluster, ByteArrayOutputStream out) {
+    /** Restarts from the first event if the subscriber's position is beyond the end of this log. */
+    private void restartIfAhead(Cluster cluster, ByteArrayOutputStream out) {
       long published =
-          log.newest().position.index(); // perhaps of an entry that is still being applied
+          // The newest event may belong to a log entry that is still being applied.
+          log.newest().position.index();
       long end = Math.max(published, cluster.partition(partition).appliedIndex());
       if (end < seen.get(partition).index()) {
-        begun = last.number;
+        subscribedAt = last.number;
         last = EventLog.Entry.NONE;
-        wasNear = false;
+        hasCaughtUp = false;
         writeGap("restored", EventPosition.START, 1, out);
       }
     }
@@ -162,7 +176,11 @@ final class EventCursor {
   }
 
   /**
-   * @param from the last position seen; partitions that it does not name start with new events
+   * Creates the cursor of a new subscriber.
+   *
+   * @param from the last position that the subscriber has seen in each partition. In other
+   *     partitions, it gets only new events.
+   * @param maxBehind the number of events by which the subscriber may fall behind
    */
   EventCursor(
       RecentEvents recent, Filter filter, Map<PartitionId, EventPosition> from, int maxBehind) {
@@ -174,24 +192,25 @@ final class EventCursor {
     }
   }
 
-  /** Follows a partition that was added meanwhile from its first event. */
-  private void followPartitions() {
-    Set<PartitionId> now = new TreeSet<>(filter.partitions());
-    sources.removeIf(source -> !now.contains(source.partition)); // it was only configured
-    seen.keySet().retainAll(now);
-    for (PartitionId id : now) {
+  /** Updates the list of partitions. A newly added partition is followed from its first event. */
+  private void updatePartitions() {
+    Set<PartitionId> current = new TreeSet<>(filter.partitions());
+    // Drop partitions that were configured, but do not exist in the cluster.
+    sources.removeIf(source -> !current.contains(source.partition));
+    seen.keySet().retainAll(current);
+    for (PartitionId id : current) {
       if (!seen.containsKey(id)) {
         Source added = new Source(id, Optional.of(EventPosition.START));
-        added.begun = 0;
+        added.subscribedAt = 0;
         sources.add(added);
       }
     }
   }
 
-  /** Writes some of the next events; returns whether there may be more. */
+  /** Writes the next batch of events, and returns whether more may be available. */
   boolean write(ByteArrayOutputStream out) {
     if (filter.partitions().size() != sources.size()) {
-      followPartitions();
+      updatePartitions();
     }
     boolean more = false;
     for (Source source : sources) {
@@ -201,14 +220,15 @@ final class EventCursor {
   }
 
   /**
-   * Starts over in each partition whose log is still shorter than the subscriber has seen: it must
-   * have followed another cluster, for example one that ran here before.
+   * Restarts from the first event in each partition whose log ends before the subscriber's
+   * position. Such a position must come from another cluster, for example one that ran at this
+   * address before.
    */
-  void leaveOtherCluster(Cluster cluster, ByteArrayOutputStream out) {
-    sources.forEach(source -> source.startOver(cluster, out));
+  void restartIfFromOtherCluster(Cluster cluster, ByteArrayOutputStream out) {
+    sources.forEach(source -> source.restartIfAhead(cluster, out));
   }
 
-  /** Writes the current position, unless the last ID written is the same. */
+  /** Writes the current position as an event ID, unless it has not changed since the last ID. */
   void writeId(ByteArrayOutputStream out) {
     String id = EventPosition.id(seen);
     if (!id.equals(lastWrittenId)) {
@@ -223,7 +243,7 @@ final class EventCursor {
     out.write('\n');
   }
 
-  /** Returns whether the subscriber was told that it is too slow; nothing follows after that. */
+  /** Returns whether the subscriber has been sent an overrun event. No events follow that one. */
   boolean isOverrun() {
     return overrun;
   }

@@ -8,25 +8,30 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The latest events of a partition in log order, and among them the changes of its leader that this
- * replica has observed. Readers follow the entries one by one. Thread-safe; writers never wait for
- * readers.
+ * Keeps the latest events of one partition in log order, together with the leadership changes that
+ * this replica has observed. The entries form a linked list that readers follow. This class is
+ * thread-safe, and writers never wait for readers.
  */
 final class EventLog {
-  /** Characters of apps' state and settings to keep; the latest entry stays whatever its length. */
-  private static final long TEXT_KEPT = 4 << 20;
+  /**
+   * The maximum number of characters of app state and settings in the log. The newest entry is kept
+   * even if it is longer.
+   */
+  private static final long MAX_TEXT_LENGTH = 4 << 20;
 
-  private final int kept;
+  private final int capacity;
   private volatile Entry oldest;
   private volatile Entry newest;
   private Optional<Leadership> leadership = Optional.empty();
   private long textLength;
 
   /**
-   * @param kept number of entries to keep
+   * Creates an empty log.
+   *
+   * @param capacity the maximum number of entries
    */
-  EventLog(PartitionId partition, int kept) {
-    this.kept = kept;
+  EventLog(PartitionId partition, int capacity) {
+    this.capacity = capacity;
     this.newest =
         new Entry(0, EventPosition.START, EventPosition.START, new PartitionRestored(partition));
     this.oldest = newest;
@@ -34,25 +39,25 @@ final class EventLog {
 
   /** An event or a change of leader. */
   static final class Entry {
-    /** Comes before the first entry of every log. */
+    /** A placeholder that precedes the first entry of every log. */
     static final Entry NONE = new Entry(-1, EventPosition.START, EventPosition.START, "");
 
-    /** One greater than that of the entry before. */
+    /** The sequence number of this entry. */
     final long number;
 
-    /** Position of the event before this entry, even if that is no longer kept. */
+    /** The position of the previous event, even if that event has been dropped from the log. */
     final EventPosition before;
 
-    /** Position of the event; the same as {@link #before} for a change of leader. */
+    /** The position of the event. For a leadership change, it equals {@link #before}. */
     final EventPosition position;
 
     /** A {@link NetworkEvent} or a {@link Leadership}. */
     final Object event;
 
-    /** Null at the end of the log, and once this entry is dropped. */
+    /** The next entry. It is null at the end of the log, and after this entry has been dropped. */
     private volatile Entry next;
 
-    /** Null until somebody needs it. */
+    /** The cached result of {@link #text(Function)}, or null. */
     private volatile byte[] text;
 
     private Entry(long number, EventPosition before, EventPosition position, Object event) {
@@ -63,19 +68,20 @@ final class EventLog {
     }
 
     /**
-     * Returns this entry formatted by {@code writer}; cached, since all callers use the same one.
+     * Returns this entry as formatted by {@code writer}. The result is cached, so all callers must
+     * pass an equivalent writer.
      */
     byte[] text(Function<Entry, byte[]> writer) {
-      byte[] known = text;
-      if (known == null) {
-        known = writer.apply(this);
-        text = known;
+      byte[] cached = text;
+      if (cached == null) {
+        cached = writer.apply(this);
+        text = cached;
       }
-      return known;
+      return cached;
     }
   }
 
-  /** Adds an event; log indexes must not decrease. */
+  /** Adds an event. The log index must not be lower than that of the previous event. */
   synchronized void add(long index, NetworkEvent event) {
     if (event instanceof PartitionRestored) {
       append(EventPosition.behind(index), event);
@@ -85,11 +91,11 @@ final class EventLog {
     }
   }
 
-  /** Adds a change of leader; ignores the repeated notification when a leader has settled. */
-  synchronized void add(Leadership now) {
-    if (!leadership.equals(Optional.of(now))) {
-      leadership = Optional.of(now);
-      append(newest.position, now);
+  /** Adds a leadership change. A repeated notification about the same leadership is ignored. */
+  synchronized void add(Leadership current) {
+    if (!leadership.equals(Optional.of(current))) {
+      leadership = Optional.of(current);
+      append(newest.position, current);
     }
   }
 
@@ -98,10 +104,13 @@ final class EventLog {
     newest.next = entry;
     newest = entry;
     textLength += textLength(event);
-    while (entry.number - oldest.number >= kept || (textLength > TEXT_KEPT && oldest != entry)) {
+    while (entry.number - oldest.number >= capacity
+        || (textLength > MAX_TEXT_LENGTH && oldest != entry)) {
       Entry dropped = oldest;
       oldest = dropped.next;
-      dropped.next = null; // else a slow reader of this entry would keep all that follow
+      // Unlink the entry. Otherwise, a slow reader that holds it would keep all later entries in
+      // memory.
+      dropped.next = null;
       textLength -= textLength(dropped.event);
     }
   }
@@ -119,9 +128,12 @@ final class EventLog {
     return newest;
   }
 
-  /** Returns the next entry that is still kept; empty if this is the newest one. */
+  /**
+   * Returns the first entry after {@code last} that is still in the log, or empty if there is none.
+   */
   Optional<Entry> after(Entry last) {
-    Entry next = last.next; // in this order: it may be dropped meanwhile
+    // Read next before oldest, because the entry may be dropped between the two reads.
+    Entry next = last.next;
     Entry first = oldest;
     return last.number < first.number ? Optional.of(first) : Optional.ofNullable(next);
   }

@@ -14,15 +14,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A position in the events of one partition, the same on every replica. Written as {@code 120.2};
- * {@code 120} is the position after all events of log entry 120. The ID of a server-sent event has
- * the subscriber's position in each partition that it follows: {@code system:12.0,p1:120.2}.
+ * A position in the events of one partition. It is the same on every replica.
+ *
+ * <p>The text {@code 120.2} means event 2 of log entry 120, and {@code 120} means the position
+ * after all events of that entry. The ID of a server-sent event lists the subscriber's position in
+ * each partition that it follows, for example {@code system:12.0,p1:120.2}.
  *
  * @param index log index of the entry that caused the event
  * @param number index of the event within its log entry, from 0
  */
 public record EventPosition(long index, int number) {
-  private static final int WHOLE = Integer.MAX_VALUE;
+  private static final int END_OF_ENTRY = Integer.MAX_VALUE;
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})(?:\\.([0-9]{1,9}))?");
   public static final Comparator<EventPosition> LOG_ORDER =
       Comparator.comparingLong(EventPosition::index).thenComparingInt(EventPosition::number);
@@ -30,12 +32,12 @@ public record EventPosition(long index, int number) {
   private static final String ID_RULE =
       "must be PARTITION:INDEX.NUMBER for each partition, for example system:12.0,p1:120.0";
 
-  /** Before the first event. */
+  /** The position before the first event. */
   static final EventPosition START = new EventPosition(0, 0);
 
   /** Returns the position after all events of a log index. */
   static EventPosition behind(long index) {
-    return new EventPosition(index, WHOLE);
+    return new EventPosition(index, END_OF_ENTRY);
   }
 
   /**
@@ -54,7 +56,7 @@ public record EventPosition(long index, int number) {
   /**
    * Parses the result of {@link #id}.
    *
-   * @throws IllegalArgumentException if the text is invalid; the message says why
+   * @throws IllegalArgumentException if the text is invalid. The message gives the reason.
    */
   static SortedMap<PartitionId, EventPosition> parseId(String id, Collection<PartitionId> known) {
     SortedMap<PartitionId, EventPosition> seen = new TreeMap<>();
@@ -76,7 +78,7 @@ public record EventPosition(long index, int number) {
     return seen;
   }
 
-  /** Returns the ID of an event after which a subscriber is at these positions. */
+  /** Formats a subscriber's positions as the ID of a server-sent event. */
   static String id(SortedMap<PartitionId, EventPosition> seen) {
     return Joiner.on(',').withKeyValueSeparator(':').join(seen);
   }
@@ -87,6 +89,6 @@ public record EventPosition(long index, int number) {
 
   @Override
   public String toString() {
-    return number == WHOLE ? Long.toString(index) : index + "." + number;
+    return number == END_OF_ENTRY ? Long.toString(index) : index + "." + number;
   }
 }

@@ -12,18 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The response to one subscriber. Writes never block: they wait for the container to signal that it
- * can take more. The stream therefore needs no thread, and at most one chunk is pending for a
- * subscriber that does not read. The connection's idle timeout of 30 s ends stalled writes.
+ * Writes the HTTP response for one subscriber. Writes never block, because the stream writes only
+ * when Jetty signals that it can accept more data. A stream therefore needs no thread of its own,
+ * and at most one chunk is buffered for a subscriber that does not read. The connection's idle
+ * timeout of 30 s ends a stalled write.
  *
- * <p>{@link #advance} runs on the one thread that serves all streams and callbacks run on the
- * container's threads; the other methods are thread-safe.
+ * <p>{@link #advance} runs on the single thread that serves all streams. The callbacks run on
+ * Jetty's threads. The other methods are thread-safe.
  */
 final class EventStream implements WriteListener {
   private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
 
-  /** How far a replica may be behind the one that the subscriber followed before. */
-  private static final long LONGEST_LAG_NANOS = Duration.ofSeconds(10).toNanos();
+  /**
+   * The maximum time by which this replica may lag behind the replica that the subscriber used
+   * before.
+   */
+  private static final long MAX_LAG_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final EventCursor cursor;
   private final Cluster cluster;
@@ -31,27 +35,31 @@ final class EventStream implements WriteListener {
   private final ServletOutputStream out;
   private final Runnable wake;
 
-  /** Completes when the response ends. The container cancels it if the connection fails. */
+  /** Completes when the response ends. Jetty cancels it if the connection fails. */
   final CompletableFuture<Void> end =
       new CompletableFuture<>() {
-        /** Completes normally: a subscriber that disconnects is not a failure. */
+        /**
+         * Completes the future normally, because a subscriber that disconnects is not a failure.
+         */
         @Override
         public boolean cancel(boolean mayInterrupt) {
           return complete(null);
         }
       };
 
-  /** What is to be written next. */
+  /** The text of the next write. */
   private final ByteArrayOutputStream text = new ByteArrayOutputStream();
 
   private volatile boolean open;
   private volatile boolean failed;
-  private long begunNanos = System.nanoTime();
-  private boolean settled;
+  private long upToDateSinceNanos = System.nanoTime();
+  private boolean positionChecked;
   private boolean unflushed;
-  private long toldNanos = begunNanos;
+  private long lastWriteNanos = upToDateSinceNanos;
 
   /**
+   * Creates a stream.
+   *
    * @param wake requests a call of {@link #advance}
    */
   EventStream(
@@ -65,7 +73,7 @@ final class EventStream implements WriteListener {
     this.heartbeatNanos = heartbeat.toNanos();
     this.out = out;
     this.wake = wake;
-    tellId("retry: 1000\n");
+    writeLineWithId("retry: 1000\n");
   }
 
   void close() {
@@ -85,7 +93,7 @@ final class EventStream implements WriteListener {
   }
 
   /**
-   * Writes as many events as the container takes without blocking; returns whether there are more.
+   * Writes as many events as Jetty accepts without blocking, and returns whether there are more.
    * Ends the response if a write fails or the subscriber is overrun.
    */
   boolean advance(long nowNanos) {
@@ -104,18 +112,19 @@ final class EventStream implements WriteListener {
   }
 
   private boolean write(long nowNanos) throws IOException {
-    if (!settled && !cluster.isOperational()) {
-      begunNanos = nowNanos; // what this replica has applied so far tells nothing yet
-    } else if (!settled && nowNanos - begunNanos >= LONGEST_LAG_NANOS) {
-      settled = true;
-      cursor.leaveOtherCluster(cluster, text);
+    if (!positionChecked && !cluster.isOperational()) {
+      // The subscriber's position cannot be checked until this replica has caught up.
+      upToDateSinceNanos = nowNanos;
+    } else if (!positionChecked && nowNanos - upToDateSinceNanos >= MAX_LAG_NANOS) {
+      positionChecked = true;
+      cursor.restartIfFromOtherCluster(cluster, text);
     }
     boolean more = cursor.write(text);
-    if (text.size() == 0 && !more && nowNanos - toldNanos >= heartbeatNanos) {
-      tellId(": heartbeat\n");
+    if (text.size() == 0 && !more && nowNanos - lastWriteNanos >= heartbeatNanos) {
+      writeLineWithId(": heartbeat\n");
     }
     if (text.size() > 0) {
-      toldNanos = nowNanos;
+      lastWriteNanos = nowNanos;
       out.write(text.toByteArray());
       text.reset();
       unflushed = true;
@@ -123,13 +132,16 @@ final class EventStream implements WriteListener {
     return isReady() && (more || cursor.isOverrun());
   }
 
-  private void tellId(String line) {
+  private void writeLineWithId(String line) {
     text.writeBytes(line.getBytes(StandardCharsets.US_ASCII));
     cursor.writeId(text);
     text.write('\n');
   }
 
-  /** Returns whether the container can take more; if not, it will call {@link #onWritePossible}. */
+  /**
+   * Returns whether Jetty can accept more data. If it cannot, it calls {@link #onWritePossible}
+   * later.
+   */
   private boolean isReady() throws IOException {
     if (!open || !out.isReady()) {
       return false;

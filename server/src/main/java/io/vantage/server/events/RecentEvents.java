@@ -10,26 +10,28 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The latest events of every partition. They are kept even without subscribers, so that a
- * subscriber of another replica can continue here. Create this before the cluster starts: events
- * are numbered within their log entry, so none of an entry's events may be missed.
+ * Keeps the latest events of every partition. They are kept even without subscribers, so that a
+ * subscriber of another replica can resume at this one.
  *
- * <p>Events arrive on the partitions' threads, which never wait, and are kept as objects, not text.
- * Any thread may read.
+ * <p>Create this object before the cluster starts. Events are numbered within their log entry, so
+ * the numbers would be wrong if an event were missed.
+ *
+ * <p>Events arrive on the threads of the partitions, which never block here. They are stored as
+ * objects and formatted only on demand. Any thread may read them.
  */
 public final class RecentEvents implements NetworkListener {
   /** Number of events kept for each partition. */
   public static final int KEPT = 10_000;
 
   private final Map<PartitionId, EventLog> logs = new ConcurrentHashMap<>();
-  private final int kept;
-  private volatile Runnable reader = () -> {};
+  private final int capacity;
+  private volatile Runnable listener = () -> {};
 
-  public RecentEvents(int kept) {
-    this.kept = kept;
+  public RecentEvents(int capacity) {
+    this.capacity = capacity;
   }
 
-  /** Subscribes to a view permanently. */
+  /** Creates an instance that stays subscribed to a view. */
   public static RecentEvents of(NetworkView view) {
     RecentEvents events = new RecentEvents(KEPT);
     var unused = view.subscribe(events);
@@ -42,22 +44,22 @@ public final class RecentEvents implements NetworkListener {
   }
 
   EventLog log(PartitionId partition) {
-    return logs.computeIfAbsent(partition, id -> new EventLog(id, kept));
+    return logs.computeIfAbsent(partition, id -> new EventLog(id, capacity));
   }
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
     log(partition).add(index, event);
-    reader.run();
+    listener.run();
   }
 
   void onLeadership(Leadership leadership) {
     log(leadership.partition()).add(leadership);
-    reader.run();
+    listener.run();
   }
 
-  /** Sets the callback for every new event, which runs on the partition's thread. */
-  void wake(Runnable newReader) {
-    reader = newReader;
+  /** Sets the callback that runs after every new event, on the thread of the event's partition. */
+  void wake(Runnable newListener) {
+    listener = newListener;
   }
 }

@@ -16,15 +16,16 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /**
- * Admits a request only with a bearer token (RFC 6750) whose role its route allows. A route without
- * a role is for administrators. Thread-safe.
+ * Authenticates and authorizes requests. A request needs a bearer token (RFC 6750) with at least
+ * the role that its route requires. A route that declares no role is restricted to administrators.
+ * This class is thread-safe.
  */
 public final class Authenticator {
   static final String AUTHORIZATION = "Authorization";
   private static final String SCHEME = "Bearer ";
   private static final String CALLER = Authenticator.class.getName();
 
-  /** The least role for a route. */
+  /** The lowest role that may use a route. */
   public record MinimumRole(Role role) implements RouteRole {}
 
   private final Tokens tokens;
@@ -32,7 +33,10 @@ public final class Authenticator {
   private final BooleanSupplier isOperational;
 
   /**
-   * @param isOperational whether this replica knows which tokens have been revoked
+   * Creates an authenticator.
+   *
+   * @param isOperational returns whether this replica is up to date, and therefore knows which
+   *     tokens have been revoked
    */
   public Authenticator(Tokens tokens, Auditor audit, BooleanSupplier isOperational) {
     this.tokens = tokens;
@@ -45,16 +49,18 @@ public final class Authenticator {
   }
 
   public void register(RoutesConfig routes) {
-    routes.beforeMatched(context -> check(context, minimumRole(context)));
+    routes.beforeMatched(context -> authorize(context, minimumRole(context)));
     routes.after(
         context -> {
-          if (caller(context).isEmpty()) { // else a stranger could send work for minutes ahead
+          // Close the connection, because an unauthenticated client could otherwise pipeline
+          // minutes of work.
+          if (caller(context).isEmpty()) {
             context.header("Connection", "close");
           }
         });
     routes.wsBeforeUpgrade(
         context -> {
-          check(context, Role.OPERATOR);
+          authorize(context, Role.OPERATOR);
           audit.begin(context, new byte[0]).accept(HttpStatus.SWITCHING_PROTOCOLS.getCode());
         });
   }
@@ -66,37 +72,43 @@ public final class Authenticator {
         .orElse(Role.ADMINISTRATOR);
   }
 
-  /** Returns the token of a request; empty if it has none, or needs none. */
+  /**
+   * Returns the token that authenticated a request. The result is empty if the request has no valid
+   * token or needs none.
+   */
   public static Optional<Token> caller(Context context) {
     return Optional.ofNullable(context.attribute(CALLER));
   }
 
-  /** Runs an action for the login link that is the bearer token of a request, and audits that. */
+  /**
+   * Runs an action for a request whose bearer token comes from a login link, and records the
+   * request in the audit log.
+   */
   public <T> T withLoginLink(Context context, Function<Token, T> action) {
     try {
-      Token link = identify(context);
+      Token link = authenticate(context);
       if (link.kind() != TokenKind.LINK) {
-        throw ApiException.unauthorized("the token is not that of a login link");
+        throw ApiException.unauthorized("the token does not come from a login link");
       }
       IntConsumer auditEntry = audit.begin(context, new byte[0]);
       T result = action.apply(link);
       auditEntry.accept(HttpStatus.OK.getCode());
       return result;
-    } catch (ApiException refusal) {
-      audit.refused(context, refusal.status());
-      throw refusal;
+    } catch (ApiException error) {
+      audit.refused(context, error.status());
+      throw error;
     }
   }
 
-  private void check(Context context, Role minimumRole) {
+  private void authorize(Context context, Role minimumRole) {
     if (minimumRole == Role.ANYONE) {
       return;
     }
     try {
-      Token token = identify(context);
+      Token token = authenticate(context);
       if (token.kind() == TokenKind.LINK) {
         throw ApiException.unauthorized(
-            "this token is part of a login link; open that in a browser");
+            "this token is part of a login link; open the link in a browser");
       } else if (!token.role().includes(minimumRole)) {
         throw ApiException.forbidden(
             "this needs the role %s, but the token %s has the role %s"
@@ -104,14 +116,14 @@ public final class Authenticator {
       }
       DirectConnector.clientOf(context)
           .admit(token.name(), () -> tokens.find(token.hash()).isPresent());
-    } catch (ApiException refusal) {
-      audit.refused(context, refusal.status());
-      throw refusal;
+    } catch (ApiException error) {
+      audit.refused(context, error.status());
+      throw error;
     }
   }
 
-  /** Returns the valid token of a request, which is its {@link #caller} from now on. */
-  private Token identify(Context context) {
+  /** Validates the token of a request, and stores it as the {@link #caller} of the request. */
+  private Token authenticate(Context context) {
     String header = Strings.nullToEmpty(context.header(AUTHORIZATION));
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       throw ApiException.unauthorized(

@@ -29,21 +29,25 @@ import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.eclipse.jetty.websocket.core.WebSocketConnection;
 
 /**
- * A connector that reads WebSockets on the selector's thread, so their handlers must not block.
- * Jetty assumes that they do, and wakes two more threads for each message.
+ * A Jetty connector that limits the number of connections, and reads WebSockets directly on the
+ * selector thread. WebSocket handlers therefore must not block. By default, Jetty assumes that they
+ * block, and wakes two more threads for each message.
  *
- * <p>Connections without a token have a number of places, and so have those of each token's holder.
- * A new connection takes the place of the least active one of its own kind.
+ * <p>All unauthenticated connections share one connection limit, and each token name has a limit of
+ * its own. When a limit is reached, a new connection evicts the least active connection under the
+ * same limit.
  */
 final class DirectConnector extends ServerConnector {
-  private static final int PLACES = 512;
-  private static final int CHECK_SECONDS = 2;
+  private static final int MAX_CONNECTIONS = 512;
+  private static final int TOKEN_CHECK_SECONDS = 2;
 
-  private final SharedLimit strangers = SharedLimit.ofConnections(PLACES);
-  private final Map<String, SharedLimit> holders = new ConcurrentHashMap<>();
+  private final SharedLimit anonymousLimit = SharedLimit.ofConnections(MAX_CONNECTIONS);
+  private final Map<String, SharedLimit> limitsByTokenName = new ConcurrentHashMap<>();
 
   /**
-   * @param tls if present, the port speaks HTTPS as well as HTTP
+   * Creates a connector for one port.
+   *
+   * @param tls if present, the port accepts HTTPS as well as HTTP
    */
   DirectConnector(
       Server server,
@@ -54,7 +58,7 @@ final class DirectConnector extends ServerConnector {
     super(server, protocols(http, tls));
     setHost(bind);
     setPort(port);
-    setAcceptQueueSize(PLACES);
+    setAcceptQueueSize(MAX_CONNECTIONS);
   }
 
   private static ConnectionFactory[] protocols(
@@ -63,7 +67,8 @@ final class DirectConnector extends ServerConnector {
     if (tls.isEmpty()) {
       return new ConnectionFactory[] {plain};
     }
-    http.addCustomizer(new SecureRequestCustomizer(false)); // the server checks names itself
+    // Jetty's check of the SNI host name is off, because HttpServer checks host names itself.
+    http.addCustomizer(new SecureRequestCustomizer(false));
     return new ConnectionFactory[] {
       new DetectorConnectionFactory(new SslConnectionFactory(tls.get(), plain.getProtocol())), plain
     };
@@ -71,12 +76,12 @@ final class DirectConnector extends ServerConnector {
 
   /** Returns the connection of a request. */
   static Client clientOf(Context context) {
-    EndPoint end =
+    EndPoint endPoint =
         ServletContextRequest.getServletContextRequest(context.req())
             .getConnectionMetaData()
             .getConnection()
             .getEndPoint();
-    return (Client) (end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end);
+    return (Client) (endPoint instanceof EndPoint.Wrapper tls ? tls.unwrap() : endPoint);
   }
 
   @Override
@@ -85,11 +90,14 @@ final class DirectConnector extends ServerConnector {
     closeRevoked();
   }
 
-  /** Streams and WebSockets would otherwise outlive their token. */
+  /**
+   * Periodically closes connections whose token is revoked or expired. Event streams and WebSockets
+   * would otherwise stay open.
+   */
   private void closeRevoked() {
-    getScheduler().schedule(this::closeRevoked, CHECK_SECONDS, TimeUnit.SECONDS);
+    getScheduler().schedule(this::closeRevoked, TOKEN_CHECK_SECONDS, TimeUnit.SECONDS);
     getConnectedEndPoints().stream()
-        .filter(end -> !((Client) end).isValid.getAsBoolean())
+        .filter(endPoint -> !((Client) endPoint).isValid.getAsBoolean())
         .forEach(EndPoint::close);
   }
 
@@ -98,34 +106,39 @@ final class DirectConnector extends ServerConnector {
       SocketChannel channel, ManagedSelector selector, SelectionKey key) {
     Client client = new Client(channel, selector, key);
     client.setIdleTimeout(getIdleTimeout());
-    client.moveTo(strangers);
+    client.moveTo(anonymousLimit);
     return client;
   }
 
-  /** One connection. Thread-safe. */
+  /** The connection of one client. This class is thread-safe. */
   final class Client extends SocketChannelEndPoint {
-    private final AtomicReference<SharedLimit.Share> place =
-        new AtomicReference<>(strangers.open(this::close));
-    private volatile String holder = "";
+    private final AtomicReference<SharedLimit.Share> currentShare =
+        new AtomicReference<>(anonymousLimit.open(this::close));
+    private volatile String tokenName = "";
     private volatile BooleanSupplier isValid = () -> true;
 
     private Client(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
       super(channel, selector, key, DirectConnector.this.getScheduler());
     }
 
-    /** Counts this connection as one of a token's holder, and closes it when the token ends. */
-    void admit(String name, BooleanSupplier whileValid) {
-      isValid = whileValid;
-      if (!name.equals(holder)) {
-        holder = name;
-        moveTo(holders.computeIfAbsent(name, fresh -> SharedLimit.ofConnections(PLACES)));
+    /**
+     * Counts this connection against the limit of a token name. The connection is closed when the
+     * token becomes invalid.
+     */
+    void admit(String name, BooleanSupplier tokenIsValid) {
+      isValid = tokenIsValid;
+      if (!name.equals(tokenName)) {
+        tokenName = name;
+        moveTo(
+            limitsByTokenName.computeIfAbsent(
+                name, unused -> SharedLimit.ofConnections(MAX_CONNECTIONS)));
       }
-      place.get().progress();
+      currentShare.get().progress();
     }
 
-    private void moveTo(SharedLimit places) {
-      SharedLimit.Share share = places.open(this::close);
-      place.getAndSet(share).close();
+    private void moveTo(SharedLimit limit) {
+      SharedLimit.Share share = limit.open(this::close);
+      currentShare.getAndSet(share).close();
       share.hold(1);
       if (!isOpen()) {
         share.close();
@@ -136,7 +149,10 @@ final class DirectConnector extends ServerConnector {
       return (InetSocketAddress) getLocalSocketAddress();
     }
 
-    /** Returns whether the other end is on this machine; false once it has gone. */
+    /**
+     * Returns whether the client is on this machine. The result is false after the client has
+     * disconnected.
+     */
     boolean isLoopback() {
       return getRemoteSocketAddress() instanceof InetSocketAddress remote
           && remote.getAddress().isLoopbackAddress();
@@ -144,7 +160,7 @@ final class DirectConnector extends ServerConnector {
 
     @Override
     public void onClose(Throwable cause) {
-      place.get().close();
+      currentShare.get().close();
       super.onClose(cause);
     }
 

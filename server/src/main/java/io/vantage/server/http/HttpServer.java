@@ -37,13 +37,13 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An HTTP server that responds in JSON, and to errors with problem documents (RFC 9457). */
+/** An HTTP server that responds with JSON. It reports errors as problem documents (RFC 9457). */
 public final class HttpServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
   /**
-   * Maximum number of threads. Waiting requests hold one each, see {@link Router#MAX_WAITING};
-   * others queue.
+   * The maximum number of threads. Each request that waits for the cluster occupies one thread (see
+   * {@link Router#MAX_WAITING}). Further requests are queued.
    */
   private static final int MAX_THREADS = 64;
 
@@ -52,12 +52,13 @@ public final class HttpServer implements AutoCloseable {
   private final Javalin server;
 
   /**
-   * Starts listening; fails with {@link UncheckedIOException} if the address cannot be bound.
+   * Creates the server and starts listening.
    *
-   * @param isOwnName whether a host name, in lower case, is one of this server
-   * @param isTrustedOrigin whether the pages of another origin may send requests (CORS)
-   * @param tls for other machines, which may ask only for {@code /health} without it
+   * @param isOwnName returns whether a lower-case host name is a name of this server
+   * @param isTrustedOrigin returns whether web pages from another origin may send requests (CORS)
+   * @param tls the TLS settings. Without TLS, other machines may request only {@code /health}.
    * @param routes registers the handlers
+   * @throws UncheckedIOException if the address cannot be bound
    */
   public HttpServer(
       String bind,
@@ -89,7 +90,7 @@ public final class HttpServer implements AutoCloseable {
               config.routes.exception(
                   HttpResponseException.class,
                   (e, context) ->
-                      fail(context, unrouted(e, context, config.unsafe.internalRouter)));
+                      fail(context, noRouteError(e, context, config.unsafe.internalRouter)));
             });
     try {
       server.start();
@@ -103,8 +104,9 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Refuses what has come unencrypted from another machine, or from a page of another site. Such a
-   * page may have pointed its own name to this address (DNS rebinding).
+   * Rejects unencrypted requests from other machines, and requests from web pages of other sites.
+   * The host name is checked too, because another site can make its own name resolve to this
+   * address (DNS rebinding).
    */
   private static void checkSource(
       Context context, Predicate<String> isOwnName, Predicate<String> isTrustedOrigin) {
@@ -127,7 +129,7 @@ public final class HttpServer implements AutoCloseable {
     }
   }
 
-  /** Returns the answer to a request that has failed. */
+  /** Converts the failure of a request to the error that is sent to the client. */
   private static ApiException toApiException(Throwable failure, Context context) {
     if (failure instanceof ApiException known) {
       return known;
@@ -142,13 +144,16 @@ public final class HttpServer implements AutoCloseable {
     return new ApiException(500, "internal error; see this replica's log");
   }
 
-  /** Returns the answer to a request that no handler takes; it names what exists instead. */
-  private static ApiException unrouted(
+  /**
+   * Returns the error for a request that matches no route. The message suggests valid paths or
+   * methods.
+   */
+  private static ApiException noRouteError(
       HttpResponseException e, Context context, InternalRouter router) {
     if (e.getStatus() == 404) {
       return ApiException.notFound(
           "no such resource: %s %s; %s"
-              .formatted(context.method(), context.path(), nearest(context.path(), router)));
+              .formatted(context.method(), context.path(), suggestPath(context.path(), router)));
     }
     String methods = e.getDetails().get("availableMethods");
     String detail =
@@ -160,7 +165,7 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /** Suggests the most similar path, or else lists all paths without parameters. */
-  private static String nearest(String path, InternalRouter router) {
+  private static String suggestPath(String path, InternalRouter router) {
     if (withoutPrefix(path).isEmpty()) {
       return Operation.PREFIX + "docs describes all";
     }
@@ -170,7 +175,7 @@ public final class HttpServer implements AutoCloseable {
         .filter(each -> each.method.isHttpMethod() && !each.path.contains("/devices"))
         .forEach(each -> known.put(withoutPrefix(each.path), each.path));
     return Spelling.closest(withoutPrefix(path), known.keySet())
-        .map(near -> "did you mean " + known.get(near) + "?")
+        .map(similar -> "did you mean " + known.get(similar) + "?")
         .orElseGet(
             () ->
                 known.values().stream()
@@ -182,7 +187,10 @@ public final class HttpServer implements AutoCloseable {
     return path.replaceFirst("^(" + Operation.PREFIX + "|/)", "");
   }
 
-  /** Returns the bound port, also if port 0 was requested. */
+  /**
+   * Returns the port that the server listens on. If port 0 was requested, this is the port that the
+   * system chose.
+   */
   public int port() {
     return server.port();
   }
@@ -194,7 +202,9 @@ public final class HttpServer implements AutoCloseable {
         .map(DirectConnector.Client::local);
   }
 
-  /** Sets the headers of server-sent events, which no cache or proxy may hold back. */
+  /**
+   * Sets the headers for server-sent events, so that caches and proxies do not buffer the stream.
+   */
   public static void beginEventStream(Context context) {
     context.contentType(Route.EVENT_STREAM);
     context.header("Cache-Control", "no-store");

@@ -17,44 +17,59 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Receives bodies and sends answers without a thread for each, so slow clients hold only memory.
- * That has a budget for each direction, in which they lose their place first. Thread-safe.
+ * Receives request bodies and sends responses with non-blocking I/O, so that a slow client occupies
+ * memory but no thread.
+ *
+ * <p>Each direction has a memory limit. When a limit is reached, the connections of the least
+ * active clients are closed first. This class is thread-safe.
  */
 final class Transfers {
   private static final String RETAINED = Transfers.class.getName();
-  private static final int CHUNK = 32 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
 
-  /** A body must arrive at this rate, after a time of grace. */
-  private static final long LEAST_BYTES_PER_SECOND = 16 << 10;
+  /** The minimum transfer rate of a request body. It applies after {@link #GRACE_PERIOD}. */
+  private static final long MIN_BYTES_PER_SECOND = 16 << 10;
 
-  private static final Duration GRACE = Duration.ofSeconds(15);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(15);
 
-  private final SharedLimit bodies = SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
-  private final SharedLimit answers = SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
+  private final SharedLimit requestMemory =
+      SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
+  private final SharedLimit responseMemory =
+      SharedLimit.ofBytes(Runtime.getRuntime().maxMemory() / 8);
 
-  /** Sets an answer that is computed as it is sent, and keeps about so many bytes until then. */
-  static void stream(Context context, InputStream answer, long retainedBytes) {
-    context.result(answer).attribute(RETAINED, retainedBytes);
+  /**
+   * Sets a response that is generated while it is being sent.
+   *
+   * @param retainedBytes the approximate amount of memory that the response occupies until it has
+   *     been sent
+   */
+  static void stream(Context context, InputStream response, long retainedBytes) {
+    context.result(response).attribute(RETAINED, retainedBytes);
   }
 
-  /** Returns the body of a request if it is small and has arrived with the head. */
+  /**
+   * Returns the body of a request if it is small and has already arrived together with the headers.
+   */
   static Optional<byte[]> arrived(Context context) throws IOException {
     long length = context.req().getContentLengthLong();
     if (length <= 0) {
       return Optional.of(new byte[0]).filter(none -> context.header("Transfer-Encoding") == null);
     }
     InputStream in = context.req().getInputStream();
-    return length <= Math.min(CHUNK, in.available())
+    return length <= Math.min(CHUNK_BYTES, in.available())
         ? Optional.of(in.readNBytes((int) length))
         : Optional.empty();
   }
 
-  /** Completes with the body on an HTTP thread, or fails with a {@link ApiException}. */
+  /**
+   * Receives the body of a request. The future completes on an HTTP thread, or fails with an {@link
+   * ApiException}.
+   */
   CompletableFuture<byte[]> receive(Context context, int maxBytes) {
     try {
-      Body body = new Body(context, maxBytes);
+      BodyReader body = new BodyReader(context, maxBytes);
       body.in.setReadListener(body);
-      return body.whole;
+      return body.completeBody;
     } catch (IOException e) {
       return CompletableFuture.failedFuture(unreadable(e));
     }
@@ -64,10 +79,10 @@ final class Transfers {
     return ApiException.badRequest("body", "could not be read: " + cause.getMessage());
   }
 
-  private final class Body implements ReadListener {
+  private final class BodyReader implements ReadListener {
     final ServletInputStream in;
-    final CompletableFuture<byte[]> whole = new CompletableFuture<>();
-    private final long begunNanos = System.nanoTime();
+    final CompletableFuture<byte[]> completeBody = new CompletableFuture<>();
+    private final long startNanos = System.nanoTime();
     private final int maxBytes;
     private final SharedLimit.Share share;
     private final List<byte[]> parts = new ArrayList<>();
@@ -75,43 +90,42 @@ final class Transfers {
     private int filled;
     private long size;
 
-    Body(Context context, int maxBytes) throws IOException {
+    BodyReader(Context context, int maxBytes) throws IOException {
       this.in = context.req().getInputStream();
       this.maxBytes = maxBytes;
-      this.share = bodies.open(DirectConnector.clientOf(context)::close);
+      this.share = requestMemory.open(DirectConnector.clientOf(context)::close);
     }
 
     @Override
     public void onDataAvailable() throws IOException {
-      while (!whole.isDone() && in.isReady()) {
+      while (!completeBody.isDone() && in.isReady()) {
         if (filled == part.length) {
-          part = new byte[CHUNK];
+          part = new byte[CHUNK_BYTES];
           parts.add(part);
           filled = 0;
         }
-        int count = in.read(part, filled, CHUNK - filled);
+        int count = in.read(part, filled, CHUNK_BYTES - filled);
         if (count < 0) {
           return;
         }
         filled += count;
         size += count;
-        if (filled == CHUNK) {
+        if (filled == CHUNK_BYTES) {
           share.progress();
         }
-        obstacle().ifPresent(this::fail);
+        checkLimits().ifPresent(this::fail);
       }
     }
 
-    private Optional<ApiException> obstacle() {
-      Duration allowed = GRACE.plusSeconds(size / LEAST_BYTES_PER_SECOND);
+    private Optional<ApiException> checkLimits() {
+      Duration allowed = GRACE_PERIOD.plusSeconds(size / MIN_BYTES_PER_SECOND);
       if (size > maxBytes) {
         String rule = "the body may have at most " + maxBytes + " bytes";
         return Optional.of(new ApiException(413, rule));
-      } else if (System.nanoTime() - begunNanos > allowed.toNanos()) {
-        String rule =
-            "the body must arrive at " + (LEAST_BYTES_PER_SECOND >> 10) + " kB/s or faster";
+      } else if (System.nanoTime() - startNanos > allowed.toNanos()) {
+        String rule = "the body must arrive at " + (MIN_BYTES_PER_SECOND >> 10) + " kB/s or faster";
         return Optional.of(new ApiException(408, rule));
-      } else if (!share.hold((long) parts.size() * CHUNK)) {
+      } else if (!share.hold((long) parts.size() * CHUNK_BYTES)) {
         return Optional.of(ApiException.unavailable("too many large bodies are arriving"));
       }
       return Optional.empty();
@@ -120,11 +134,11 @@ final class Transfers {
     @Override
     public void onAllDataRead() {
       share.close();
-      if (!whole.isDone()) {
+      if (!completeBody.isDone()) {
         ByteBuffer all = ByteBuffer.allocate((int) size);
-        parts.forEach(each -> all.put(each, 0, Math.min(CHUNK, all.remaining())));
+        parts.forEach(each -> all.put(each, 0, Math.min(CHUNK_BYTES, all.remaining())));
         parts.clear();
-        whole.complete(all.array());
+        completeBody.complete(all.array());
       }
     }
 
@@ -135,11 +149,14 @@ final class Transfers {
 
     private void fail(ApiException problem) {
       share.close();
-      whole.completeExceptionally(problem);
+      completeBody.completeExceptionally(problem);
     }
   }
 
-  /** Takes over the result of a request from Javalin, which would block until it is read. */
+  /**
+   * Sends the response to a request. Javalin's own code is bypassed, because it would block until
+   * the client has read the response.
+   */
   void send(Context context) throws IOException {
     InputStream result = context.resultInputStream();
     if (result == null) {
@@ -147,34 +164,38 @@ final class Transfers {
     }
     long retained =
         Optional.<Long>ofNullable(context.attribute(RETAINED)).orElse((long) result.available());
-    byte[] first = result.readNBytes(CHUNK);
-    SharedLimit.Share share = answers.open(DirectConnector.clientOf(context)::close);
-    if (first.length < CHUNK) { // no more than the connection's own buffer
+    byte[] first = result.readNBytes(CHUNK_BYTES);
+    SharedLimit.Share share = responseMemory.open(DirectConnector.clientOf(context)::close);
+    // A response this small fits into the buffer of the connection, so it does not count against
+    // the limit.
+    if (first.length < CHUNK_BYTES) {
       context.res().setContentLength(first.length);
-    } else if (!share.hold(retained + CHUNK)) {
+    } else if (!share.hold(retained + CHUNK_BYTES)) {
       HttpServer.fail(context, ApiException.unavailable("too many large answers are being sent"));
       send(context);
       return;
     }
-    Answer answer = new Answer(context.res().getOutputStream(), first, result, share);
+    ResponseWriter response =
+        new ResponseWriter(context.res().getOutputStream(), first, result, share);
     context.future(
         () -> {
-          answer.out.setWriteListener(answer);
-          return answer.sent.thenRun(() -> context.result(new byte[0]));
+          response.out.setWriteListener(response);
+          return response.sent.thenRun(() -> context.result(new byte[0]));
         });
   }
 
-  private static final class Answer implements WriteListener {
+  private static final class ResponseWriter implements WriteListener {
     final ServletOutputStream out;
     final CompletableFuture<Void> sent = new CompletableFuture<>();
-    private final InputStream rest;
+    private final InputStream remaining;
     private final SharedLimit.Share share;
     private byte[] next;
 
-    Answer(ServletOutputStream out, byte[] first, InputStream rest, SharedLimit.Share share) {
+    ResponseWriter(
+        ServletOutputStream out, byte[] first, InputStream remaining, SharedLimit.Share share) {
       this.out = out;
       this.next = first;
-      this.rest = rest;
+      this.remaining = remaining;
       this.share = share;
     }
 
@@ -182,22 +203,22 @@ final class Transfers {
     public void onWritePossible() throws IOException {
       while (out.isReady()) {
         if (next.length == 0) {
-          end();
+          finish();
           return;
         }
         out.write(next);
         share.progress();
-        next = rest.readNBytes(CHUNK);
+        next = remaining.readNBytes(CHUNK_BYTES);
       }
     }
 
-    /** A client that has gone is not a failure of the server. */
+    /** Ends the transfer normally, because a client that disconnects is not a server error. */
     @Override
     public void onError(Throwable cause) {
-      end();
+      finish();
     }
 
-    private void end() {
+    private void finish() {
       share.close();
       sent.complete(null);
     }

@@ -10,23 +10,29 @@ import java.io.InputStream;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Serves the web UI at {@code /} and its files below {@code /page/}. Thread-safe. */
+/**
+ * Serves the web UI at {@code /}, and its files below {@code /page/}. This class is thread-safe.
+ */
 public final class WebUi {
   private static final String FOLDER = "/io/vantage/server/page/";
   private static final Pattern FILE = Pattern.compile("[a-z]+\\.(html|css|json|js|svg)");
 
   /**
-   * Allows only the page's own scripts, but connections to any address: if its replica does not
-   * answer, the page looks for another one, whose address is not known when the page is served.
+   * The content security policy. It allows only the web UI's own scripts, but connections to any
+   * address. If its replica fails, the web UI looks for another replica, whose address is not known
+   * in advance.
    */
-  private static final String POLICY =
+  private static final String CONTENT_SECURITY_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
           + " connect-src 'self' http: https:; base-uri 'none'; form-action 'none';"
           + " frame-ancestors 'none'";
 
   private WebUi() {}
 
-  /** Registers the handlers. The files are public: all that they show comes from the API. */
+  /**
+   * Registers the handlers. The files need no token, because the web UI gets all its data from the
+   * API.
+   */
   public static void register(RoutesConfig routes, RouteRole anyone) {
     routes.get("/", context -> serve(context, "index.html"), anyone);
     routes.get("/page/{file}", context -> serve(context, context.pathParam("file")), anyone);
@@ -41,10 +47,11 @@ public final class WebUi {
       context.result(in.readAllBytes());
     }
     context.contentType(ContentType.mimeTypeByExtension(file.group(1)));
-    context.header("Content-Security-Policy", POLICY);
+    context.header("Content-Security-Policy", CONTENT_SECURITY_POLICY);
     context.header("X-Content-Type-Options", "nosniff");
     context.header("Referrer-Policy", "no-referrer");
-    // The replica may be upgraded, and then serve another page at the same address.
+    // Browsers must revalidate the files, because an upgraded replica serves new ones at the same
+    // URLs.
     context.header("Cache-Control", "no-cache");
   }
 }

@@ -20,14 +20,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The replicas below one directory. Keeps no state in memory: every method checks the current files
- * and processes.
+ * A cluster on this machine whose replicas are stored below one directory. It keeps no state in
+ * memory, so every method checks the current files and processes.
  */
 public record LocalCluster(Path directory) {
-  /** Maximum number of replicas; each takes an address and about 200 MB of memory. */
+  /**
+   * The maximum number of replicas. Each one needs a loopback address and about 200 MB of memory.
+   */
   public static final int MAX_REPLICAS = 16;
 
-  /** The apps that replicas run unless told otherwise. */
+  /** The apps that replicas run by default. */
   public static final List<String> DEFAULT_APPS = List.of("forwarding", "intents");
 
   private static final String CHANGED = "changed members";
@@ -42,8 +44,9 @@ public record LocalCluster(Path directory) {
   }
 
   /**
-   * Prefers {@code HOME}, like shells; Java's {@code user.home} ignores it. But {@code sudo -E}
-   * leaves root the {@code HOME} of a user, who could not write to root's files there.
+   * Returns {@code ~/.vantage}. Like a shell, it prefers the variable {@code HOME}, which Java's
+   * {@code user.home} ignores. The exception is root with another user's {@code HOME}, as after
+   * {@code sudo -E}. That user could not modify the files that root would create there.
    */
   private static Path home() {
     boolean root = System.getProperty("user.name").equals("root");
@@ -54,13 +57,13 @@ public record LocalCluster(Path directory) {
         .orElseGet(() -> Path.of(System.getProperty("user.home"), ".vantage"));
   }
 
-  /** Returns who has become root with sudo, if anybody has. */
+  /** Returns the name of the user who started this process with sudo, if any. */
   public static Optional<String> sudoUser() {
     return Optional.ofNullable(System.getenv("SUDO_USER"))
         .filter(user -> System.getProperty("user.name").equals("root"));
   }
 
-  /** Returns the name of a file's owner; empty if there is no such file. */
+  /** Returns the name of a file's owner, or empty if the file does not exist. */
   public static Optional<String> owner(Path file) {
     try {
       return Optional.of(Files.getOwner(file).getName());
@@ -72,17 +75,17 @@ public record LocalCluster(Path directory) {
   }
 
   /**
-   * Returns the log directory for all replicas that commands start on this machine. It is not part
-   * of a cluster's directory, so that logs outlive the cluster. Empty if the user cannot write
-   * there.
+   * Returns the log directory for all replicas that commands start on this machine, or empty if the
+   * user cannot write there. It is outside the cluster's directory, so that the logs remain after
+   * the cluster is deleted.
    */
   public static Optional<Path> logs() {
     return Optional.of(home().resolve("logs")).filter(LocalCluster::canWrite);
   }
 
   /**
-   * Returns the directory for the certificates of a replica that runs on this machine alone: the
-   * user's, or without a home directory that of its cluster.
+   * Returns the credentials directory for a cluster that runs only on this machine. It is in the
+   * user's home directory if that is writable, and otherwise in the cluster's directory.
    */
   public static Path credentials(Path data) {
     return Optional.of(home())
@@ -92,12 +95,15 @@ public record LocalCluster(Path directory) {
         .resolve("credentials");
   }
 
-  /** Returns where commands find the authority and the token for a replica on another machine. */
+  /**
+   * Returns the directory in which commands find the CA certificate and the token for a replica on
+   * another machine.
+   */
   public static Path credentialsFor(String host) {
     return home().resolve("hosts").resolve(host);
   }
 
-  /** Returns whether a directory exists, perhaps from now on, and takes files. */
+  /** Creates a directory if it is missing, and returns whether it is writable. */
   private static boolean canWrite(Path directory) {
     try {
       return Files.isWritable(Files.createDirectories(directory));
@@ -116,15 +122,15 @@ public record LocalCluster(Path directory) {
 
   /** Returns the replica with this data directory, whether or not it has been set up. */
   public Optional<LocalReplica> replicaWith(Path data) {
-    return places().filter(replica -> replica.data().equals(data)).findFirst();
+    return possibleReplicas().filter(replica -> replica.data().equals(data)).findFirst();
   }
 
   /** Returns the replicas that have been set up, by number. */
   public List<LocalReplica> replicas() {
-    return places().filter(replica -> Files.isRegularFile(replica.configFile())).toList();
+    return possibleReplicas().filter(replica -> Files.isRegularFile(replica.configFile())).toList();
   }
 
-  private Stream<LocalReplica> places() {
+  private Stream<LocalReplica> possibleReplicas() {
     return IntStream.rangeClosed(1, MAX_REPLICAS).mapToObj(this::replica);
   }
 
@@ -147,12 +153,15 @@ public record LocalCluster(Path directory) {
     return Files.readString(replicas().get(0).configFile()).contains(RelayAddresses.CONTROL_URL);
   }
 
-  /** Records the process that the replicas were started for, which stops them when it ends. */
+  /**
+   * Records the process that owns the cluster, such as Mininet. That process stops the replicas
+   * when it exits.
+   */
   public void setOwner(ProcessHandle process) throws IOException {
     ownerFile().write(process);
   }
 
-  /** Returns the process that the replicas were started for, if it still runs. */
+  /** Returns the process that owns the cluster, if it is still running. */
   public Optional<ProcessHandle> owner() {
     return ownerFile().process();
   }
@@ -161,8 +170,11 @@ public record LocalCluster(Path directory) {
     return new PidFile(directory.resolve("user"));
   }
 
-  /** Runs {@code work} under the cluster's lock; fails at once if another command holds it. */
-  public <T> T exclusively(Callable<T> work) throws Exception {
+  /**
+   * Runs an action while holding the cluster's lock. Fails immediately if another command holds the
+   * lock.
+   */
+  public <T> T exclusively(Callable<T> action) throws Exception {
     Files.createDirectories(directory);
     try (FileChannel channel =
             FileChannel.open(
@@ -171,13 +183,13 @@ public record LocalCluster(Path directory) {
       if (lock == null) {
         throw new IOException("another command is changing the cluster in " + directory);
       }
-      return work.call();
+      return action.call();
     }
   }
 
   /** Writes the configuration files of a new cluster, or rewrites those of an existing one. */
   public List<LocalReplica> setUp(LocalClusterPlan plan) throws IOException {
-    List<LocalReplica> replicas = places().limit(plan.replicas()).toList();
+    List<LocalReplica> replicas = possibleReplicas().limit(plan.replicas()).toList();
     for (LocalReplica replica : replicas) {
       Files.createDirectories(replica.directory());
       Files.writeString(replica.configFile(), plan.configuration(replica));
@@ -186,7 +198,10 @@ public record LocalCluster(Path directory) {
     return replicas;
   }
 
-  /** Sets up a replica like the others, which waits until the cluster adds it. */
+  /**
+   * Sets up an additional replica with the same settings as the others. When it starts, it waits
+   * until the cluster adds it.
+   */
   public LocalReplica setUpJoining(int number) throws IOException {
     LocalReplica added = replica(number);
     Map<String, Object> values = SettingsReader.values(replicas().get(0).configFile());
@@ -202,19 +217,19 @@ public record LocalCluster(Path directory) {
             added.host()));
     Files.createDirectories(added.directory());
     Files.writeString(added.configFile(), SettingsReader.text(values));
-    listMembers();
+    updateMembers();
     return added;
   }
 
-  /** Stops a replica that is no member, and deletes its files. */
+  /** Stops a replica that is not a member of the cluster, and deletes its files. */
   public void discard(LocalReplica replica) throws IOException {
     replica.stop(Duration.ofSeconds(10));
     delete(replica);
-    listMembers();
+    updateMembers();
   }
 
-  /** Makes every configuration file list the replicas that are set up. */
-  private void listMembers() throws IOException {
+  /** Updates the list of members in every configuration file to the replicas that are set up. */
+  private void updateMembers() throws IOException {
     Files.writeString(planFile(), CHANGED);
     List<?> members =
         replicas().stream()
@@ -229,12 +244,17 @@ public record LocalCluster(Path directory) {
     }
   }
 
-  /** Returns whether no plan describes this cluster any more: it starts as it is configured. */
+  /**
+   * Returns whether replicas have been added or removed since the cluster was set up. Such a
+   * cluster starts from its configuration files instead of a plan.
+   */
   public boolean hasChanged() throws IOException {
     return shape().equals(Optional.of(CHANGED));
   }
 
-  /** Returns the {@link LocalClusterPlan#shape} of the existing data; empty if there is none. */
+  /**
+   * Returns the {@link LocalClusterPlan#shape} of the existing data, or empty if there is no data.
+   */
   public Optional<String> shape() throws IOException {
     return Files.isRegularFile(planFile())
         ? Optional.of(Files.readString(planFile()))
@@ -255,7 +275,9 @@ public record LocalCluster(Path directory) {
   }
 
   private static void delete(LocalReplica replica) throws IOException {
-    if (Files.exists(replica.data())) { // first: without its configuration, it would be forgotten
+    // Delete the data first. If the configuration were deleted first and this failed, no command
+    // would find the remaining data.
+    if (Files.exists(replica.data())) {
       MoreFiles.deleteRecursively(replica.data(), RecursiveDeleteOption.ALLOW_INSECURE);
     }
     MoreFiles.deleteRecursively(replica.directory(), RecursiveDeleteOption.ALLOW_INSECURE);
@@ -264,8 +286,8 @@ public record LocalCluster(Path directory) {
   /**
    * Makes this the cluster that commands use by default.
    *
-   * @return false if this cannot be recorded, for example because the user has no home directory;
-   *     commands then need {@code --dir}
+   * @return false if this cannot be recorded, for example because the user has no home directory.
+   *     Commands then need {@code --dir}
    */
   public boolean makeCurrent() {
     try {

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  *
  * @param partitions number of data partitions
  * @param overWan whether the replicas are connected through {@link RelayAddresses}
- * @param more other settings of all replicas by their keys, such as {@code cluster.heartbeat}
+ * @param more further settings for all replicas, with keys such as {@code cluster.heartbeat}
  */
 public record LocalClusterPlan(
     int replicas, int partitions, List<String> apps, boolean overWan, Map<String, String> more) {
@@ -28,7 +28,10 @@ public record LocalClusterPlan(
     apps = names(apps);
   }
 
-  /** Returns the names in a list from the command line, where an empty word stands for none. */
+  /**
+   * Cleans up a list of names from the command line. Empty strings are dropped, so that {@code ''}
+   * means an empty list.
+   */
   public static List<String> names(List<String> words) {
     return words.stream().map(String::strip).filter(word -> !word.isEmpty()).toList();
   }
@@ -65,7 +68,10 @@ public record LocalClusterPlan(
     return new LocalClusterPlan(replicas, partitions, apps, true, more).withTimers(1500, 150);
   }
 
-  /** Returns the parts of the plan that existing data does not allow to change. */
+  /**
+   * Returns the numbers of replicas and partitions as text. A cluster with existing data must be
+   * started with the same numbers.
+   */
   public String shape() {
     return replicas + " replicas, " + partitions + " partitions";
   }
@@ -96,8 +102,10 @@ public record LocalClusterPlan(
     values.put("logging.directory", replica.logFile().getParent().toString());
     if (overWan) {
       values.put("http.wan", RelayAddresses.CONTROL_URL);
-    } else { // all replicas are equally close
-      values.put("openflow.echo-interval", "2s"); // each echo wakes all switches of Open vSwitch
+      // Without the WAN emulator, all replicas are equally close to every switch.
+    } else {
+      // Send few echo requests, because each one wakes up all switches of Open vSwitch.
+      values.put("openflow.echo-interval", "2s");
       values.put("assignment.policy", "hash");
     }
     return values;

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 /**
  * A replica of a {@link LocalCluster}: its files and its process.
  *
- * @param number counted from 1; the replica is {@code r<number>} on {@code 127.0.0.<number>}
+ * @param number the number of the replica, starting at 1. The replica is named {@code r<number>}
+ *     and listens on {@code 127.0.0.<number>}
  * @param directory directory with its configuration, PID file and data
  */
 public record LocalReplica(int number, Path directory) {
@@ -20,7 +21,7 @@ public record LocalReplica(int number, Path directory) {
   public static final int OPENFLOW_PORT = 6653;
   public static final int HTTP_PORT = 8181;
 
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   public String id() {
     return "r" + number;
@@ -47,7 +48,10 @@ public record LocalReplica(int number, Path directory) {
     return LocalCluster.logs().orElse(directory).resolve(id() + ".log");
   }
 
-  /** Returns the file with other output of the process: startup errors and JVM crashes. */
+  /**
+   * Returns the file with the standard output and standard error of the process, which show startup
+   * errors and JVM crashes.
+   */
   public Path outputFile() {
     return logFile().resolveSibling(id() + ".out");
   }
@@ -57,14 +61,17 @@ public record LocalReplica(int number, Path directory) {
   }
 
   /**
-   * Returns the running process. Empty if it has ended, even if its PID now belongs to another
-   * process, which is detected by the start time.
+   * Returns the replica's process, or empty if it has exited. A new process with the same PID is
+   * recognized by its different start time.
    */
   public Optional<ProcessHandle> process() {
     return pidFile().process().map(LocalReplica::supervised);
   }
 
-  /** Returns the JVM that a launcher supervises; else the process itself. */
+  /**
+   * Returns the JVM if the process is a launcher that supervises one, and otherwise the process
+   * itself.
+   */
   private static ProcessHandle supervised(ProcessHandle process) {
     return process
         .children()
@@ -85,44 +92,50 @@ public record LocalReplica(int number, Path directory) {
     try {
       pidFile().write(process);
     } catch (IOException | RuntimeException e) {
-      process.destroyForcibly(); // nobody would find it again
+      // Without a PID file, no command could find and stop the process.
+      process.destroyForcibly();
       throw e;
     }
     return process;
   }
 
-  /** Takes over a process whose PID file somebody has deleted. */
+  /** Writes the PID file of a running process again, after the file was deleted. */
   public void adopt(ProcessHandle process) throws IOException {
     Files.createDirectories(directory);
     pidFile().write(process);
   }
 
   /**
-   * Stops the process, and kills it after {@code patience}; returns whether it stopped by itself.
+   * Stops the process, and kills it if it is still running after the timeout.
+   *
+   * @return whether the process stopped without being killed
    */
-  public boolean stop(Duration patience) {
-    end(ProcessHandle::destroy, patience);
+  public boolean stop(Duration timeout) {
+    signalAndWait(ProcessHandle::destroy, timeout);
     return !kill();
   }
 
-  /** Kills the process with SIGKILL; returns whether there was one. */
+  /** Kills the process with SIGKILL, and returns whether it was running. */
   public boolean kill() {
     boolean running = process().isPresent();
-    end(ProcessHandle::destroyForcibly, Duration.ofSeconds(10));
+    signalAndWait(ProcessHandle::destroyForcibly, Duration.ofSeconds(10));
     pidFile().delete();
     return running;
   }
 
-  /** Signals the process, if there is one, and waits for its end. */
-  private void end(Predicate<ProcessHandle> signal, Duration patience) {
-    long deadline = System.nanoTime() + patience.toNanos();
-    Optional<ProcessHandle> refusing = process().filter(running -> !signal.test(running));
-    if (refusing.isPresent() && process().isPresent()) {
+  /**
+   * Sends a signal to the process, if it is running, and waits until it exits or the timeout
+   * expires.
+   */
+  private void signalAndWait(Predicate<ProcessHandle> signal, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Optional<ProcessHandle> notSignalled = process().filter(running -> !signal.test(running));
+    if (notSignalled.isPresent() && process().isPresent()) {
       throw new IllegalStateException(
-          id() + " (process " + refusing.get().pid() + ") belongs to another user; use sudo");
+          id() + " (process " + notSignalled.get().pid() + ") belongs to another user; use sudo");
     }
     while (process().isPresent() && System.nanoTime() - deadline < 0) {
-      Uninterruptibles.sleepUninterruptibly(LOOK);
+      Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
   }
 }

@@ -9,20 +9,23 @@ import java.util.Optional;
 
 /** A file that identifies a process by its PID and start time, because PIDs are reused. */
 record PidFile(Path path) {
-  /** Returns the process if it still runs; empty if the file is missing or damaged. */
+  /**
+   * Returns the process if it is still running. The result is also empty if the file is missing or
+   * damaged.
+   */
   Optional<ProcessHandle> process() {
     try {
       String[] words = Files.readString(path).strip().split(" ", 2);
       return ProcessHandle.of(Long.parseLong(words[0]))
           .filter(process -> !hasEnded(process))
-          .filter(process -> start(process).equals(words[1]));
+          .filter(process -> startTime(process).equals(words[1]));
     } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException e) {
       return Optional.empty();
     }
   }
 
   void write(ProcessHandle process) throws IOException {
-    Files.writeString(path, process.pid() + " " + start(process) + "\n");
+    Files.writeString(path, process.pid() + " " + startTime(process) + "\n");
   }
 
   void delete() {
@@ -34,8 +37,8 @@ record PidFile(Path path) {
   }
 
   /**
-   * Returns whether a process has ended, also if its parent does not collect it, as the first
-   * process of many containers does not.
+   * Returns whether a process has exited. A zombie process counts as exited, because the init
+   * process of many containers never reaps it.
    */
   static boolean hasEnded(ProcessHandle process) {
     return !process.isAlive()
@@ -43,7 +46,8 @@ record PidFile(Path path) {
   }
 
   /**
-   * Returns the fields of {@code /proc/PID/stat} from the state on; empty elsewhere than on Linux.
+   * Returns the fields of {@code /proc/PID/stat}, starting with the state. The result is empty on
+   * systems other than Linux.
    */
   private static Optional<String[]> stat(ProcessHandle process) {
     try {
@@ -55,10 +59,10 @@ record PidFile(Path path) {
   }
 
   /**
-   * Returns the start time. On Linux in ticks since boot, because Java computes it from the clock,
-   * which is set when a virtual machine resumes.
+   * Returns the start time of a process. On Linux, it is given in ticks since boot. Java's own
+   * value depends on the wall clock, which jumps when a virtual machine resumes.
    */
-  private static String start(ProcessHandle process) {
+  private static String startTime(ProcessHandle process) {
     return stat(process)
         .map(fields -> fields[19])
         .orElseGet(() -> process.info().startInstant().map(Instant::toString).orElse(""));

@@ -5,9 +5,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.vantage.model.DatapathId;
 
 /**
- * Loopback addresses of the emulated wide-area network. A connection to one of them reaches a
- * replica through the relay, which identifies both ends by the address. Ports are those of the
- * replica. {@code mininet-topologies/cluster.py} uses the same scheme.
+ * Computes the loopback addresses of the emulated wide-area network. A connection to such an
+ * address reaches a replica through the relay. The address tells the relay both the source and the
+ * destination, and the port is the replica's own port. {@code mininet-topologies/cluster.py} uses
+ * the same scheme.
  */
 public final class RelayAddresses {
   /** Host of the emulator's API. */
@@ -17,15 +18,15 @@ public final class RelayAddresses {
 
   public static final String CONTROL_URL = "http://" + CONTROL_HOST + ":" + CONTROL_PORT;
 
-  private static final int REPLICAS = 99;
-  private static final int SWITCHES = 100;
-  private static final long LAST_SWITCH = 0xffff;
+  private static final int REPLICA_OCTET = 99;
+  private static final int SWITCH_OCTET_BASE = 100;
+  private static final long MAX_DPID = 0xffff;
 
   private RelayAddresses() {}
 
   /** Returns the address at which replica {@code from} (a number from 1) reaches {@code to}. */
   public static String replica(int from, int to) {
-    return "127." + REPLICAS + "." + to + "." + from;
+    return "127." + REPLICA_OCTET + "." + to + "." + from;
   }
 
   /**
@@ -36,10 +37,10 @@ public final class RelayAddresses {
   public static String dpid(DatapathId dpid, int replica) {
     long id = dpid.value();
     checkArgument(
-        id >= 1 && id <= LAST_SWITCH,
+        id >= 1 && id <= MAX_DPID,
         "a switch in the emulated network needs a datapath ID from 1 to %s, got %s",
-        LAST_SWITCH,
+        MAX_DPID,
         dpid);
-    return "127." + (SWITCHES + replica) + "." + (id >> 8) + "." + (id & 255);
+    return "127." + (SWITCH_OCTET_BASE + replica) + "." + (id >> 8) + "." + (id & 255);
   }
 }

@@ -8,13 +8,13 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A temporary directory of a command, which is deleted when it is closed, and again when the JVM
- * ends: by an interrupt, or after code that had not ended yet. Replicas that still run there are
- * killed first. Thread-safe.
+ * A temporary directory of a command. It is deleted when it is closed, and again when the JVM
+ * exits. The second deletion covers Ctrl-C, and files that background threads created after the
+ * first one. Replicas that still run in the directory are killed first. This class is thread-safe.
  */
 public final class Scratch implements AutoCloseable {
-  private static final Path MEMORY = Path.of("/dev/shm");
-  private static final int TRIES = 20;
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+  private static final int MAX_ATTEMPTS = 20;
 
   private final Path path;
 
@@ -30,8 +30,8 @@ public final class Scratch implements AutoCloseable {
 
   /** Creates a directory in memory, if possible. */
   public static Scratch inMemory(String prefix) throws IOException {
-    return Files.isWritable(MEMORY)
-        ? new Scratch(Files.createTempDirectory(MEMORY, prefix))
+    return Files.isWritable(SHARED_MEMORY)
+        ? new Scratch(Files.createTempDirectory(SHARED_MEMORY, prefix))
         : onDisk(prefix);
   }
 
@@ -45,16 +45,17 @@ public final class Scratch implements AutoCloseable {
     delete(path);
   }
 
-  /** Deletes a directory in which code that does not end may still create files. */
+  /** Deletes a directory. It retries, because other threads may still be creating files there. */
   public static void delete(Path directory) {
-    for (int tries = 0; tries < TRIES && Files.exists(directory); tries++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS && Files.exists(directory); attempt++) {
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          // The simulated disk learns of deletions only through this method, not through Guava.
+          // Use Files.delete instead of Guava, because the simulated disk sees only deletions
+          // through this method.
           Files.delete(file);
         }
       } catch (IOException | UncheckedIOException e) {
-        // A file came or went meanwhile.
+        // Another thread created or deleted a file. Try again.
       }
     }
   }

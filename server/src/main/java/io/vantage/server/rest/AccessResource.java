@@ -149,7 +149,7 @@ record AccessResource(
         Tls.nameIn(certificate),
         use,
         certificate.getNotAfter().toInstant(),
-        Credentials.endsSoon(certificate),
+        Credentials.expiresSoon(certificate),
         problem);
   }
 

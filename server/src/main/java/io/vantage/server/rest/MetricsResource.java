@@ -37,7 +37,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Metrics of this replica in the Prometheus text format (0.0.4), all read anew at each request. */
+/**
+ * Serves the metrics of this replica in the Prometheus text format (0.0.4). All values are read
+ * again for each request.
+ */
 record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl apps, Seer seer)
     implements MetricsApi {
   private static final Duration SEER_TIMEOUT = Duration.ofSeconds(1);
@@ -95,19 +98,22 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
     Map<String, AppStatistics> statistics = apps.statistics();
     new Metric(registry, "app_packets_total", "Packets passed to an app on this replica.")
         .each("app", statistics, AppStatistics::packets);
-    new Metric(registry, "app_late_total", "Calls of an app that exceeded its time budget.")
+    new Metric(registry, "app_late_total", "Calls of an app that exceeded its time limit.")
         .each("app", statistics, AppStatistics::late);
     new Metric(registry, "app_failures_total", "Exceptions thrown by an app.")
         .each("app", statistics, AppStatistics::failures);
   }
 
-  /** Metrics of the whole cluster, the same on every replica: do not sum them. */
+  /**
+   * Adds SEER's metrics. They describe the whole cluster and are the same on every replica, so they
+   * must not be summed.
+   */
   private void addSeer(MeterRegistry registry) {
     try {
       SeerStatus status = Await.result(seer.status(), SEER_TIMEOUT, "no answer");
       status.trackRecord().ifPresent(record -> addSeer(registry, record));
     } catch (ApiException e) {
-      // the other metrics still matter
+      // SEER did not respond. Serve the other metrics anyway.
     }
   }
 
@@ -123,7 +129,7 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
     new Metric(registry, "seer_saved_milliseconds", saved).set(Math.round(record.savedMillis()));
   }
 
-  /** A counter if its name ends in {@code _total}, else a gauge. */
+  /** A metric. It is a counter if its name ends in {@code _total}, and a gauge otherwise. */
   private record Metric(MeterRegistry registry, String name, String help) {
     void set(long value, String... labels) {
       if (name.endsWith("_total")) {

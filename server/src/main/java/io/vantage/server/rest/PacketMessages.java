@@ -21,14 +21,20 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** The messages of {@link PacketSocket}, without their {@code type}; see docs/packets.md. */
+/**
+ * The messages of {@link PacketSocket}, without their {@code type} field. See docs/packets.md for
+ * the protocol.
+ */
 final class PacketMessages {
-  /** Leaves room for the actions in an OpenFlow message. */
+  /**
+   * The maximum size of a frame in a packet-out. It leaves space for the actions in the OpenFlow
+   * message.
+   */
   private static final int MAX_FRAME_BYTES = 32_768;
 
   private PacketMessages() {}
 
-  /** Where a remote app stands among the others. */
+  /** Whether a remote app gets packets before or after the other apps. */
   enum Order {
     EARLY,
     LATE
@@ -97,22 +103,22 @@ final class PacketMessages {
   record FailureMessage(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
 
   /**
-   * Returns the message of a packet-in. Written by hand, since the mapper takes several times as
-   * long; no value needs escaping.
+   * Returns the JSON of a packet-in message. It is built by hand, because Jackson takes several
+   * times as long. None of the values needs escaping.
    *
-   * @param decode whether to add its headers, in the form of a match
+   * @param decode whether to add the packet's headers, in the form of a match
    */
-  static String packetIn(long id, PacketIn packet, Subscription wanted, boolean decode) {
+  static String packetIn(long id, PacketIn packet, Subscription subscription, boolean decode) {
     StringBuilder json =
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
     json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
-    value(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
-    value(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
+    appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
+    appendValue(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
     json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
     PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
     String comma = "";
-    for (int i = 0; i < wanted.filters().size(); i++) {
-      if (wanted.filters().get(i).takes(packet.dpid(), fields)) {
+    for (int i = 0; i < subscription.filters().size(); i++) {
+      if (subscription.filters().get(i).takes(packet.dpid(), fields)) {
         json.append(comma).append(i);
         comma = ",";
       }
@@ -121,19 +127,22 @@ final class PacketMessages {
         .append(Base64.getEncoder().encodeToString(packet.data()))
         .append('"');
     if (decode) {
-      String before = ",\"fields\":{\"";
-      for (MatchField each : fields.exactMatch().fields()) { // it has at least the port
-        value(Json.matchValue(each.text()), json.append(before).append(each.field()).append("\":"));
-        before = ",\"";
+      String separator = ",\"fields\":{\"";
+      // The match is never empty, because it always contains the input port.
+      for (MatchField each : fields.exactMatch().fields()) {
+        appendValue(
+            Json.matchValue(each.text()),
+            json.append(separator).append(each.field()).append("\":"));
+        separator = ",\"";
       }
       json.append('}');
     }
     return json.append('}').toString();
   }
 
-  private static StringBuilder value(Object value, StringBuilder json) {
-    return value instanceof String text
+  private static StringBuilder appendValue(Object appendValue, StringBuilder json) {
+    return appendValue instanceof String text
         ? json.append('"').append(text).append('"')
-        : json.append(value);
+        : json.append(appendValue);
   }
 }

@@ -46,8 +46,8 @@ import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
 
 /**
- * The WebSocket of one remote app. The server passes it one message at a time, on the thread that
- * serves all sockets; any thread may send. Never blocks.
+ * The WebSocket connection of one remote app. The server delivers one message at a time, on the
+ * thread that serves all sockets. Any thread may send. No method blocks.
  */
 final class PacketSocket implements Subscriber.Outlet {
   private static final String PATH = Operation.PREFIX + "packets";
@@ -56,13 +56,16 @@ final class PacketSocket implements Subscriber.Outlet {
   private static final int MAX_UNSENT_BYTES = 4 << 20;
   private static final int MAX_SUBSCRIPTION_BYTES = 64 << 10;
   private static final int MAX_SOCKETS = 32;
-  private static final int LONGEST_QUOTE = 300;
+  private static final int MAX_QUOTE_LENGTH = 300;
 
-  /** Without a subscription, or while heartbeats cannot be written. */
-  private static final Duration IDLE = Duration.ofSeconds(30);
+  /**
+   * The time after which a connection is closed if it has not subscribed, or if heartbeats cannot
+   * be written.
+   */
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Close code (RFC 6455, section 7.4.2) that tells the app not to reconnect. */
-  private static final int FOR_GOOD = 4000;
+  private static final int DO_NOT_RECONNECT = 4000;
 
   private static final Map<String, BiConsumer<PacketSocket, JsonNode>> HANDLERS =
       ImmutableMap.of(
@@ -71,23 +74,23 @@ final class PacketSocket implements Subscriber.Outlet {
           "answer",
           handler(AnswerMessage.class, PacketSocket::answer),
           "packet-out",
-          handler(PacketOutMessage.class, (to, request) -> to.command(request.command())),
+          handler(PacketOutMessage.class, (target, request) -> target.command(request.command())),
           "add-flow",
           handler(FlowRequest.class, PacketSocket::addFlow),
           "failure",
           handler(
               FailureMessage.class,
-              (to, request) ->
-                  to.subscriber.orElseThrow().failed(request.during(), request.error())),
+              (target, request) ->
+                  target.subscriber.orElseThrow().failed(request.during(), request.error())),
           "clear-flows",
           handler(
               ClearFlowsMessage.class,
-              (to, request) -> to.command(new SwitchCommand.ClearRules(request.dpid()))));
+              (target, request) -> target.command(new SwitchCommand.ClearRules(request.dpid()))));
 
   private final ReplicatedState state;
   private final RemoteApps apps;
   private final Session session;
-  private final Semaphore room = new Semaphore(MAX_UNSENT_BYTES);
+  private final Semaphore sendBufferSpace = new Semaphore(MAX_UNSENT_BYTES);
   private volatile Subscription subscription;
   private volatile boolean decode;
   private volatile Optional<Subscriber> subscriber = Optional.empty();
@@ -97,7 +100,7 @@ final class PacketSocket implements Subscriber.Outlet {
     this.apps = apps;
     this.session = session;
     session.setMaxTextMessageSize(MAX_SUBSCRIPTION_BYTES);
-    session.setIdleTimeout(IDLE);
+    session.setIdleTimeout(IDLE_TIMEOUT);
   }
 
   static void register(RoutesConfig routes, ReplicatedState state, RemoteApps apps) {
@@ -108,7 +111,7 @@ final class PacketSocket implements Subscriber.Outlet {
         },
         new Authenticator.MinimumRole(Role.OPERATOR));
     AtomicInteger open = new AtomicInteger();
-    routes.wsBeforeUpgrade(PATH, context -> admit(open.get()));
+    routes.wsBeforeUpgrade(PATH, context -> checkSocketLimit(open.get()));
     routes.ws(
         PATH,
         socket -> {
@@ -118,17 +121,18 @@ final class PacketSocket implements Subscriber.Outlet {
                 ws.attribute(ATTRIBUTE, new PacketSocket(state, apps, ws.session));
               });
           socket.onMessage(ws -> of(ws).read(ws.message()));
-          socket.onBinaryMessage(ws -> of(ws).refuse("messages must be text, in JSON"));
-          socket.onError(ws -> {}); // the connection closes next
+          socket.onBinaryMessage(ws -> of(ws).reject("messages must be text, in JSON"));
+          // Errors need no handling, because onClose is called next.
+          socket.onError(ws -> {});
           socket.onClose(
               ws -> {
                 open.decrementAndGet();
-                of(ws).closed();
+                of(ws).onClosed();
               });
         });
   }
 
-  private static void admit(int open) {
+  private static void checkSocketLimit(int open) {
     if (open >= MAX_SOCKETS) {
       throw new ServiceUnavailableResponse(MAX_SOCKETS + " WebSockets are open already");
     }
@@ -151,7 +155,7 @@ final class PacketSocket implements Subscriber.Outlet {
       JsonNode json = HttpRequest.STRICT_JSON.readTree(text);
       (json.isArray() ? json : List.of(json)).forEach(this::handle);
     } catch (JsonProcessingException e) {
-      refuse("the message is not JSON: " + quote(e.getOriginalMessage()));
+      reject("the message is not JSON: " + quote(e.getOriginalMessage()));
     }
   }
 
@@ -167,28 +171,28 @@ final class PacketSocket implements Subscriber.Outlet {
           "the first message, and only that, must have the type subscribe");
       HANDLERS.get(type).accept(this, ((ObjectNode) message).without("type"));
     } catch (ApiException | IllegalArgumentException e) {
-      String why = quote(e.getMessage()).replaceFirst("^body: ", "");
+      String problem = quote(e.getMessage()).replaceFirst("^body: ", "");
       if (subscriber.isEmpty()) {
-        end(why);
+        end(problem);
         return;
       }
-      sendNotice("error", "%s: %s; in %s".formatted(quote(type), why, quote(message)));
+      sendNotice("error", "%s: %s; in %s".formatted(quote(type), problem, quote(message)));
       if (type.equals("answer")) {
         subscriber.get().answer(message.path("id").asLong(), Verdict.PASS);
       }
     }
   }
 
-  private void refuse(String why) {
+  private void reject(String problem) {
     if (subscriber.isEmpty()) {
-      end(why);
+      end(problem);
     } else {
-      sendNotice("error", why);
+      sendNotice("error", problem);
     }
   }
 
   private static String quote(Object text) {
-    return Ascii.truncate(Objects.toString(text), LONGEST_QUOTE, " ...");
+    return Ascii.truncate(Objects.toString(text), MAX_QUOTE_LENGTH, " ...");
   }
 
   private void subscribe(SubscribeMessage request) {
@@ -214,7 +218,7 @@ final class PacketSocket implements Subscriber.Outlet {
     subscriber.orElseThrow().send(command);
   }
 
-  private void closed() {
+  private void onClosed() {
 
     subscriber.ifPresent(Subscriber::close);
   }
@@ -244,7 +248,7 @@ final class PacketSocket implements Subscriber.Outlet {
   @Override
   public void end(String reason) {
     sendNotice("end", reason);
-    session.close(FOR_GOOD, "", Callback.NOOP);
+    session.close(DO_NOT_RECONNECT, "", Callback.NOOP);
   }
 
   @Override
@@ -262,10 +266,10 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private boolean send(String text) {
-    if (!room.tryAcquire(text.length())) {
+    if (!sendBufferSpace.tryAcquire(text.length())) {
       return false;
     }
-    Runnable done = () -> room.release(text.length());
+    Runnable done = () -> sendBufferSpace.release(text.length());
     session.sendText(text, Callback.from(done, failure -> done.run()));
     return true;
   }

@@ -15,29 +15,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lines in a file that only its owner can read. When it is full, it becomes {@code NAME.1}, and so
- * on; the oldest one is deleted. Thread-safe; blocks for the disk.
+ * A rotating log file that only its owner can read. A full file is renamed to {@code NAME.1}, the
+ * previous {@code NAME.1} to {@code NAME.2}, and so on. The oldest file is deleted. This class is
+ * thread-safe, and its methods block on disk I/O.
  */
 public final class AuditFile {
   private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
-  private static final int FILES = 8;
+  private static final int MAX_FILES = 8;
 
   private final Path file;
   private final long maxBytes;
 
   /**
-   * @param maxBytes of one file
+   * Creates an audit file.
+   *
+   * @param maxBytes the size at which the file is rotated
    */
   public AuditFile(Path file, long maxBytes) {
     this.file = file;
     this.maxBytes = maxBytes;
   }
 
-  /** Appends a line; if that fails, it goes to the replica's log. */
+  /** Appends a line. If the write fails, the line goes to the replica's log instead. */
   public synchronized void append(String line) {
     try {
       if (file.toFile().length() >= maxBytes) {
-        for (int age = FILES - 2; age >= 0; age--) {
+        for (int age = MAX_FILES - 2; age >= 0; age--) {
           if (Files.exists(file(age))) {
             Files.move(file(age), file(age + 1), StandardCopyOption.REPLACE_EXISTING);
           }
@@ -56,10 +59,14 @@ public final class AuditFile {
     return age == 0 ? file : file.resolveSibling(file.getFileName() + "." + age);
   }
 
-  /** Returns the last entries, oldest first, that a reader makes of the lines. */
+  /**
+   * Returns the latest entries, oldest first.
+   *
+   * @param reader parses a line, or returns empty to skip it
+   */
   public <T> List<T> last(int count, Function<String, Optional<T>> reader) throws IOException {
     List<T> found = new ArrayList<>();
-    for (int age = 0; age < FILES && found.size() < count; age++) {
+    for (int age = 0; age < MAX_FILES && found.size() < count; age++) {
       Lists.reverse(lines(age)).stream()
           .flatMap(line -> reader.apply(line).stream())
           .limit(count - found.size())

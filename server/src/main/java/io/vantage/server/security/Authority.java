@@ -40,81 +40,92 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The certificate authority of a cluster. Issues X.509 certificates (RFC 5280) for keys on the
- * curve P-256. A certificate that exists is renewed for the same key, so only one file changes.
+ * The certificate authority (CA) of a cluster. It issues X.509 certificates (RFC 5280) for keys on
+ * the curve P-256. A renewed certificate keeps its key, so that only one file changes.
  */
 public final class Authority {
-  /** The longest that browsers accept from a private authority. */
+  /**
+   * The default validity of a certificate. It is the maximum that browsers accept from a private
+   * CA.
+   */
   public static final int DAYS = 825;
 
-  private static final Duration OWN_LIFE = Duration.ofDays(20 * 365);
+  private static final Duration CA_VALIDITY = Duration.ofDays(20 * 365);
 
-  /** Certificates begin earlier by this, for machines whose clocks are behind. */
-  private static final Duration SKEW = Duration.ofDays(1);
+  /**
+   * The time by which certificates are backdated, so that machines with slow clocks accept them.
+   */
+  private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
-  /** With its space, the name of a switch is never that of a replica. */
-  private static final String SWITCH = "switch ";
+  /**
+   * The prefix of the subject name of a switch. It contains a space, so the name can never equal
+   * the name of a replica.
+   */
+  private static final String SWITCH_PREFIX = "switch ";
 
   private final Credentials files;
-  private final X509Certificate own;
+  private final X509Certificate caCertificate;
   private final PrivateKey key;
 
-  /** Opens the authority in a directory; it is the first in {@code ca.crt}. */
+  /** Opens the CA in a directory. Its certificate is the first one in {@code ca.crt}. */
   public Authority(Credentials files) throws IOException {
     this.files = files;
-    this.own = Pem.certificates(files.certificate(Credentials.AUTHORITY)).get(0);
-    this.key = Pem.key(files.key(Credentials.AUTHORITY), own);
+    this.caCertificate = Pem.certificates(files.certificate(Credentials.AUTHORITY)).get(0);
+    this.key = Pem.key(files.key(Credentials.AUTHORITY), caCertificate);
   }
 
-  /** Creates an authority in a directory. */
+  /** Creates a new CA in a directory. */
   public static Authority create(Credentials files) throws IOException {
     KeyPair pair = newKey(files.key(Credentials.AUTHORITY));
     X500Name name = name("Vantage CA " + HexFormat.of().toHexDigits(new SecureRandom().nextInt()));
-    X509v3CertificateBuilder draft = draft(name, name, pair.getPublic(), OWN_LIFE);
-    draft.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
-    draft.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
-    sign(draft, pair.getPrivate(), files.certificate(Credentials.AUTHORITY));
+    X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), CA_VALIDITY);
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+    builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
+    sign(builder, pair.getPrivate(), files.certificate(Credentials.AUTHORITY));
     return new Authority(files);
   }
 
   /**
    * Issues or renews the certificate of a replica.
    *
-   * @param hosts names and addresses for HTTPS, besides those that it has already
+   * @param hosts the host names and addresses for HTTPS. Those of an existing certificate are kept.
    */
   public void issueToReplica(String name, Collection<String> hosts, int days) throws IOException {
     Set<String> all = new TreeSet<>(List.of("localhost", "127.0.0.1"));
-    hosts.forEach(host -> all.add(Credentials.normal(host)));
+    hosts.forEach(host -> all.add(Credentials.normalizeHost(host)));
     Optional<X509Certificate> old = existing(name, name);
     if (old.isPresent()) {
       all.addAll(Credentials.hostsIn(old.get()));
     }
-    GeneralName[] alternatives = all.stream().map(Authority::host).toArray(GeneralName[]::new);
-    X509v3CertificateBuilder draft =
+    GeneralName[] alternativeNames = all.stream().map(Authority::host).toArray(GeneralName[]::new);
+    X509v3CertificateBuilder builder =
         leaf(name, name, days, KeyPurposeId.id_kp_clientAuth, KeyPurposeId.id_kp_serverAuth);
-    draft.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(alternatives));
-    sign(draft, key, files.certificate(name));
+    builder.addExtension(
+        Extension.subjectAlternativeName, false, new GeneralNames(alternativeNames));
+    sign(builder, key, files.certificate(name));
   }
 
   /**
-   * Issues or renews that of a switch, with which it can pose as neither replica nor controller.
+   * Issues or renews the certificate of a switch. The switch cannot use it to impersonate a replica
+   * or a controller.
    */
   public void issueToSwitch(String name, int days) throws IOException {
     sign(
-        leaf(name, SWITCH + name, days, KeyPurposeId.id_kp_clientAuth),
+        leaf(name, SWITCH_PREFIX + name, days, KeyPurposeId.id_kp_clientAuth),
         key,
         files.certificate(name));
   }
 
-  /** Renews a certificate; returns false if this authority has not issued one of this name. */
+  /** Renews a certificate. Returns false if this CA has not issued a certificate with this name. */
   public boolean renew(String name, int days) throws IOException {
     if (!Files.exists(files.certificate(name))) {
       return false;
     }
     X509Certificate old = Pem.certificates(files.certificate(name)).get(0);
-    if (old.equals(own) || !old.getIssuerX500Principal().equals(own.getSubjectX500Principal())) {
+    if (old.equals(caCertificate)
+        || !old.getIssuerX500Principal().equals(caCertificate.getSubjectX500Principal())) {
       return false;
-    } else if (isOf(old, SWITCH + name)) {
+    } else if (hasSubject(old, SWITCH_PREFIX + name)) {
       issueToSwitch(name, days);
     } else {
       issueToReplica(name, List.of(), days);
@@ -125,19 +136,19 @@ public final class Authority {
   private X509v3CertificateBuilder leaf(String name, String subject, int days, KeyPurposeId... uses)
       throws IOException {
     Optional<X509Certificate> old = existing(name, subject);
-    PublicKey holder =
+    PublicKey publicKey =
         old.isPresent() && Files.exists(files.key(name))
             ? old.get().getPublicKey()
             : newKey(files.key(name)).getPublic();
-    X500Name issuer = X500Name.getInstance(own.getSubjectX500Principal().getEncoded());
-    return draft(issuer, name(subject), holder, Duration.ofDays(days))
+    X500Name issuer = X500Name.getInstance(caCertificate.getSubjectX500Principal().getEncoded());
+    return builder(issuer, name(subject), publicKey, Duration.ofDays(days))
         .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
         .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(uses))
         .addExtension(
             Extension.authorityKeyIdentifier,
             false,
-            identifiers().createAuthorityKeyIdentifier(own.getPublicKey()));
+            identifiers().createAuthorityKeyIdentifier(caCertificate.getPublicKey()));
   }
 
   private Optional<X509Certificate> existing(String name, String subject) throws IOException {
@@ -146,7 +157,7 @@ public final class Authority {
       return Optional.empty();
     }
     X509Certificate old = Pem.certificates(file).get(0);
-    if (!isOf(old, subject)) {
+    if (!hasSubject(old, subject)) {
       throw new IOException(
           "%s is the certificate of %s; choose another name"
               .formatted(file, old.getSubjectX500Principal()));
@@ -154,24 +165,25 @@ public final class Authority {
     return Optional.of(old);
   }
 
-  private static boolean isOf(X509Certificate certificate, String name) {
+  private static boolean hasSubject(X509Certificate certificate, String name) {
     return Tls.nameIn(certificate).equals(name);
   }
 
-  private static X509v3CertificateBuilder draft(
-      X500Name issuer, X500Name subject, PublicKey holder, Duration life) throws IOException {
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, PublicKey publicKey, Duration validity)
+      throws IOException {
     Instant now = Instant.now();
     return new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(127, new SecureRandom()),
-            Date.from(now.minus(SKEW)),
-            Date.from(now.plus(life)),
+            Date.from(now.minus(CLOCK_SKEW)),
+            Date.from(now.plus(validity)),
             subject,
-            holder)
+            publicKey)
         .addExtension(
             Extension.subjectKeyIdentifier,
             false,
-            identifiers().createSubjectKeyIdentifier(holder));
+            identifiers().createSubjectKeyIdentifier(publicKey));
   }
 
   private static JcaX509ExtensionUtils identifiers() throws IOException {
@@ -182,11 +194,11 @@ public final class Authority {
     }
   }
 
-  private static void sign(X509v3CertificateBuilder draft, PrivateKey signer, Path file)
+  private static void sign(X509v3CertificateBuilder builder, PrivateKey signer, Path file)
       throws IOException {
     try {
       var signature = new JcaContentSignerBuilder(Pem.signatureOf(signer)).build(signer);
-      Pem.write(file, Pem.CERTIFICATE, draft.build(signature).getEncoded());
+      Pem.write(file, Pem.CERTIFICATE, builder.build(signature).getEncoded());
     } catch (OperatorCreationException e) {
       throw new IOException("cannot sign " + file + ": " + e.getMessage(), e);
     }
@@ -204,8 +216,8 @@ public final class Authority {
     }
   }
 
-  private static X500Name name(String common) {
-    return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
+  private static X500Name name(String commonName) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, commonName).build();
   }
 
   private static GeneralName host(String host) {

@@ -24,18 +24,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A directory with the files of a cluster's identity: {@code ca.crt}, {@code admin.token}, and
- * {@code NAME.crt} with {@code NAME.key} for replicas and switches. Only where certificates are
- * issued, it also has {@code ca.key}.
+ * A directory with the credentials of a cluster. It contains {@code ca.crt}, {@code admin.token},
+ * and a {@code NAME.crt} and {@code NAME.key} for each replica and switch. A directory in which
+ * certificates are issued also contains {@code ca.key}.
  *
- * @param tokenName that of the token's file, without its extension
+ * @param tokenName the name of the token file, without its extension
  */
 public record Credentials(Path directory, String tokenName) {
   /** The name of the certificate authority's files. */
   public static final String AUTHORITY = "ca";
 
-  /** Time before its end from which a certificate should be renewed. */
-  public static final Duration NOTICE = Duration.ofDays(30);
+  /** A certificate should be renewed when it expires within this time. */
+  public static final Duration RENEWAL_PERIOD = Duration.ofDays(30);
 
   private static final Pattern TOKEN = Pattern.compile("[\\w.~+/=-]{32,200}");
 
@@ -65,7 +65,11 @@ public record Credentials(Path directory, String tokenName) {
     return tokenIn(tokenFile());
   }
 
-  /** Returns the token in a file; the message of a failure names the file. */
+  /**
+   * Reads the token in a file.
+   *
+   * @throws IOException if the file is missing or invalid. The message names the file.
+   */
   public static String tokenIn(Path file) throws IOException {
     String token = new String(Pem.read(file), StandardCharsets.US_ASCII).strip();
     if (!TOKEN.matcher(token).matches()) {
@@ -82,7 +86,7 @@ public record Credentials(Path directory, String tokenName) {
     }
   }
 
-  /** Returns 256 random bits, with a prefix by which scanners for secrets can find them. */
+  /** Returns a new token with 256 random bits. Its prefix lets secret scanners recognize it. */
   static String newToken() {
     byte[] bits = new byte[32];
     new SecureRandom().nextBytes(bits);
@@ -90,8 +94,9 @@ public record Credentials(Path directory, String tokenName) {
   }
 
   /**
-   * Returns how a replica shows that it knows a token, so that no client gives it to another
-   * program that has taken the replica's port: HMAC-SHA256 of the challenge and its own address.
+   * Returns the proof that a replica knows a token. It is the HMAC-SHA256 of a challenge and the
+   * replica's address. Clients check the proof, so that they never send the token to another
+   * program that listens on the replica's port.
    */
   public static String proof(String token, String challenge, InetSocketAddress replica) {
     String address = HexFormat.of().formatHex(replica.getAddress().getAddress());
@@ -100,7 +105,7 @@ public record Credentials(Path directory, String tokenName) {
         .toString();
   }
 
-  /** Returns the names of all certificates here, in order. */
+  /** Returns the sorted names of all certificates in the directory. */
   public List<String> names() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
@@ -117,20 +122,21 @@ public record Credentials(Path directory, String tokenName) {
     try {
       return Optional.ofNullable(certificate.getSubjectAlternativeNames()).stream()
           .flatMap(Collection::stream)
-          .map(name -> normal(name.get(1).toString()))
+          .map(name -> normalizeHost(name.get(1).toString()))
           .collect(Collectors.toCollection(TreeSet::new));
     } catch (CertificateException e) {
       throw new IOException(certificate.getSubjectX500Principal() + ": " + e.getMessage(), e);
     }
   }
 
-  static String normal(String host) {
+  static String normalizeHost(String host) {
     return InetAddresses.isInetAddress(host)
         ? InetAddresses.toAddrString(InetAddresses.forString(host))
         : Ascii.toLowerCase(host);
   }
 
-  public static boolean endsSoon(X509Certificate certificate) {
-    return certificate.getNotAfter().toInstant().isBefore(Instant.now().plus(NOTICE));
+  /** Returns whether a certificate is due for renewal. */
+  public static boolean expiresSoon(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant().isBefore(Instant.now().plus(RENEWAL_PERIOD));
   }
 }

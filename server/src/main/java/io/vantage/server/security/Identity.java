@@ -28,9 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate, the key and the administrator's token of a running replica, as their files have
- * them now. Where the authority's key is at hand, the replica issues and renews its certificate
- * itself. One thread refreshes; any reads.
+ * The certificate, the private key and the administrator's token of a running replica. They are
+ * reloaded when their files change. If the key of the certificate authority is available, the
+ * replica issues and renews its own certificate.
+ *
+ * <p>Only one thread may call {@link #refresh}. Any thread may read.
  */
 public final class Identity {
   private static final Logger LOG = LoggerFactory.getLogger(Identity.class);
@@ -38,15 +40,15 @@ public final class Identity {
   private static final Path SUDO_COPIES = Path.of("/run/vantage");
 
   /**
-   * What TLS needs.
+   * The key material for TLS.
    *
-   * @param chain the certificate of the key first
-   * @param authorities those whose certificates are trusted
+   * @param chain the certificate chain, starting with the certificate of the key
+   * @param authorities the trusted CA certificates
    */
   public record Keys(
       PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {}
 
-  /** For the connections between replicas. */
+  /** The TLS settings for the connections between replicas. */
   public final PeerTls peers;
 
   private final ReplicaSettings settings;
@@ -54,14 +56,15 @@ public final class Identity {
   private final Reloading<Keys> keys;
   private final Reloading<String> token;
   private final List<Consumer<Keys>> listeners = new CopyOnWriteArrayList<>();
-  private final WarningLimiter daily = new WarningLimiter(LOG, 1, Duration.ofDays(1));
+  private final WarningLimiter dailyWarnings = new WarningLimiter(LOG, 1, Duration.ofDays(1));
   private volatile Optional<Path> sudoCopy = Optional.empty();
 
   /**
-   * Reads the files. Creates them first for a cluster that runs on this machine alone.
+   * Reads the credentials. For a cluster that runs only on this machine, missing files are created
+   * first.
    *
-   * @param peers gets the keys, now and whenever they change
-   * @throws IOException if files are missing or faulty; its message names them
+   * @param peers receives the keys, now and whenever they change
+   * @throws IOException if a file is missing or invalid. The message names the file.
    */
   public Identity(ReplicaSettings settings, PeerTls peers) throws IOException {
     this.settings = settings;
@@ -91,7 +94,7 @@ public final class Identity {
           "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage cluster init' beside the configuration file"
               .formatted(settings.replica()));
     }
-    // Each user of sudo has a token of their own, since they keep it for good.
+    // Each sudo user gets a separate token, because the user keeps a copy of it permanently.
     return settings
         .credentials()
         .map(Credentials::new)
@@ -124,15 +127,16 @@ public final class Identity {
       return settings.isOnOneMachine();
     }
     return files.canIssue()
-        && (!Files.exists(files.tokenFile()) || isLacking(settings.replica().name(), hosts()));
+        && (!Files.exists(files.tokenFile())
+            || needsCertificate(settings.replica().name(), hosts()));
   }
 
-  private boolean isLacking(String name, Set<String> hosts) throws IOException {
+  private boolean needsCertificate(String name, Set<String> hosts) throws IOException {
     if (!Files.exists(files.certificate(name)) || !Files.exists(files.key(name))) {
       return true;
     }
-    X509Certificate now = Pem.certificates(files.certificate(name)).get(0);
-    return Credentials.endsSoon(now) || !Credentials.hostsIn(now).containsAll(hosts);
+    X509Certificate current = Pem.certificates(files.certificate(name)).get(0);
+    return Credentials.expiresSoon(current) || !Credentials.hostsIn(current).containsAll(hosts);
   }
 
   /** Returns the names at which other machines reach this replica by HTTPS. */
@@ -142,13 +146,16 @@ public final class Identity {
             .filter(member -> member.id().equals(settings.replica()))
             .map(Replica::host);
     return Streams.concat(own, Stream.of(settings.http().bind()), settings.http().names().stream())
-        .map(Credentials::normal)
+        .map(Credentials::normalizeHost)
         .filter(
             host -> !ReplicaSettings.isLoopback(host) && !Set.of("0.0.0.0", "::").contains(host))
         .collect(Collectors.toSet());
   }
 
-  /** Creates what is lacking. Replicas that start together take turns, and the first serves all. */
+  /**
+   * Creates or renews the credentials. A file lock serializes replicas that start at the same time,
+   * and the first replica creates the files for all of them.
+   */
   private void issue() throws IOException {
     Files.createDirectories(files.directory());
     synchronized (Identity.class) {
@@ -169,7 +176,7 @@ public final class Identity {
         for (Replica member : settings.members()) {
           String name = member.id().name();
           Set<String> hosts = member.id().equals(settings.replica()) ? hosts() : Set.of();
-          if (isLacking(name, hosts)) {
+          if (needsCertificate(name, hosts)) {
             authority.issueToReplica(name, hosts, Authority.DAYS);
           }
         }
@@ -177,7 +184,10 @@ public final class Identity {
     }
   }
 
-  /** Lets whoever has started a local replica with sudo, as for Mininet, use it without. */
+  /**
+   * Copies the token for the user who started a local replica with sudo, as Mininet requires. That
+   * user can then run commands without sudo.
+   */
   private void copyForSudoUser() {
     if (SUDO_USER.isEmpty() || settings.credentials().isPresent()) {
       return;
@@ -196,21 +206,24 @@ public final class Identity {
     }
   }
 
-  /** Takes up changed files, and renews or warns of a certificate that ends soon. May block. */
+  /**
+   * Reloads changed files. If the certificate expires soon, renews it or logs a warning. This
+   * method may block.
+   */
   public void refresh() {
     X509Certificate own = keys().chain.get(0);
     try {
-      if (Credentials.endsSoon(own) && needsIssuing()) {
+      if (Credentials.expiresSoon(own) && needsIssuing()) {
         issue();
       }
     } catch (IOException e) {
-      daily.warn("cannot renew the certificate: {}", e.toString());
+      dailyWarnings.warn("cannot renew the certificate: {}", e.toString());
     }
     if (keys.refresh()) {
       listeners.forEach(listener -> listener.accept(keys()));
-    } else if (Credentials.endsSoon(own)) {
-      daily.warn(
-          "this replica's certificate ends at {}; see 'vantage certificate list --help'",
+    } else if (Credentials.expiresSoon(own)) {
+      dailyWarnings.warn(
+          "this replica's certificate expires at {}; see 'vantage certificate list --help'",
           own.getNotAfter().toInstant());
     }
     if (token.refresh()) {
@@ -218,7 +231,7 @@ public final class Identity {
     }
   }
 
-  /** Returns why changed files have not been taken up. */
+  /** Returns the reason why changed files could not be loaded, if there is one. */
   public Optional<String> failure() {
     return keys.failure().or(token::failure);
   }
@@ -237,7 +250,10 @@ public final class Identity {
     return token.get();
   }
 
-  /** Returns the files in which users of this machine find that token, if they may read them. */
+  /**
+   * Returns the files that contain the administrator's token. Local commands read the first one
+   * that they have permission for.
+   */
   public List<Path> tokenFiles() {
     return Stream.concat(Stream.of(files.tokenFile()), sudoCopy.stream()).toList();
   }

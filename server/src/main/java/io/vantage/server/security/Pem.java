@@ -32,7 +32,11 @@ public final class Pem {
 
   private Pem() {}
 
-  /** Returns at least one certificate; the message of a failure names the file. */
+  /**
+   * Reads the certificates in a file, which must contain at least one.
+   *
+   * @throws IOException if the file is missing or invalid. The message names the file.
+   */
   public static List<X509Certificate> certificates(Path file) throws IOException {
     try {
       List<X509Certificate> all =
@@ -50,7 +54,11 @@ public final class Pem {
     }
   }
 
-  /** Returns the key that belongs to a certificate; the message of a failure names the file. */
+  /**
+   * Reads a private key, and checks that it belongs to a certificate.
+   *
+   * @throws IOException if the file is missing or invalid. The message names the file.
+   */
   public static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
     Matcher found = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!found.find()) {
@@ -97,14 +105,14 @@ public final class Pem {
     replace(file, "-----BEGIN %s-----\n%s\n-----END %1$s-----\n".formatted(label, text));
   }
 
-  /** Replaces a file in one step with one that only its owner can read. */
+  /** Replaces a file atomically. Only the owner can read the new file. */
   static void replace(Path file, String text) throws IOException {
-    Path next = Files.createTempFile(file.toAbsolutePath().getParent(), ".new", "");
+    Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".new", "");
     try {
-      Files.writeString(next, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(next);
+      Files.deleteIfExists(temporary);
     }
   }
 }

@@ -11,13 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What has been read from files, which may be replaced while a replica runs. If the new files are
- * faulty, or only some of them have arrived, the old value stays. One thread refreshes; any reads.
+ * A value that is loaded from files, and reloaded when they change. If the new files are invalid,
+ * or only some of them have been replaced so far, the old value stays in use.
+ *
+ * <p>Only one thread may call {@link #refresh}. Any thread may read.
  */
 public final class Reloading<T> implements Supplier<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Reloading.class);
 
-  /** Reads the files; the message of a failure names the faulty one. */
+  /** Loads the value from the files. The message of an exception must name the invalid file. */
   @FunctionalInterface
   public interface Loader<T> {
     T load() throws IOException;
@@ -49,21 +51,21 @@ public final class Reloading<T> implements Supplier<T> {
     return value;
   }
 
-  /** Returns why the files are not in use as they are now. */
+  /** Returns the reason why the current files could not be loaded, if there is one. */
   public Optional<String> failure() {
-    return Optional.of(failure).filter(why -> !why.isEmpty());
+    return Optional.of(failure).filter(reason -> !reason.isEmpty());
   }
 
-  /** Reads the files again if they have changed; returns whether there is a new value. */
+  /** Reloads the value if the files have changed, and returns whether there is a new value. */
   public boolean refresh() {
     try {
-      List<ByteBuffer> now = contents();
-      if (now.equals(contents)) {
+      List<ByteBuffer> current = contents();
+      if (current.equals(contents)) {
         failure = "";
         return false;
       }
       value = loader.load();
-      contents = now;
+      contents = current;
       failure = "";
       LOG.info("now using the new {}", files);
       return true;

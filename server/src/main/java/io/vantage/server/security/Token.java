@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the cluster stores about a secret that admits its holder.
+ * The data that the cluster stores about an access token. The secret itself is never stored.
  *
- * @param hash SHA-256 of the secret, in hexadecimal
- * @param name who holds it; logins have the name of the token that they were made with
- * @param maker hash of that token, with which a login ends
+ * @param hash the SHA-256 hash of the secret, in hexadecimal
+ * @param name the name of the token. A login has the name of the token that created it.
+ * @param maker for a login, the hash of the token that created it. The login is valid only as long
+ *     as that token is.
  */
 public record Token(
     String hash,
@@ -25,7 +26,7 @@ public record Token(
   private static final String NONE = "-";
 
   boolean isValidAt(Instant now) {
-    return expires.filter(end -> !now.isBefore(end)).isEmpty();
+    return expires.filter(expiry -> !now.isBefore(expiry)).isEmpty();
   }
 
   /** Returns the stored form. */
@@ -39,12 +40,12 @@ public record Token(
         maker.orElse(NONE));
   }
 
-  /** Reads the stored form; empty if this release cannot. */
+  /** Parses the stored form. The result is empty if this release does not understand it. */
   static Optional<Token> parse(String hash, String text) {
     List<String> words = Splitter.on(' ').splitToList(text);
     try {
       Optional<Instant> expires =
-          Optional.of(words.get(3)).filter(end -> !end.equals(NONE)).map(Instant::parse);
+          Optional.of(words.get(3)).filter(expiry -> !expiry.equals(NONE)).map(Instant::parse);
       return Optional.of(
           new Token(
               hash,

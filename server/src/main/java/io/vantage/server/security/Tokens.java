@@ -24,31 +24,35 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The tokens of a cluster. Their hashes are internal configuration values, so every replica admits
- * the same holders. The administrator's token is valid even without a majority. Thread-safe; never
- * blocks. Changes complete once this replica shows them.
+ * Creates, finds and revokes the access tokens of a cluster. Their hashes are stored in the
+ * replicated configuration, so every replica accepts the same tokens. The administrator's token
+ * comes from a file, so it works even without a majority.
+ *
+ * <p>This class is thread-safe and never blocks. The future of a change completes when this replica
+ * has applied the change.
  *
  * @param administrator returns the administrator's token
  */
 public record Tokens(Network network, Supplier<String> administrator, Clock clock) {
-  /** Begins the configuration key of each token; its hash follows. */
+  /** The prefix of the configuration key of each token. The hash of the token follows it. */
   public static final String KEY_PREFIX = "vantage.token.";
 
   /** The name of the administrator's token. */
   public static final String ADMIN = "admin";
 
-  private static final Duration LOGIN = Duration.ofHours(12);
-  private static final Duration VISIBLE = Duration.ofSeconds(5);
+  private static final Duration LOGIN_LIFETIME = Duration.ofHours(12);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_ISSUED = 200;
 
-  /** For each name; further ones replace the oldest. */
+  /** The maximum number of logins for each token name. A further login replaces the oldest one. */
   private static final int MAX_LOGINS = 16;
 
   /** A new token, and the only copy of its secret. */
   public record Created(Token token, String secret) {}
 
   /**
-   * Returns the SHA-256 of a secret, which is random enough to need neither salt nor stretching.
+   * Returns the SHA-256 hash of a secret. Secrets are long and random, so they need neither a salt
+   * nor key stretching.
    */
   public static String hash(String secret) {
     return Hashing.sha256().hashString(secret, StandardCharsets.UTF_8).toString();
@@ -56,7 +60,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
 
   /** Returns the token with this hash, if it is valid now. */
   public Optional<Token> find(String hash) {
-    return Optional.of(ofAdministrator())
+    return Optional.of(administratorToken())
         .filter(token -> token.hash().equals(hash))
         .or(
             () ->
@@ -70,7 +74,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
         && token.maker().map(hash -> find(hash).isPresent()).orElse(true);
   }
 
-  private Token ofAdministrator() {
+  private Token administratorToken() {
     return new Token(
         hash(administrator.get()),
         ADMIN,
@@ -82,7 +86,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
 
   /** Returns all valid tokens, by name. */
   public List<Token> list() {
-    return Stream.concat(Stream.of(ofAdministrator()), stored())
+    return Stream.concat(Stream.of(administratorToken()), stored())
         .filter(this::isValid)
         .sorted(Comparator.comparing(Token::name).thenComparing(Token::kind))
         .toList();
@@ -97,8 +101,11 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
                     .stream());
   }
 
-  /** Creates a token; fails with {@link CommandRejectedException} if its name is taken. */
-  public CompletableFuture<Created> issue(String name, Role role, Optional<Duration> life) {
+  /**
+   * Creates a token. The future fails with a {@link CommandRejectedException} if the name is
+   * already in use.
+   */
+  public CompletableFuture<Created> issue(String name, Role role, Optional<Duration> lifetime) {
     List<Token> all = list();
     if (all.stream().anyMatch(token -> token.name().equals(name))) {
       return refused("there is a token named " + name + "; revoke it first");
@@ -106,35 +113,39 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
         >= MAX_ISSUED) {
       return refused("there are " + MAX_ISSUED + " tokens; revoke one first");
     }
-    return create(name, role, TokenKind.ISSUED, life.map(now()::plus), Optional.empty());
+    return create(name, role, TokenKind.ISSUED, lifetime.map(now()::plus), Optional.empty());
   }
 
   private Instant now() {
     return clock.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private static <T> CompletableFuture<T> refused(String why) {
-    return CompletableFuture.failedFuture(new CommandRejectedException(why));
+  private static <T> CompletableFuture<T> refused(String reason) {
+    return CompletableFuture.failedFuture(new CommandRejectedException(reason));
   }
 
   /**
-   * Creates the token of a login link, which neither may do more nor lasts longer than its maker.
+   * Creates the token for a login link. It has the role of the token that creates it, and never
+   * expires later than that token.
    */
   public CompletableFuture<Created> link(Token maker) {
     if (maker.maker().isPresent()) {
       return refused("a login cannot create another one; use a token");
     }
-    Instant end = now().plus(LOGIN);
+    Instant latestExpiry = now().plus(LOGIN_LIFETIME);
     List<Token> oldest =
         stored()
             .filter(token -> token.name().equals(maker.name()) && token.kind() != TokenKind.ISSUED)
-            .sorted(Comparator.comparing((Token token) -> token.expires().orElse(end)).reversed())
+            .sorted(
+                Comparator.comparing((Token token) -> token.expires().orElse(latestExpiry))
+                    .reversed())
             .skip(MAX_LOGINS - 1)
             .toList();
-    Optional<Instant> expires = Optional.of(maker.expires().filter(end::isAfter).orElse(end));
+    Optional<Instant> expires =
+        Optional.of(maker.expires().filter(latestExpiry::isAfter).orElse(latestExpiry));
     return revoke(oldest)
         .thenCompose(
-            room ->
+            revoked ->
                 create(
                     maker.name(),
                     maker.role(),
@@ -143,7 +154,10 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
                     Optional.of(maker.hash())));
   }
 
-  /** Exchanges a link; of several attempts, all but one fail with {@link StaleVersionException}. */
+  /**
+   * Exchanges the token of a login link for a session token. A link works only once, so all other
+   * attempts fail with a {@link StaleVersionException}.
+   */
   public CompletableFuture<Created> session(Token link) {
     return commit(new ReplaceConfiguration(KEY_PREFIX + link.hash(), link.text(), Optional.empty()))
         .thenCompose(
@@ -156,7 +170,8 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
     String secret = Credentials.newToken();
     Token token = new Token(hash(secret), name, role, kind, expires, maker);
     return revoke(stored().filter(old -> !old.isValidAt(clock.instant())).toList())
-        .thenCompose(tidy -> commit(new SetConfiguration(KEY_PREFIX + token.hash(), token.text())))
+        .thenCompose(
+            cleanedUp -> commit(new SetConfiguration(KEY_PREFIX + token.hash(), token.text())))
         .thenApply(done -> new Created(token, secret));
   }
 
@@ -169,6 +184,6 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   }
 
   private CompletableFuture<Void> commit(NetworkCommand command) {
-    return network.submit(command).thenCompose(receipt -> network.await(receipt, VISIBLE));
+    return network.submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
   }
 }

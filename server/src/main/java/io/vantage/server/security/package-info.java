@@ -1,5 +1,5 @@
 /**
- * Who a replica is and who may use it: certificates, tokens and the audit log. Knows neither HTTP
- * nor the transport between replicas.
+ * Certificates, access tokens and the audit log. This package depends neither on HTTP nor on the
+ * transport between replicas.
  */
 package io.vantage.server.security;

@@ -22,11 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A short session with the database of Open vSwitch (RFC 7047). Blocks, but ends by itself before
- * the server would expect an answer to an echo. For one thread.
+ * A short session with the database of Open vSwitch (RFC 7047). Its methods block. The session
+ * closes itself before the server would expect an echo reply, so it does not implement echoes. This
+ * class is not thread-safe.
  */
 final class Ovsdb implements Closeable {
-  static final Duration LIFE = Duration.ofSeconds(4);
+  static final Duration SESSION_TIMEOUT = Duration.ofSeconds(4);
 
   private static final int MAX_BYTES = 16 << 20;
   private static final JsonMapper JSON = new JsonMapper();
@@ -39,7 +40,8 @@ final class Ovsdb implements Closeable {
         address instanceof UnixDomainSocketAddress
             ? SocketChannel.open(StandardProtocolFamily.UNIX)
             : SocketChannel.open();
-    CompletableFuture.delayedExecutor(LIFE.toMillis(), TimeUnit.MILLISECONDS).execute(this::close);
+    CompletableFuture.delayedExecutor(SESSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(this::close);
     socket.connect(address);
     in = ByteStreams.limit(Channels.newInputStream(socket), MAX_BYTES);
   }
@@ -47,23 +49,23 @@ final class Ovsdb implements Closeable {
   /**
    * Runs operations as one transaction (section 4.1.3), and returns the result of each.
    *
-   * @throws RefusedException if one fails; nothing is changed then
+   * @throws RefusedException if an operation fails. In that case, nothing has changed.
    */
   JsonNode transact(List<Map<String, ?>> operations) throws IOException {
     List<Object> parameters = new ArrayList<>(operations);
     parameters.add(0, "Open_vSwitch");
     Map<String, ?> request = Map.of("method", "transact", "params", parameters, "id", 0);
     socket.write(ByteBuffer.wrap(JSON.writeValueAsBytes(request)));
-    JsonNode answer = JSON.reader().without(JsonParser.Feature.AUTO_CLOSE_SOURCE).readTree(in);
-    if (!answer.path("result").isArray()) {
+    JsonNode response = JSON.reader().without(JsonParser.Feature.AUTO_CLOSE_SOURCE).readTree(in);
+    if (!response.path("result").isArray()) {
       throw new IOException("no answer of a database");
     }
-    for (JsonNode result : answer.path("result")) {
+    for (JsonNode result : response.path("result")) {
       if (result.hasNonNull("error")) {
         throw new RefusedException("its database refuses: " + result);
       }
     }
-    return answer.path("result");
+    return response.path("result");
   }
 
   static Map<String, ?> select(String table, String... columns) {
@@ -75,14 +77,20 @@ final class Ovsdb implements Closeable {
     return List.of(List.of("_uuid", "==", row.path("_uuid")));
   }
 
-  /** Returns the elements of a set or the pairs of a map; a set of one is just that element. */
+  /**
+   * Returns the elements of an OVSDB set, or the pairs of an OVSDB map. OVSDB encodes a set with
+   * one element as just that element.
+   */
   static Stream<JsonNode> elements(JsonNode value) {
     return List.of("set", "map").contains(value.path(0).asText())
         ? value.path(1).valueStream()
         : Stream.of(value);
   }
 
-  /** Returns what a map of texts has for a key; empty text if nothing. */
+  /**
+   * Returns the value for a key in an OVSDB map of strings, or an empty string if the key is
+   * missing.
+   */
   static String get(JsonNode map, String key) {
     return elements(map)
         .filter(pair -> pair.path(0).asText().equals(key))
@@ -96,7 +104,7 @@ final class Ovsdb implements Closeable {
     try {
       socket.close();
     } catch (IOException e) {
-      // Every answer has been read, or will not come.
+      // The error does not matter, because no more responses will be read.
     }
   }
 }

@@ -24,17 +24,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The queues of one bridge, as read from its database at one moment (see ovs-vswitchd.conf.db(5)).
- * A change replaces all rows of the port's queues in one transaction, unless somebody else has
- * changed them since. For one thread, and one change.
+ * A snapshot of the queues of one bridge, read from its database (see ovs-vswitchd.conf.db(5)). A
+ * change replaces all queue rows of a port in one transaction, which fails if another client has
+ * changed them since the snapshot. Use an instance on one thread, and for at most one change.
  */
 final class QosTables {
   private static final List<String> TABLES = List.of("Bridge", "Port", "Interface", "QoS", "Queue");
-  private static final List<?> MARK = List.of("map", List.of(List.of("owner", "vantage")));
+  private static final List<?> OWNER_MARK = List.of("map", List.of(List.of("owner", "vantage")));
 
   private final Ovsdb database;
 
-  /** By table and UUID. */
+  /** All rows, by table name and UUID. */
   private final Table<String, JsonNode, JsonNode> rows = HashBasedTable.create();
 
   /** The rows of the bridge's ports, by OpenFlow number. */
@@ -43,10 +43,13 @@ final class QosTables {
   private final boolean inUserspace;
 
   /**
-   * @param witness a port of the switch, whose MAC address tells it from others with its ID
-   * @throws IOException also if this database does not have the switch
+   * Reads the tables of the bridge that has a port.
+   *
+   * @param anyPort any port of the switch. Its MAC address distinguishes the switch from others
+   *     with the same datapath ID.
+   * @throws IOException if the database cannot be read or does not contain the switch
    */
-  QosTables(Ovsdb database, Port witness) throws IOException {
+  QosTables(Ovsdb database, Port anyPort) throws IOException {
     this.database = database;
     JsonNode read =
         database.transact(
@@ -63,8 +66,8 @@ final class QosTables {
     }
     JsonNode bridge =
         rows.row("Bridge").values().stream()
-            .filter(row -> row.path("datapath_id").asText().equals(witness.dpid().toString()))
-            .filter(row -> follow(row, "ports", "Port").anyMatch(port -> is(port, witness)))
+            .filter(row -> row.path("datapath_id").asText().equals(anyPort.dpid().toString()))
+            .filter(row -> follow(row, "ports", "Port").anyMatch(port -> isSamePort(port, anyPort)))
             .findFirst()
             .orElseThrow(() -> new IOException("a database of other switches"));
     inUserspace = bridge.path("datapath_type").asText().equals("netdev");
@@ -74,12 +77,12 @@ final class QosTables {
     }
   }
 
-  private boolean is(JsonNode port, Port wanted) {
+  private boolean isSamePort(JsonNode port, Port expected) {
     return follow(port, "interfaces", "Interface")
         .anyMatch(
             each ->
-                each.path("ofport").asInt() == wanted.number()
-                    && each.path("mac_in_use").asText().equals(wanted.mac().toString()));
+                each.path("ofport").asInt() == expected.number()
+                    && each.path("mac_in_use").asText().equals(expected.mac().toString()));
   }
 
   /** Returns the rows of a table to which a column refers. */
@@ -92,7 +95,7 @@ final class QosTables {
     return inUserspace;
   }
 
-  /** Returns the queues of all ports, also those that others have created. */
+  /** Returns the queues of all ports, including queues that Vantage did not create. */
   List<PortQueue> all() {
     return ports.keySet().stream().flatMap(port -> of(port).stream()).toList();
   }
@@ -120,13 +123,14 @@ final class QosTables {
   }
 
   /**
-   * Gives a port these queues, and waits until the switch has them.
+   * Replaces the queues of a port, and waits until the switch has applied the change.
    *
-   * @param portKbps replaces that of the queues
+   * @param portKbps the total rate of the port. It overrides {@link PortQueue#portKbps} of the
+   *     queues.
    */
   void replace(int number, List<PortQueue> queues, long portKbps) throws IOException {
     JsonNode port = ports.get(number);
-    if (!follow(port, "qos", "QoS").allMatch(QosTables::isOurs)) {
+    if (!follow(port, "qos", "QoS").allMatch(QosTables::isOwnedByVantage)) {
       throw new RefusedException(
           "others have set up the queues of this port; to give those up, type on its machine: sudo"
               + " ovs-vsctl clear port "
@@ -135,16 +139,16 @@ final class QosTables {
     }
     List<Map<String, ?>> steps = new ArrayList<>();
     steps.add(await("Port", only(port), List.of(Map.of("qos", port.path("qos"))), "qos", 0));
-    List<Object> numbered = new ArrayList<>();
+    List<Object> queuesById = new ArrayList<>();
     for (PortQueue queue : queues) {
       String name = "queue" + queue.id();
       steps.add(insert("Queue", name, rates(queue.minKbps(), queue.maxKbps())));
-      numbered.add(List.of(queue.id(), List.of("named-uuid", name)));
+      queuesById.add(List.of(queue.id(), List.of("named-uuid", name)));
     }
     Object qos = List.of("set", List.of());
     if (!queues.isEmpty()) {
       Map<String, Object> row = rates(0, portKbps);
-      row.putAll(Map.of("type", "linux-htb", "queues", List.of("map", numbered)));
+      row.putAll(Map.of("type", "linux-htb", "queues", List.of("map", queuesById)));
       steps.add(insert("QoS", "qos", row));
       qos = List.of("named-uuid", "qos");
     }
@@ -154,7 +158,10 @@ final class QosTables {
     commit(steps);
   }
 
-  /** Deletes our rows that no other port uses: they outlive their bridges, as those of Mininet. */
+  /**
+   * Returns operations that delete the rows that Vantage created and no other port uses. Such rows
+   * remain when a bridge is deleted, for example by Mininet.
+   */
   private List<Map<String, ?>> deletions(JsonNode port) {
     Set<JsonNode> used = new HashSet<>();
     rows.row("Port").values().stream()
@@ -163,7 +170,7 @@ final class QosTables {
     List<Map<String, ?>> deletions = new ArrayList<>();
     for (String table : List.of("QoS", "Queue")) {
       for (JsonNode row : rows.row(table).values()) {
-        if (isOurs(row) && !used.contains(row.path("_uuid"))) {
+        if (isOwnedByVantage(row) && !used.contains(row.path("_uuid"))) {
           deletions.add(Map.of("op", "delete", "table", table, "where", only(row)));
         } else {
           elements(row.path("queues")).forEach(pair -> used.add(pair.path(1)));
@@ -173,7 +180,10 @@ final class QosTables {
     return deletions;
   }
 
-  /** As ovs-vsctl does: the switch copies next_cfg to cur_cfg when it has applied a change. */
+  /**
+   * Commits a transaction, and waits until the switch has applied it. Like ovs-vsctl, it increments
+   * next_cfg and waits until the switch has copied the value to cur_cfg.
+   */
   private void commit(List<Map<String, ?>> steps) throws IOException {
     List<?> increment = List.of(List.of("next_cfg", "+=", 1));
     steps.add(
@@ -182,12 +192,12 @@ final class QosTables {
     steps.add(select("Open_vSwitch", "next_cfg"));
     long next = database.transact(steps).path(steps.size() - 1).at("/rows/0/next_cfg").asLong();
     List<?> behind = List.of(List.of("cur_cfg", "<", next));
-    long longerThanTheSession = 2 * Ovsdb.LIFE.toMillis();
+    long longerThanTheSession = 2 * Ovsdb.SESSION_TIMEOUT.toMillis();
     database.transact(
         List.of(await("Open_vSwitch", behind, List.of(), "cur_cfg", longerThanTheSession)));
   }
 
-  private static boolean isOurs(JsonNode row) {
+  private static boolean isOwnedByVantage(JsonNode row) {
     return get(row.path("external_ids"), "owner").equals("vantage");
   }
 
@@ -197,14 +207,17 @@ final class QosTables {
             .filter(rate -> rate.getValue() > 0)
             .map(rate -> List.of(rate.getKey(), Long.toString(1000 * rate.getValue())))
             .toList();
-    return new HashMap<>(Map.of("other_config", List.of("map", rates), "external_ids", MARK));
+    return new HashMap<>(Map.of("other_config", List.of("map", rates), "external_ids", OWNER_MARK));
   }
 
   private static Map<String, ?> insert(String table, String name, Map<String, ?> row) {
     return Map.of("op", "insert", "table", table, "uuid-name", name, "row", row);
   }
 
-  /** Returns the operation that fails unless a query has this result in time (section 5.2.6). */
+  /**
+   * Returns a wait operation (RFC 7047, section 5.2.6). It fails unless a query returns the given
+   * result within the timeout.
+   */
   private static Map<String, ?> await(
       String table, List<?> where, List<?> result, String column, long millis) {
     Map<String, Object> wait = new HashMap<>(select(table, column));

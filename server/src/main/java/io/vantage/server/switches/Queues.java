@@ -29,48 +29,51 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The queues of Open vSwitch, which its database keeps. The replicas that a switch is connected to
- * are asked in turn; each looks for the database on its own machine, then at the switch's address.
- * Futures fail like those of {@link SwitchRequests}. Thread-safe; never blocks.
+ * Reads and changes the queues of Open vSwitch, which are stored in its database (OVSDB).
+ *
+ * <p>A request goes to the replicas that the switch is connected to, one after the other. Each
+ * replica looks for the database on its own machine, and then at the address of the switch. The
+ * futures fail in the same way as those of {@link SwitchRequests}. This class is thread-safe and
+ * never blocks.
  */
 public final class Queues {
   private static final String SUBJECT = "queue-request";
   private static final int OVSDB_PORT = 6640;
   private static final int MAX_WAITING = 48;
-  private static final Duration DEADLINE = Duration.ofSeconds(9);
+  private static final Duration TIMEOUT = Duration.ofSeconds(9);
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(QueueRequest.class, QueueAnswer.class);
+      RecordCodec.forMessages(QueueRequest.class, QueueResponse.class);
 
   private sealed interface QueueRequest {
     Port port();
   }
 
-  /** The port is any of the switch. */
+  /** Lists the queues of a switch. The port only identifies the switch. */
   private record ListQueues(Port port) implements QueueRequest {}
 
   private record PutQueue(Port port, PortQueue queue) implements QueueRequest {}
 
   private record RemoveQueue(Port port, int id) implements QueueRequest {}
 
-  private sealed interface QueueAnswer {}
+  private sealed interface QueueResponse {}
 
   /**
-   * The queues of a switch, before any change.
+   * The queues that a switch had before the requested change.
    *
-   * @param inUserspace whether it has the userspace datapath, which uses only queue 0
+   * @param inUserspace whether the switch has the userspace datapath, which uses only queue 0
    */
-  public record QueuesFound(List<PortQueue> all, boolean inUserspace) implements QueueAnswer {}
+  public record QueuesFound(List<PortQueue> all, boolean inUserspace) implements QueueResponse {}
 
-  private record QueuesRefused(String reason) implements QueueAnswer {}
+  private record QueuesRefused(String reason) implements QueueResponse {}
 
-  private record NoDatabase(String reason) implements QueueAnswer {}
+  private record NoDatabase(String reason) implements QueueResponse {}
 
   private final ClusterMessaging messaging;
   private final Function<DatapathId, List<ReplicaId>> replicas;
   private final Function<DatapathId, Optional<InetAddress>> origins;
   private final Path socket;
 
-  /** One thread while there is work, so that changes do not collide. */
+  /** Runs the database sessions on a single thread, so that changes do not conflict. */
   private final Executor sessions =
       new ThreadPoolExecutor(
           0,
@@ -81,11 +84,11 @@ public final class Queues {
           new ThreadFactoryBuilder().setNameFormat("ovsdb").setDaemon(true).build());
 
   /**
-   * Immediately starts to serve requests of other replicas.
+   * Creates the service, which immediately starts to handle requests from other replicas.
    *
-   * @param replicas returns those that a switch is connected to
+   * @param replicas returns the replicas that a switch is connected to
    * @param origins returns the address from which a switch is connected to this replica
-   * @param socket of the database on this machine
+   * @param socket the socket of the database on this machine
    */
   public Queues(
       ClusterMessaging messaging,
@@ -108,35 +111,42 @@ public final class Queues {
     return Path.of(System.getenv().getOrDefault("OVS_RUNDIR", "/var/run/openvswitch"), "db.sock");
   }
 
-  /** Reads the queues of the switch that has this port, at all its ports. */
-  public CompletableFuture<QueuesFound> list(Port any) {
-    return ask(new ListQueues(any));
+  /**
+   * Reads the queues of all ports of a switch.
+   *
+   * @param anyPort any port of the switch
+   */
+  public CompletableFuture<QueuesFound> list(Port anyPort) {
+    return send(new ListQueues(anyPort));
   }
 
-  /** Adds or replaces a queue; the rate of the port stays unless the queue has one. */
+  /**
+   * Adds or replaces a queue. The total rate of the port changes only if the queue specifies one.
+   */
   public CompletableFuture<QueuesFound> put(Port port, PortQueue queue) {
-    return ask(new PutQueue(port, queue));
+    return send(new PutQueue(port, queue));
   }
 
   /** Deletes a queue, if it exists. */
   public CompletableFuture<QueuesFound> remove(Port port, int id) {
-    return ask(new RemoveQueue(port, id));
+    return send(new RemoveQueue(port, id));
   }
 
-  private CompletableFuture<QueuesFound> ask(QueueRequest request) {
+  private CompletableFuture<QueuesFound> send(QueueRequest request) {
     DatapathId dpid = request.port().dpid();
-    CompletableFuture<QueueAnswer> answer = completedFuture(new NoDatabase("it is not connected"));
+    CompletableFuture<QueueResponse> response =
+        completedFuture(new NoDatabase("it is not connected"));
     for (ReplicaId replica : replicas.apply(dpid)) {
-      answer =
-          answer.thenCompose(
+      response =
+          response.thenCompose(
               last ->
                   last instanceof NoDatabase
                       ? messaging
-                          .request(replica, SUBJECT, CODEC.encode(request), DEADLINE)
-                          .thenApply(bytes -> CODEC.decode(bytes, QueueAnswer.class))
+                          .request(replica, SUBJECT, CODEC.encode(request), TIMEOUT)
+                          .thenApply(bytes -> CODEC.decode(bytes, QueueResponse.class))
                       : completedFuture(last));
     }
-    return answer.thenApply(
+    return response.thenApply(
         last -> {
           if (last instanceof QueuesFound found) {
             return found;
@@ -147,7 +157,7 @@ public final class Queues {
         });
   }
 
-  private QueueAnswer serve(QueueRequest request) {
+  private QueueResponse serve(QueueRequest request) {
     InetAddress origin =
         origins.apply(request.port().dpid()).orElse(InetAddress.getLoopbackAddress());
     List<String> failures = new ArrayList<>();
@@ -158,9 +168,9 @@ public final class Queues {
       } catch (RefusedException e) {
         return new QueuesRefused(e.getMessage());
       } catch (IOException e) {
-        String place =
+        String location =
             address instanceof InetSocketAddress ? "port " + OVSDB_PORT : socket.toString();
-        failures.add(place + ": " + Objects.requireNonNullElse(e.getMessage(), "no answer"));
+        failures.add(location + ": " + Objects.requireNonNullElse(e.getMessage(), "no answer"));
       }
     }
     return new NoDatabase(
@@ -184,7 +194,9 @@ public final class Queues {
         tables.replace(port, queues, portKbps);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // not a missing database: the change may have happened
+      // Do not report this as a missing database. The change may have been applied, so no other
+      // replica should repeat it.
+      throw new UncheckedIOException(e);
     }
     return new QueuesFound(tables.all(), tables.isInUserspace());
   }

@@ -18,19 +18,25 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Reads what switches count, at whichever replica knows it. Thread-safe; never blocks. */
+/**
+ * Reads the port counters and flow counters of a switch, from this replica or from the switch's
+ * master. This class is thread-safe and never blocks.
+ */
 public final class SwitchCounters {
   private static final String PORTS = "port-counters";
   private static final String RULES = "listed-rules";
 
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final RecordCodec CODEC =
       RecordCodec.forMessages(DatapathId.class, Ports.class, Action.class, Rules.class);
 
   private record Ports(List<PortCounters> all) {}
 
   private record Rules(List<FlowCounters> all) {
-    /** Returns as many as fit into a message: 10,000 and more, unless they have many actions. */
+    /**
+     * Returns as many rules as fit into one message. That is at least 10,000, unless the rules have
+     * many actions.
+     */
     static Rules fitting(List<FlowCounters> all) {
       int[] bytes = {0};
       Predicate<FlowCounters> fits =
@@ -44,9 +50,9 @@ public final class SwitchCounters {
   private final Function<DatapathId, Optional<ReplicaId>> leaders;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
   private final Function<DatapathId, Optional<List<FlowCounters>>> localRules;
-  private final Executor coder = Async.workers("rule-counters", 1, 10_000);
+  private final Executor codecExecutor = Async.workers("rule-counters", 1, 10_000);
 
-  /** Immediately starts to serve requests of other replicas. */
+  /** Creates the service, which immediately starts to handle requests from other replicas. */
   public SwitchCounters(
       ClusterMessaging messaging,
       Function<DatapathId, Optional<ReplicaId>> leaders,
@@ -56,63 +62,67 @@ public final class SwitchCounters {
     this.leaders = leaders;
     this.channels = channels;
     this.localRules = localRules;
-    serve(PORTS, dpid -> portsHere(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, this::rulesHere);
-  }
-
-  /** Works away from the threads of the network, which carry Raft's messages too. */
-  private CompletableFuture<byte[]> rulesHere(DatapathId dpid) {
-    return CompletableFuture.supplyAsync(
-        () -> CODEC.encode(Rules.fitting(localRules.apply(dpid).orElse(List.of()))), coder);
-  }
-
-  private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> answer) {
-    messaging.handle(
-        subject, (from, message) -> answer.apply(CODEC.decode(message, DatapathId.class)));
+    serve(PORTS, dpid -> readLocalPorts(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
+    serve(RULES, this::encodeLocalRules);
   }
 
   /**
-   * Reads port counters from a switch: over this replica's own connection, even if it is not the
-   * master, or else through the leader.
+   * Encodes the rules on a worker thread, because the network threads also carry Raft messages and
+   * must not be delayed.
+   */
+  private CompletableFuture<byte[]> encodeLocalRules(DatapathId dpid) {
+    return CompletableFuture.supplyAsync(
+        () -> CODEC.encode(Rules.fitting(localRules.apply(dpid).orElse(List.of()))), codecExecutor);
+  }
+
+  private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> handler) {
+    messaging.handle(
+        subject, (from, message) -> handler.apply(CODEC.decode(message, DatapathId.class)));
+  }
+
+  /**
+   * Reads the port counters from a switch. It uses this replica's own connection if there is one,
+   * even if this replica is not the master. Otherwise, it asks the leader.
    */
   public CompletableFuture<List<PortCounters>> ports(DatapathId dpid) {
     Optional<ReplicaId> leader = leaders.apply(dpid);
     return channels.apply(dpid).isPresent() || leader.isEmpty()
-        ? portsHere(dpid)
-        : ask(leader.get(), PORTS, dpid).thenApply(answer -> CODEC.decode(answer, Ports.class).all);
+        ? readLocalPorts(dpid)
+        : send(leader.get(), PORTS, dpid)
+            .thenApply(response -> CODEC.decode(response, Ports.class).all);
   }
 
-  private CompletableFuture<List<PortCounters>> portsHere(DatapathId dpid) {
+  private CompletableFuture<List<PortCounters>> readLocalPorts(DatapathId dpid) {
     return channels
         .apply(dpid)
         .map(SwitchChannel::portStatistics)
-        .orElseGet(() -> CompletableFuture.failedFuture(gone(dpid, "not connected")));
+        .orElseGet(() -> CompletableFuture.failedFuture(unreachable(dpid, "not connected")));
   }
 
   /**
-   * Returns the rules that the switch's master has last found on it, those of other controllers
-   * included; some may be missing if there are more than 10,000.
+   * Returns the rules that the master last read from the switch, including the rules of other
+   * controllers. If there are more than 10,000, some may be missing.
    */
   public CompletableFuture<List<FlowCounters>> rules(DatapathId dpid) {
-    Optional<List<FlowCounters>> here = localRules.apply(dpid);
+    Optional<List<FlowCounters>> local = localRules.apply(dpid);
     Optional<ReplicaId> leader = leaders.apply(dpid);
-    return here.isPresent() || leader.isEmpty()
-        ? CompletableFuture.completedFuture(here.orElse(List.of()))
-        : ask(leader.get(), RULES, dpid)
-            .thenApplyAsync(answer -> CODEC.decode(answer, Rules.class).all, coder);
+    return local.isPresent() || leader.isEmpty()
+        ? CompletableFuture.completedFuture(local.orElse(List.of()))
+        : send(leader.get(), RULES, dpid)
+            .thenApplyAsync(response -> CODEC.decode(response, Rules.class).all, codecExecutor);
   }
 
-  private CompletableFuture<byte[]> ask(ReplicaId leader, String subject, DatapathId dpid) {
+  private CompletableFuture<byte[]> send(ReplicaId leader, String subject, DatapathId dpid) {
 
     return messaging
-        .request(leader, subject, CODEC.encode(dpid), DEADLINE)
+        .request(leader, subject, CODEC.encode(dpid), TIMEOUT)
         .exceptionally(
             error -> {
-              throw gone(dpid, error.getMessage());
+              throw unreachable(dpid, error.getMessage());
             });
   }
 
-  private static SwitchGoneException gone(DatapathId dpid, String reason) {
+  private static SwitchGoneException unreachable(DatapathId dpid, String reason) {
     return new SwitchGoneException("switch " + dpid + " cannot be reached: " + reason);
   }
 }

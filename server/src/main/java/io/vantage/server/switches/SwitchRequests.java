@@ -27,17 +27,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Requests that the master of a switch passes on to it. Futures fail with {@link RefusedException},
- * with {@link SwitchGoneException} if nothing was sent, or with {@link TimeoutException}.
- * Thread-safe; never blocks.
+ * Sends requests to a switch through its master. This class is thread-safe and never blocks.
+ *
+ * <p>A future fails with a {@link RefusedException} if the switch rejects the request, with a
+ * {@link SwitchGoneException} if the request was not sent, or with a {@link TimeoutException}.
  */
 public final class SwitchRequests {
   private static final String SUBJECT = "switch-request";
-  private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final long FIRST_PAUSE_MILLIS = 100;
-  private static final long LAST_PAUSE_MILLIS = 400;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long MIN_BACKOFF_MILLIS = 100;
+  private static final long MAX_BACKOFF_MILLIS = 400;
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(SwitchRequest.class, SwitchAnswer.class);
+      RecordCodec.forMessages(SwitchRequest.class, SwitchResponse.class);
 
   private sealed interface SwitchRequest {
     DatapathId dpid();
@@ -51,19 +52,19 @@ public final class SwitchRequests {
 
   private record CountMeters(DatapathId dpid) implements SwitchRequest {}
 
-  private sealed interface SwitchAnswer {}
+  private sealed interface SwitchResponse {}
 
-  /** Has no counters unless they were asked for. */
-  private record Served(List<EntryCounters> counters) implements SwitchAnswer {}
+  /** The response to a successful request. The list is empty unless counters were requested. */
+  private record Served(List<EntryCounters> counters) implements SwitchResponse {}
 
-  private record NotServed(boolean refused, String reason) implements SwitchAnswer {}
+  private record NotServed(boolean refused, String reason) implements SwitchResponse {}
 
   private final ClusterMessaging messaging;
   private final Function<DatapathId, Optional<ReplicaId>> leaders;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
 
   /**
-   * Immediately starts to serve requests of other replicas.
+   * Creates the service, which immediately starts to handle requests from other replicas.
    *
    * @param channels returns this replica's connection to a switch
    */
@@ -79,55 +80,61 @@ public final class SwitchRequests {
         (from, bytes) -> serve(CODEC.decode(bytes, SwitchRequest.class)).thenApply(CODEC::encode));
   }
 
-  /** Switches a port on or off; completes when the switch has confirmed. */
+  /** Enables or disables a port. The future completes when the switch has confirmed the change. */
   public CompletableFuture<?> enable(Port port, boolean enabled) {
     PortMod change = new PortMod(port.number(), port.mac(), enabled);
-    return insist(new SetPort(port.dpid(), change), FIRST_PAUSE_MILLIS);
+    return sendWithRetries(new SetPort(port.dpid(), change), MIN_BACKOFF_MILLIS);
   }
 
   /** Deletes rules that are not in the replicated state. */
   public CompletableFuture<?> delete(DatapathId dpid, List<FlowKey> keys) {
-    return insist(new DeleteRules(dpid, keys), FIRST_PAUSE_MILLIS);
+    return sendWithRetries(new DeleteRules(dpid, keys), MIN_BACKOFF_MILLIS);
   }
 
   public CompletableFuture<List<EntryCounters>> groupCounters(DatapathId dpid) {
-    return ask(new CountGroups(dpid));
+    return sendToMaster(new CountGroups(dpid));
   }
 
   public CompletableFuture<List<EntryCounters>> meterCounters(DatapathId dpid) {
-    return ask(new CountMeters(dpid));
+    return sendToMaster(new CountMeters(dpid));
   }
 
-  /** Repeats a request that was not sent, for as long as a change of master takes. */
-  private CompletableFuture<List<EntryCounters>> insist(SwitchRequest request, long pauseMillis) {
-    return ask(request)
+  /**
+   * Sends a request, and retries with back-off if it could not be sent. The retries last about as
+   * long as a change of master.
+   */
+  private CompletableFuture<List<EntryCounters>> sendWithRetries(
+      SwitchRequest request, long backoffMillis) {
+    return sendToMaster(request)
         .exceptionallyComposeAsync(
             error ->
                 Throwables.getRootCause(error) instanceof SwitchGoneException
-                        && pauseMillis <= LAST_PAUSE_MILLIS
-                    ? insist(request, 2 * pauseMillis)
+                        && backoffMillis <= MAX_BACKOFF_MILLIS
+                    ? sendWithRetries(request, 2 * backoffMillis)
                     : failedFuture(error),
-            CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS));
+            CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS));
   }
 
-  private CompletableFuture<List<EntryCounters>> ask(SwitchRequest request) {
+  private CompletableFuture<List<EntryCounters>> sendToMaster(SwitchRequest request) {
     String name = "switch " + request.dpid();
     return leaders
         .apply(request.dpid())
-        .map(leader -> messaging.request(leader, SUBJECT, CODEC.encode(request), DEADLINE))
+        .map(leader -> messaging.request(leader, SUBJECT, CODEC.encode(request), TIMEOUT))
         .orElseGet(() -> failedFuture(new SwitchGoneException(name + " has no master")))
         .thenApply(
             bytes -> {
-              SwitchAnswer answer = CODEC.decode(bytes, SwitchAnswer.class);
-              if (answer instanceof NotServed not) {
-                String why = name + " " + not.reason;
-                throw not.refused ? new RefusedException(why) : new SwitchGoneException(why);
+              SwitchResponse response = CODEC.decode(bytes, SwitchResponse.class);
+              if (response instanceof NotServed failure) {
+                String message = name + " " + failure.reason;
+                throw failure.refused
+                    ? new RefusedException(message)
+                    : new SwitchGoneException(message);
               }
-              return ((Served) answer).counters;
+              return ((Served) response).counters;
             });
   }
 
-  private CompletableFuture<SwitchAnswer> serve(SwitchRequest request) {
+  private CompletableFuture<SwitchResponse> serve(SwitchRequest request) {
     Optional<SwitchChannel> channel = channels.apply(request.dpid());
     if (channel.isEmpty()) {
       return completedFuture(new NotServed(false, "is not connected to its master"));
@@ -147,7 +154,7 @@ public final class SwitchRequests {
     return new FlowMod(FlowMod.Command.DELETE, rule.match(key.match()).build(), false);
   }
 
-  private static CompletableFuture<SwitchAnswer> send(
+  private static CompletableFuture<SwitchResponse> send(
       SwitchChannel channel, List<SwitchMessage> messages) {
     return channel
         .sendAndConfirm(messages)
@@ -159,7 +166,7 @@ public final class SwitchRequests {
                     .orElse(new Served(List.of())));
   }
 
-  private static SwitchAnswer refusal(SwitchError error) {
+  private static SwitchResponse refusal(SwitchError error) {
     return error.kind() == SwitchError.Kind.IS_SLAVE
         ? new NotServed(false, "is changing its master; try again")
         : new NotServed(true, "refuses: " + error.text());

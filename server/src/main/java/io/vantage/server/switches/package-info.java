@@ -1,5 +1,5 @@
 /**
- * What users ask of a switch directly, past the replicated state, through whichever replica can
- * reach the switch (ADR 46).
+ * Sends requests of users directly to a switch, bypassing the replicated state. A request goes
+ * through a replica that can reach the switch (ADR 46).
  */
 package io.vantage.server.switches;

@@ -14,10 +14,12 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Converts actions to and from text: {@code output:2}, {@code output:controller:128}, {@code
- * group:1}, {@code set_field:ip_dst=10.0.0.1}, {@code push_vlan:0x8100}, {@code pop_vlan}, {@code
- * set_queue:3}, {@code dec_ttl}; a list is separated by commas, and {@code drop} is the empty list.
- * Forms of Open vSwitch such as {@code flood} and {@code mod_nw_dst:10.0.0.1} are understood, too.
+ * Converts actions to and from text. Examples are {@code output:2}, {@code output:controller:128},
+ * {@code group:1}, {@code set_field:ip_dst=10.0.0.1}, {@code push_vlan:0x8100}, {@code pop_vlan},
+ * {@code set_queue:3} and {@code dec_ttl}.
+ *
+ * <p>The actions of a list are separated by commas, and {@code drop} is the empty list. The parser
+ * also accepts Open vSwitch syntax such as {@code flood} and {@code mod_nw_dst:10.0.0.1}.
  */
 public final class ActionText {
   private static final List<String> NAMES =
@@ -26,14 +28,15 @@ public final class ActionText {
               ActionType.ALL.stream().map(ActionType::name))
           .toList();
 
-  private static final CharMatcher ARGUMENT = CharMatcher.anyOf(":=");
+  private static final CharMatcher ARGUMENT_SEPARATOR = CharMatcher.anyOf(":=");
 
   private ActionText() {}
 
   /**
    * Parses a list of actions.
    *
-   * @throws IllegalArgumentException if an action is unknown or invalid; the message names it
+   * @throws IllegalArgumentException if an action is unknown or invalid. The message names the
+   *     action.
    */
   public static List<Action> parseList(String text) {
     if (text.isBlank() || text.strip().equalsIgnoreCase("drop")) {
@@ -44,22 +47,25 @@ public final class ActionText {
         : Stream.of(text.split(",", -1)).map(ActionText::parse).toList();
   }
 
-  /** Parses one action; only {@link #parseList} accepts {@code drop}. */
+  /**
+   * Parses one action. It does not accept {@code drop}, which is valid only in {@link #parseList}.
+   */
   public static Action parse(String text) {
-    String whole = text.strip();
-    int end = ARGUMENT.indexIn(whole);
-    String name = end < 0 ? whole : whole.substring(0, end);
+    String stripped = text.strip();
+    int end = ARGUMENT_SEPARATOR.indexIn(stripped);
+    String name = end < 0 ? stripped : stripped.substring(0, end);
     try {
-      return action(name.toLowerCase(Locale.ROOT), end < 0 ? "" : whole.substring(end + 1).strip());
+      return action(
+          name.toLowerCase(Locale.ROOT), end < 0 ? "" : stripped.substring(end + 1).strip());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("action '" + whole + "': " + e.getMessage(), e);
+      throw new IllegalArgumentException("action '" + stripped + "': " + e.getMessage(), e);
     }
   }
 
   private static Action action(String name, String argument) {
     return switch (name) {
-      case "output" -> output(need(argument, "output:PORT"));
-      case "set_field" -> setField(need(argument, "set_field:FIELD=VALUE"));
+      case "output" -> output(requireArgument(argument, "output:PORT"));
+      case "set_field" -> setField(requireArgument(argument, "set_field:FIELD=VALUE"));
       case "drop" -> throw new IllegalArgumentException("must stand alone: it means no actions");
       default -> {
         for (ActionType<?> type : ActionType.ALL) {
@@ -70,7 +76,7 @@ public final class ActionText {
         if (PortNumbers.isName(name)) {
           yield output(argument.isEmpty() ? name : name + ":" + argument);
         } else if (name.matches("mod_(dl|nw)_(src|dst)")) {
-          yield setField(name.substring(4), need(argument, name + ":VALUE"));
+          yield setField(name.substring(4), requireArgument(argument, name + ":VALUE"));
         }
         throw new IllegalArgumentException("unknown" + Spelling.hint(name, NAMES));
       }
@@ -84,7 +90,8 @@ public final class ActionText {
     } else if (type.type() == Action.PushVlan.class && argument.isEmpty()) {
       return 0x8100;
     }
-    return (int) Field.number(need(argument, type.name() + ":ID"), (1L << type.bits()) - 1);
+    return (int)
+        Field.number(requireArgument(argument, type.name() + ":ID"), (1L << type.bits()) - 1);
   }
 
   private static Action output(String argument) {
@@ -115,7 +122,7 @@ public final class ActionText {
     return new Action.SetField(field);
   }
 
-  private static String need(String argument, String form) {
+  private static String requireArgument(String argument, String form) {
     checkArgument(!argument.isEmpty(), "must be %s", form);
     return argument;
   }
@@ -124,8 +131,8 @@ public final class ActionText {
   public static String text(Action action) {
     if (action instanceof Action.Output output) {
       String port = "output:" + PortNumbers.text(output.port());
-      boolean cut = output.maxLength() != Action.Output.WHOLE_PACKET;
-      return cut ? port + ":" + output.maxLength() : port;
+      boolean truncates = output.maxLength() != Action.Output.WHOLE_PACKET;
+      return truncates ? port + ":" + output.maxLength() : port;
     } else if (action instanceof Action.SetField set) {
       return "set_field:" + set.field();
     }

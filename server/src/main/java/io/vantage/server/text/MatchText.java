@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Converts matches to and from text: {@code in_port=1,eth_type=0x0800,ip_dst=10.0.0.0/8}. */
 public final class MatchText {
   /** Abbreviations of conditions, as in {@code tcp,ip_dst=10.0.0.1,tcp_dst=80}. */
-  private static final Map<String, List<String>> SHORT =
+  private static final Map<String, List<String>> ABBREVIATIONS =
       Map.of(
           "ip", List.of("eth_type=0x0800"),
           "ipv6", List.of("eth_type=0x86dd"),
@@ -27,7 +27,8 @@ public final class MatchText {
           "udp", List.of("eth_type=0x0800", "ip_proto=17"));
 
   /**
-   * Port fields of Open vSwitch that name no protocol; they follow the match's {@code ip_proto}.
+   * The Open vSwitch names of port fields that do not specify a protocol. The match's {@code
+   * ip_proto} decides whether they mean TCP or UDP.
    */
   private static final Map<String, String> PORTS = Map.of("tp_src", "_src", "tp_dst", "_dst");
 
@@ -37,7 +38,7 @@ public final class MatchText {
   private MatchText() {}
 
   /**
-   * Parses a match; an empty text matches all packets.
+   * Parses a match. An empty text matches all packets.
    *
    * @throws IllegalArgumentException if a field is unknown, invalid, repeated, or lacks a
    *     prerequisite
@@ -49,7 +50,7 @@ public final class MatchText {
     List<Map.Entry<String, String>> conditions = new ArrayList<>();
     for (String part : text.strip().split(",", -1)) {
       String condition = part.strip();
-      for (String each : SHORT.getOrDefault(condition, List.of(condition))) {
+      for (String each : ABBREVIATIONS.getOrDefault(condition, List.of(condition))) {
         int equals = each.indexOf('=');
         if (equals < 1) {
           throw new IllegalArgumentException(
@@ -85,8 +86,8 @@ public final class MatchText {
   /**
    * Parses a field.
    *
-   * @throws IllegalArgumentException if the field is unknown or its value invalid; the message
-   *     names both
+   * @throws IllegalArgumentException if the field is unknown or its value is invalid. The message
+   *     names both.
    */
   static MatchField field(String name, String value) {
     String key = name.strip().toLowerCase(Locale.ROOT);

@@ -1,17 +1,17 @@
-// Changes made through the page, and the messages about them.
+// Runs the changes that the user requests in the web UI, and shows their results.
 
-import { askEmulator, Refusal, change } from "./api.js";
+import { requestEmulator, ApiError, change } from "./api.js";
 import { byId, element } from "./dom.js";
 
-const KEPT_MESSAGES = 30;
+const MAX_MESSAGES = 30;
 
 /** Shows a message in the live region; failures are announced immediately. */
-export function say(text, isFailure = false, mark = isFailure ? "Failed: " : "") {
+export function announce(text, isFailure = false, mark = isFailure ? "Failed: " : "") {
   const time = new Date().toLocaleTimeString("en-GB");
   byId(isFailure ? "alert" : "status").textContent = mark + text;
   byId(isFailure ? "status" : "alert").textContent = "";
   byId("history").prepend(element("li", { class: isFailure ? "failure" : false }, element("time", {}, time), ` ${mark}${text}`));
-  byId("history").children[KEPT_MESSAGES]?.remove();
+  byId("history").children[MAX_MESSAGES]?.remove();
 }
 
 /** Runs a button's action, one at a time. The button stays enabled, because disabling it would remove the focus. */
@@ -21,9 +21,9 @@ async function attempt(button, task) {
   }
   button.setAttribute("aria-busy", "true");
   try {
-    say(await task());
+    announce(await task());
   } catch (failure) {
-    say(failure instanceof Refusal ? failure.message : `the replica does not answer (${failure.message})`, true);
+    announce(failure instanceof ApiError ? failure.message : `the replica does not answer (${failure.message})`, true);
   } finally {
     button.removeAttribute("aria-busy");
   }
@@ -52,7 +52,7 @@ export function setApp(button, name, state) {
   });
 }
 
-/** Installs a path between two hosts. Its ID is made of their addresses, so that installing it again has no effect. */
+/** Installs a path between two hosts. The ID is derived from their addresses, so installing it twice has no effect. */
 export function installPath(button, { a, b, vlan }, hosts) {
   const id = ["path", ...[a, b].sort().map(mac => mac.replaceAll(":", ""))].join("-");
   return attempt(button, async () => {
@@ -70,14 +70,14 @@ export function removeIntent(button, id, name) {
 
 export function delayReplica(wanUrl, button, replica, extraMs) {
   return attempt(button, async () => {
-    await askEmulator(wanUrl, "PUT", `/endpoints/${encodeURIComponent(replica)}`, { extraMs });
+    await requestEmulator(wanUrl, "PUT", `/endpoints/${encodeURIComponent(replica)}`, { extraMs });
     return extraMs === 0 ? `removed the added delay of ${replica}` : `added ${extraMs} ms to all traffic to ${replica}`;
   });
 }
 
 export function healNetwork(wanUrl, button) {
   return attempt(button, async () => {
-    await askEmulator(wanUrl, "DELETE", "/disturbances");
+    await requestEmulator(wanUrl, "DELETE", "/disturbances");
     return "removed all disturbances of the emulated network";
   });
 }

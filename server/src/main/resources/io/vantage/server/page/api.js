@@ -1,9 +1,9 @@
-// Requests to the replica that served the page.
+// Sends API requests to the replica that served the web UI.
 
 const API = "/api/v1/";
 
 /** An error response, with the message of its problem document. */
-export class Refusal extends Error {
+export class ApiError extends Error {
   constructor(status, problem) {
     const rules = (problem.errors ?? []).map(error => `${error.field}: ${error.rule}`);
     super(rules.join("; ") || (problem.detail ?? `HTTP status ${status}`));
@@ -11,13 +11,13 @@ export class Refusal extends Error {
   }
 }
 
-/** Not a cookie, which browsers would also send to other ports of this host, and for other sites' pages. */
+/** The token is not stored in a cookie, because browsers also send cookies to other ports and on behalf of other sites. */
 const TOKEN = "vantage-token";
 
 export const token = () => localStorage.getItem(TOKEN) ?? "";
 export const setToken = value => localStorage.setItem(TOKEN, value);
 
-/** Returns the response. Dispatches "unauthorized" at the window if the page's token is not valid. */
+/** Returns the response. Dispatches the event "unauthorized" on the window if the token is not valid. */
 export async function request(path, options, deadlineMillis) {
   const sent = token();
   const headers = { Authorization: `Bearer ${sent}`, ...options.headers };
@@ -25,7 +25,7 @@ export async function request(path, options, deadlineMillis) {
   const answer = await fetch(API + path, { ...options, headers, signal, cache: "no-store" });
   if (answer.status === 401 && sent === token()) dispatchEvent(new Event("unauthorized"));
   if (!answer.ok) {
-    throw new Refusal(answer.status, await answer.json().catch(() => ({})));
+    throw new ApiError(answer.status, await answer.json().catch(() => ({})));
   }
   return answer;
 }
@@ -39,7 +39,10 @@ export async function readText(path, deadlineMillis = 8000) {
   return (await request(path, {}, deadlineMillis)).text();
 }
 
-/** Passes the type of each server-sent event on until the stream ends. EventSource cannot send a token. */
+/**
+ * Reports the type of each server-sent event until the stream ends. EventSource is not used, because it cannot send a
+ * token.
+ */
 export async function follow(path, signal, onEvent) {
   const reader = (await request(path, { signal })).body.pipeThrough(new TextDecoderStream()).getReader();
   onEvent("open");
@@ -58,9 +61,9 @@ export async function change(method, path, body) {
 }
 
 /** Sends a request to the WAN emulator, which is another server. It gets no token, because it needs none. */
-export async function askEmulator(url, method, path, body) {
+export async function requestEmulator(url, method, path, body) {
   const content = body && { headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
   const response = await fetch(`${url}${API}wan${path}`, { method, ...content, signal: AbortSignal.timeout(4000), cache: "no-store" });
-  if (!response.ok) throw new Refusal(response.status, await response.json().catch(() => ({})));
+  if (!response.ok) throw new ApiError(response.status, await response.json().catch(() => ({})));
   return response.json();
 }

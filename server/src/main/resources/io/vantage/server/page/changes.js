@@ -1,16 +1,16 @@
-// Links and ports that go down or come back while the page is open.
+// Tracks links and ports that go down or come back while the web UI is open.
 
-/** After this time, a link that has not come back is taken to be removed. */
+/** A link that has not come back after this time is considered removed. */
 const REMEMBERED_MILLIS = 10 * 60 * 1000;
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 export function point({ dpid, port }) {
   return `${dpid}/${port}`;
 }
 
 /**
- * Returns the links that are gone, with no directions; the API lists only those that work. A link is forgotten once
- * one of its ports is used otherwise or no longer exists, or neither of its switches is connected.
+ * Returns the links that have gone down, because the API lists only working links. A link is forgotten once
+ * one of its ports is part of something else or no longer exists, or neither of its switches is connected.
  *
  * @param before the links, working or lost, before the network was read again
  */
@@ -24,7 +24,7 @@ export function lostLinks(before, network) {
     .filter(link => now - link.lostMillis < REMEMBERED_MILLIS);
 }
 
-/** Returns a sentence about each link and port that has changed its state: {text, isDown}. */
+/** Returns a message, as {text, isDown}, for each link and port that has changed its state. */
 export function changes(before, network) {
   const lost = new Set(before.lostLinks.map(link => link.key));
   const links = [...network.lostLinks.filter(link => !lost.has(link.key)), ...network.links.filter(link => lost.has(link.key))];
@@ -37,7 +37,7 @@ export function changes(before, network) {
   return [false, true].flatMap(isDown => {
     const names = all.filter(([, down]) => down === isDown).map(([name]) => name);
     const state = isDown ? "down" : "up";
-    const texts = names.length > MOST_NAMED ? [`${names.length} links and ports are ${state}`] : names.map(name => `${name} is ${state}`);
+    const texts = names.length > MAX_NAMED ? [`${names.length} links and ports are ${state}`] : names.map(name => `${name} is ${state}`);
     return texts.map(text => ({ text, isDown }));
   });
 }

@@ -1,16 +1,16 @@
-// Replicas, partitions and their leaders, and apps.
+// Shows the replicas, the partitions with their leaders, and the apps.
 
 import { moveLeader, setApp } from "./actions.js";
 import { count, element, fill, table } from "./dom.js";
-import { NOBODY, sign } from "./palette.js";
+import { UNKNOWN_STYLE, sign } from "./palette.js";
 
-/** Returns a button with a replica's sign and name, which selects it. */
+/** Returns a button that shows a replica's symbol and name, and selects the replica. */
 export function replicaButton(id, looks, select) {
   if (!id) {
-    return element("span", { class: "tag" }, sign(NOBODY), "none");
+    return element("span", { class: "tag" }, sign(UNKNOWN_STYLE), "none");
   }
   return element("button", { type: "button", class: "tag", "data-key": `replica ${id}`, onclick: () => select({ kind: "replica", id }) },
-    sign(looks.get(id) ?? NOBODY), id);
+    sign(looks.get(id) ?? UNKNOWN_STYLE), id);
 }
 
 function health({ reachable, ready, reasons }) {
@@ -18,7 +18,7 @@ function health({ reachable, ready, reasons }) {
     ready ? "✓ ready" : reachable === false ? "✕ not responding" : `! ${reasons.join("; ")}`);
 }
 
-/** Returns what a replica leads, in words. */
+/** Returns a text that lists the partitions that a replica leads. */
 export function leadership({ leads, drained }) {
   return `${leads.join(", ") || "nothing"}${drained ? " (drained)" : ""}`;
 }
@@ -40,7 +40,7 @@ export function showAlarms(container, network) {
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
 
-/** Returns whether a partition is worth room on the page: the system partition, or one with switches. */
+/** Returns whether a partition should be shown. That is the system partition, and every partition with switches. */
 export function isInUse(partition) {
   return partition.id === "system" || partition.switches > 0;
 }
@@ -79,7 +79,7 @@ function leaderButton(partition, { id, reachable }, looks) {
   }, "move");
 }
 
-/** Returns the states on the replicas; a single text if they are all the same. */
+/** Returns an app's state on each replica, or a single text if all states are the same. */
 function onReplicas(states) {
   const words = states.map(({ state, reason }) => `${state}${reason ? ` (${reason})` : ""}`);
   return new Set(words).size === 1 ? `${words[0]} on all`

@@ -1,4 +1,4 @@
-// Port counters of the whole network, their rates, and the levels of load that the map shows.
+// Computes rates from the port counters, and maps them to the load levels that the map shows.
 
 import { element, svg } from "./dom.js";
 
@@ -6,8 +6,8 @@ const UNITS = ["bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s"];
 const LOSSES = ["receivedDropped", "sentDropped", "receivedErrors", "sentErrors"];
 
 /**
- * Levels of load: from which rate, and how wide. They are not shares of a link's speed, because virtual ports
- * report 10 Gbit/s whatever they can carry. The first is for idle links, which carry only discovery.
+ * The load levels, each with a minimum rate and a line width. They are not fractions of a link's speed, because virtual ports
+ * report 10 Gbit/s regardless of their capacity. The first level is for idle links, which carry only discovery.
  */
 export const LEVELS = [[0, 1.5], [1e4, 3], [1e6, 4.5], [1e7, 6.5], [1e8, 9], [1e9, 12]]
   .map(([from, width], number) => ({ from, width, colour: number === 0 ? "link" : `load-${number}` }));
@@ -44,14 +44,14 @@ export class Counters {
     this.#now = { millis: Date.parse(time), ports: new Map(counters.map(each => [`${each.dpid}/${each.port}`, each])) };
   }
 
-  /** Returns the bits per second that a port has "received" or "sent"; undefined if that is unknown. */
+  /** Returns the bits per second that a port has "received" or "sent", or undefined if that is unknown. */
   rate({ dpid, port }, way) {
     const [now, before] = [this.#now, this.#before].map(reading => reading.ports.get(`${dpid}/${port}`)?.[`${way}Bytes`]);
     const rate = (8000 * (now - before)) / (this.#now.millis - this.#before.millis);
     return Number.isFinite(rate) && rate >= 0 ? rate : undefined;
   }
 
-  /** Returns the bits per second from one end of a link to the other, as either of them has counted. */
+  /** Returns the bits per second from one end of a link to the other, using the counter of either port. */
   between(from, to) {
     return this.rate(from, "sent") ?? this.rate(to, "received");
   }

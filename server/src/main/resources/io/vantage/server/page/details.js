@@ -1,4 +1,4 @@
-// Details of the selected switch, link, host or replica.
+// Shows the details of the selected switch, link, host or replica.
 
 import { read } from "./api.js";
 import { leadership, replicaButton } from "./cluster.js";
@@ -6,8 +6,8 @@ import { bits, levelOf } from "./counters.js";
 import { byId, count, element, facts, fill, millis, table } from "./dom.js";
 
 const PERIOD_MILLIS = 2000;
-const MOST_FLOWS = 200;
-const MOST_BUSY_LINKS = 10;
+const MAX_FLOWS = 200;
+const MAX_BUSY_LINKS = 10;
 
 function objectButton(kind, id, text, select) {
   return element("button", { type: "button", class: "tag", "data-key": `${kind} ${id}`, onclick: () => select({ kind, id }) }, text);
@@ -29,7 +29,7 @@ function state({ state: text, reason }) {
 /** Fills the panel, and refreshes it while something is selected. */
 export class Details {
   #network;
-  #looks;
+  #replicaStyles;
   #select;
   #setEnd;
   #chosen = null;
@@ -37,12 +37,12 @@ export class Details {
   #timer = null;
 
   /**
-   * @param looks returns the looks of replicas
-   * @param setEnd sets an end of the path, "from" or "to", to a name
+   * @param looks returns the styles of the replicas
+   * @param setEnd sets an endpoint of the path, "from" or "to", to a name
    */
   constructor(network, looks, select, setEnd) {
     this.#network = network;
-    this.#looks = looks;
+    this.#replicaStyles = looks;
     this.#select = select;
     this.#setEnd = setEnd;
     ["cluster", "members", "structure", "counters", "seer"].forEach(type => network.addEventListener(type, () => this.#render()));
@@ -60,7 +60,7 @@ export class Details {
   async #load(chosen) {
     const of = `switches/${chosen.id}`;
     try {
-      const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MOST_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
+      const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MAX_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
       if (this.#chosen === chosen) this.#tables = { flows, groups, meters };
     } catch (failure) {
       console.debug(failure);
@@ -87,12 +87,12 @@ export class Details {
       : { switch: () => this.#switch(id, data), link: () => this.#link(data), host: () => this.#host(data), replica: () => this.#replica(id, data) }[kind]());
   }
 
-  /** Without a selection, lists the load that the map draws. */
+  /** Lists the busiest links. This is shown while nothing is selected. */
   #showBusiest(box) {
     const rows = this.#network.links
       .flatMap(({ key, a, b }) => [[a, b], [b, a]].map(([from, to]) => ({ key, from, to, rate: this.#network.counters.between(from, to) ?? 0 })))
       .filter(({ rate }) => levelOf(rate).from > 0)
-      .sort((x, y) => y.rate - x.rate).slice(0, MOST_BUSY_LINKS)
+      .sort((x, y) => y.rate - x.rate).slice(0, MAX_BUSY_LINKS)
       .map(({ key, from, to, rate }) => [key, this.#way(from, to), bits(rate)]);
     fill(box, rows, () => [
       element("p", { class: "note" }, "Select a switch, link, host or replica on the map or in the list."),
@@ -118,7 +118,7 @@ export class Details {
     return [
       element("h2", { class: "name" }, `Switch ${sw.name}`),
       facts([
-        ["Led by", replicaButton(leader, this.#looks(), this.#select)],
+        ["Led by", replicaButton(leader, this.#replicaStyles(), this.#select)],
         ["Partition", sw.partition ?? "none"],
         ["State", sw.connected ? "connected" : "not connected"],
         ["Packet-ins", packetIns === undefined ? "not measured" : `${packetIns} per second`],
@@ -128,7 +128,7 @@ export class Details {
       ]),
       this.#endButtons(sw.name),
       table("Control channels", ["replica", "role", "round trip"], channels.map(([replica, delay]) => [
-        replicaButton(replica, this.#looks(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
+        replicaButton(replica, this.#replicaStyles(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
       hosts.length === 0 ? [] : table("Hosts", ["host", "MAC", "port"], hosts.map(host => [
         objectButton("host", host.mac, this.#network.hostName(host), this.#select), host.mac, host.location.port])),
     ];
@@ -224,7 +224,7 @@ export class Details {
   #replica(id, data) {
     const percent = share => (share == null ? "unknown" : `about ${share} %`);
     return [
-      element("h2", { class: "name" }, replicaButton(id, this.#looks(), this.#select), " replica"),
+      element("h2", { class: "name" }, replicaButton(id, this.#replicaStyles(), this.#select), " replica"),
       facts([
         ["Health", data.ready ? "ready" : data.reasons.join("; ")],
         ["Leads", `${leadership(data)} with ${count(data.switches, "switch", "switches")}`],
@@ -235,7 +235,7 @@ export class Details {
       Object.keys(data.delays).length === 0
         ? element("p", { class: "note" }, "No delays: SEER does not measure any.")
         : table("Round trips to replicas", ["replica", "round trip"],
-          Object.entries(data.delays).map(([other, delay]) => [replicaButton(other, this.#looks(), this.#select), delay == null ? "–" : millis(delay)])),
+          Object.entries(data.delays).map(([other, delay]) => [replicaButton(other, this.#replicaStyles(), this.#select), delay == null ? "–" : millis(delay)])),
     ];
   }
 }

@@ -1,4 +1,4 @@
-// Elements, tables, numbers, and updates that preserve the keyboard focus.
+// Helpers for elements, tables and numbers, and for updates that preserve the keyboard focus.
 
 const SVG = "http://www.w3.org/2000/svg";
 const shown = new WeakMap();
@@ -27,7 +27,7 @@ export function byId(id) {
   return document.getElementById(id);
 }
 
-/** Returns a table. Rows are lists of cells; the first cell is the row's header. */
+/** Returns a table. Each row is a list of cells, and its first cell is the row's header. */
 export function table(caption, heads, rows) {
   const name = caption.split(/[(,]/)[0].trim();
   return element("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": name, "data-key": `table ${name}` },

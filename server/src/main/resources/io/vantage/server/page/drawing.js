@@ -7,11 +7,11 @@ import { drawSigns, trace } from "./signs.js";
 
 const PART = 16;
 const MANY_LINKS = 300;
-const MOST_WIDTHS = 10000;
+const MAX_CACHED_WIDTHS = 10000;
 const DOWN_DASHES = [6, 4];
 const widths = new Map();
 
-/** Draws a frame. The view has toScreen, radius, spacing, width and height; the options what is shown and selected. */
+/** Draws a frame. The view has toScreen, radius, spacing, width and height. The options say what is shown and selected. */
 export function draw(context, scene, view, options, colours) {
   const labels = arrange(scene, view, options, (text, font) => widthOf(context, text, font));
   context.clearRect(0, 0, view.width, view.height);
@@ -27,9 +27,9 @@ export function draw(context, scene, view, options, colours) {
   labels.forEach(label => (label.kind === "end" ? drawCross(context, label.at, label.size[0] / 2, colours) : drawLabel(context, label, options, colours)));
 }
 
-/** Returns the width of a text; cached, because measuring is slower than drawing. */
+/** Returns the width of a text. The result is cached, because measuring is slower than drawing. */
 function widthOf(context, text, font) {
-  if (widths.size > MOST_WIDTHS) widths.clear();
+  if (widths.size > MAX_CACHED_WIDTHS) widths.clear();
   if (!widths.has(font + text)) {
     context.font = font;
     widths.set(font + text, context.measureText(text).width);
@@ -53,7 +53,10 @@ function drawOutlines(context, view, { outlines }, colours) {
   context.restore();
 }
 
-/** Draws lines, each [from, to], in chunks: one path with very many parts is slower than many short ones. */
+/**
+ * Draws lines, each given as [from, to]. They are drawn in chunks, because one long path is slower than many short
+ * ones.
+ */
 function stroke(context, lines, colour, width, { dashes = [], alpha = 1 } = {}) {
   context.save();
   Object.assign(context, { strokeStyle: colour, lineWidth: width, globalAlpha: alpha });
@@ -74,7 +77,10 @@ function touches([[ax, ay], [bx, by]], { width, height }) {
   return Math.max(ax, bx) > 0 && Math.min(ax, bx) < width && Math.max(ay, by) > 0 && Math.min(ay, by) < height;
 }
 
-/** Draws the links of switches and hosts; many idle ones are one pixel thin, which is ten times as fast. */
+/**
+ * Draws the links of switches and hosts. If there are many, idle links are one pixel wide, which draws ten times
+ * faster.
+ */
 function drawLinks(context, { edges, hosts }, view, { selected, route }, colours) {
   const ends = thing => (thing.kind === "host" ? [thing.node.at, thing.at] : [thing.a.at, thing.b.at]);
   const all = [...edges, ...hosts.filter(host => host.at)].filter(thing => touches(ends(thing), view));
@@ -82,7 +88,7 @@ function drawLinks(context, { edges, hosts }, view, { selected, route }, colours
   const scale = Math.min(1, view.radius / 11);
   all.filter(({ kind, id }) => kind === "link" && id === selected?.id)
     .forEach(edge => stroke(context, [ends(edge)], colours.accent, scale * (edge.load.level.width + 9), { alpha: 0.5 }));
-  const hasRoute = route.switches.length > 0; // then the load steps back
+  const hasRoute = route.switches.length > 0; // the load is de-emphasized in this case
   for (const level of LEVELS) {
     const width = level.from > 0 ? Math.max(1.5, scale * level.width) : all.length > MANY_LINKS ? 1 : level.width;
     const alpha = hasRoute && level.from > 0 ? 0.4 : 1;
@@ -126,7 +132,10 @@ function paint(context, fill, edge, width) {
   context.stroke();
 }
 
-/** Draws control channels: those of the selection, else those of every switch to its leader, unless a route is shown. */
+/**
+ * Draws the control channels of the selection. Without a selection or a route, draws the channel from each switch to
+ * its leader.
+ */
 function drawChannels(context, scene, { selected, channels, route }) {
   const isChosen = selected?.kind === "switch" || selected?.kind === "replica";
   const led = replica => scene.nodes.filter(node => channels && route.switches.length === 0 && node.leader === replica.id);

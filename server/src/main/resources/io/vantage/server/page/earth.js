@@ -1,4 +1,4 @@
-// Projection of the Earth to the map's plane, and outlines of coasts and borders, which are part of the page.
+// Projects coordinates to the map's plane, and loads the outlines of coasts and borders that ship with the web UI.
 
 const STEPS_PER_DEGREE = 20;
 let outlines = null;
@@ -9,7 +9,7 @@ export function project({ latitude, longitude }) {
   return [longitude, (-180 / Math.PI) * Math.log(Math.tan(Math.PI / 4 + bounded / 2))];
 }
 
-/** Returns the outlines with their bounding boxes. Loads them once; empty if that fails. */
+/** Returns the outlines with their bounding boxes. They are loaded once, and the result is empty if that fails. */
 export function readOutlines() {
   outlines ??= fetch("/page/outlines.json").then(answer => answer.json()).then(lines => lines.map(outline)).catch(failure => {
     console.debug(failure);
@@ -19,7 +19,7 @@ export function readOutlines() {
   return outlines;
 }
 
-/** Parses an outline: longitudes and latitudes, each as the difference to the previous one. */
+/** Parses an outline. Each longitude and latitude is stored as the difference from the previous one. */
 function outline(steps) {
   const path = new Path2D();
   const box = { left: Infinity, top: Infinity, right: -Infinity, bottom: -Infinity };

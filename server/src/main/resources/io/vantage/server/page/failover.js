@@ -1,7 +1,7 @@
-// Switches to the page of another replica when this one stops answering.
+// Fails over to the web UI of another replica when this replica stops responding.
 
 const PROBE_MILLIS = 1500;
-const LONGEST_PAUSE_MILLIS = 5000;
+const MAX_BACKOFF_MILLIS = 5000;
 
 /** Returns the URL if a replica answers there. Does not read the response, which CORS would forbid. */
 async function probe(url) {
@@ -18,21 +18,21 @@ function pause(millis) {
 }
 
 /**
- * Looks for another replica until one answers or this page's own one does again.
+ * Looks for another replica until one responds, or until the current replica responds again.
  *
  * @param goTo receives the URL of the replica found
- * @param nobody called after each round in which none answered
+ * @param onNoneFound called after each round in which none answered
  */
-export async function findAnother(network, goTo, nobody) {
+export async function findAnother(network, goTo, onNoneFound) {
   const others = network.members.filter(member => member.url && member.url !== location.origin && member.id !== network.self);
   const ready = others.filter(member => member.ready).map(member => member.url);
-  for (let wait = 500; network.lost; wait = Math.min(2 * wait, LONGEST_PAUSE_MILLIS)) {
+  for (let wait = 500; network.lost; wait = Math.min(2 * wait, MAX_BACKOFF_MILLIS)) {
     const found = (await first(ready)) ?? (await first(others.map(member => member.url)));
     if (found && network.lost) {
       goTo(found);
       return;
     }
-    nobody(others.length);
+    onNoneFound(others.length);
     await pause(wait);
   }
 }

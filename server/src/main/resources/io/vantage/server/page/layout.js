@@ -1,9 +1,9 @@
-// Positions on the map: places on Earth if they are known, else a computed layout.
+// Computes positions on the map, from geographic locations if they are known, and otherwise from a graph layout.
 
 import { project } from "./earth.js";
 import { spread } from "./spread.js";
 
-const KEPT = "vantage.positions";
+const STORAGE_KEY = "vantage.positions";
 const KNOWN_SHARE = 0.8;
 
 function mean(points) {
@@ -15,7 +15,7 @@ export class Layout {
   geographic = false;
   positions = new Map();
   box = { left: 0, top: 0, right: 1, bottom: 1 };
-  #kept = read();
+  #stored = read();
 
   /** Updates the positions for the current network. */
   update(network) {
@@ -30,19 +30,19 @@ export class Layout {
   #spread(ids, network) {
     const links = network.links.map(link => [link.a.dpid, link.b.dpid]);
     const names = links.map(ends => ends.join("-"));
-    const before = new Set(this.#kept.links);
-    const isNew = ids.some(id => !(id in this.#kept.at)) || names.some(name => !before.has(name));
+    const before = new Set(this.#stored.links);
+    const isNew = ids.some(id => !(id in this.#stored.at)) || names.some(name => !before.has(name));
     if (isNew) {
-      const dragged = this.#kept.dragged.filter(id => network.switches.has(id));
+      const dragged = this.#stored.dragged.filter(id => network.switches.has(id));
       const at = Object.fromEntries(spread(ids, links));
-      dragged.forEach(id => { at[id] = this.#kept.at[id]; });
-      this.#kept = { at, links: names, dragged };
-      write(this.#kept);
+      dragged.forEach(id => { at[id] = this.#stored.at[id]; });
+      this.#stored = { at, links: names, dragged };
+      write(this.#stored);
     }
-    return new Map(ids.map(id => [id, this.#kept.at[id]]));
+    return new Map(ids.map(id => [id, this.#stored.at[id]]));
   }
 
-  /** Places replicas near their place on Earth, or in a row above the network. */
+  /** Places replicas near their geographic location, or in a row above the network. */
   #putReplicas(network) {
     const { left, top, right, bottom } = this.box;
     const above = top - 0.14 * (bottom - top);
@@ -54,24 +54,24 @@ export class Layout {
     this.box = around([...this.positions.values()]);
   }
 
-  /** Moves a switch permanently; only in computed layouts. */
+  /** Moves a switch permanently. This has no effect in a geographic layout. */
   drag(id, x, y) {
-    if (!this.geographic && id in this.#kept.at) {
-      this.#kept.at[id] = [x, y];
-      if (!this.#kept.dragged.includes(id)) this.#kept.dragged.push(id);
+    if (!this.geographic && id in this.#stored.at) {
+      this.#stored.at[id] = [x, y];
+      if (!this.#stored.dragged.includes(id)) this.#stored.dragged.push(id);
       this.positions.set(id, [x, y]);
-      write(this.#kept);
+      write(this.#stored);
     }
   }
 
   /** Discards dragged positions and computes a new layout. */
   reset(network) {
-    this.#kept = { at: {}, links: [], dragged: [] };
+    this.#stored = { at: {}, links: [], dragged: [] };
     this.update(network);
   }
 }
 
-/** Returns positions on Earth; switches without a place go between their neighbours. */
+/** Returns geographic positions. A switch without a location is placed between its neighbours. */
 function onEarth(ids, network) {
   const at = new Map();
   ids.filter(id => network.places.has(id)).forEach(id => at.set(id, project(network.places.get(id))));
@@ -97,7 +97,7 @@ function around(points) {
 
 function read() {
   try {
-    const kept = JSON.parse(localStorage.getItem(KEPT));
+    const kept = JSON.parse(localStorage.getItem(STORAGE_KEY));
     if (kept?.at && kept.links && kept.dragged) return kept;
   } catch (unreadable) {
     console.debug(unreadable);
@@ -107,7 +107,7 @@ function read() {
 
 function write(kept) {
   try {
-    localStorage.setItem(KEPT, JSON.stringify(kept));
+    localStorage.setItem(STORAGE_KEY, JSON.stringify(kept));
   } catch (full) {
     console.debug(full);
   }

@@ -1,6 +1,6 @@
-// Logging in: by a link from the command line, with the token of another replica's page, or by a form.
+// Logs the user in with a link from the command line, with a token passed on after a failover, or with a form.
 
-import { Refusal, change, read, request, setToken, token } from "./api.js";
+import { ApiError, change, read, request, setToken, token } from "./api.js";
 import { byId } from "./dom.js";
 
 function ask(problem = "") {
@@ -25,7 +25,7 @@ async function submit(event) {
     await adopt(typed);
     location.reload();
   } catch (failure) {
-    ask(failure instanceof Refusal ? failure.message : "this is no token, or the replica does not answer");
+    ask(failure instanceof ApiError ? failure.message : "this is no token, or the replica does not answer");
   }
 }
 
@@ -35,7 +35,7 @@ async function logOut() {
   location.reload();
 }
 
-/** Takes a link or a token out of the page's address. Returns whether the page is logged in. */
+/** Removes a login link or a token from the URL and uses it. Returns whether the user is logged in. */
 export async function logIn(address) {
   const [link, given] = [address.get("login"), address.get("token")];
   ["login", "token"].forEach(key => address.delete(key));
@@ -45,7 +45,7 @@ export async function logIn(address) {
   byId("login-form").addEventListener("submit", submit);
   byId("login").addEventListener("cancel", event => event.preventDefault());
   byId("log-out").addEventListener("click", logOut);
-  if (given) await adopt(given).catch(failure => failure.status === 503 && setToken(given)); // not ready to tell
+  if (given) await adopt(given).catch(failure => failure.status === 503 && setToken(given)); // the replica cannot check the token yet
   const failure = link && (await open(link).catch(caught => caught));
   const session = token() && (await read("session").catch(caught => (caught.status === 401 ? null : {})));
   if (!session) {

@@ -1,6 +1,6 @@
-// The page: connects its parts, and keeps the selection in the URL so that another replica's page can restore it.
+// The entry point of the web UI. It keeps the selection in the URL, so that the selection survives a failover.
 
-import { say } from "./actions.js";
+import { announce } from "./actions.js";
 import { request, token } from "./api.js";
 import { isInUse, showAlarms, showApps, showPartitions, showReplicas } from "./cluster.js";
 import { loadLegend } from "./counters.js";
@@ -45,7 +45,7 @@ function remember(values) {
   history.replaceState(null, "", `#${address}`);
 }
 
-/** Marks the trace on the map while its panel is shown, and else the path. */
+/** Highlights the trace on the map while the trace panel is open. Otherwise, highlights the path. */
 function showRoute() {
   const { route } = byId("panel-trace").hidden ? path : tracer;
   map.set({ route });
@@ -131,7 +131,7 @@ function startMapControls() {
   }
 }
 
-/** A plain link would be sent without the token. */
+/** Downloads the counters with a request, because a plain link would be sent without the token. */
 async function exportCounters(event) {
   event.preventDefault();
   try {
@@ -139,7 +139,7 @@ async function exportCounters(event) {
     element("a", { href, download: "counters.csv" }).click();
     setTimeout(() => URL.revokeObjectURL(href), 60000);
   } catch (failure) {
-    say(`the counters could not be exported: ${failure.message}`, true);
+    announce(`the counters could not be exported: ${failure.message}`, true);
   }
 }
 
@@ -180,7 +180,7 @@ function showStructure() {
   showMap();
   showOutlines();
   byId("spread").hidden = layout.geographic;
-  network.changes.forEach(({ text, isDown }) => say(text, isDown, ""));
+  network.changes.forEach(({ text, isDown }) => announce(text, isDown, ""));
 }
 
 async function showOutlines() {
@@ -189,11 +189,11 @@ async function showOutlines() {
 
 function onLost() {
   fill(byId("self"), ["lost", network.self], () => `${network.self} does not answer`);
-  say(`${network.self} does not answer; looking for another replica`, true);
+  announce(`${network.self} does not answer; looking for another replica`, true);
   findAnother(network, url => {
     address.set("left", network.self);
     location.replace(`${url}/#${address}&token=${encodeURIComponent(token())}`);
-  }, others => say(others === 0 ? "no other replicas are known" : "no other replica answers either; retrying", true));
+  }, others => announce(others === 0 ? "no other replicas are known" : "no other replica answers either; retrying", true));
 }
 
 function start() {
@@ -210,7 +210,7 @@ function start() {
   network.addEventListener("wan", () => showWideArea(network, looks, select));
   network.addEventListener("seer", () => selected && map.set({}));
   network.addEventListener("lost", onLost);
-  network.addEventListener("found", () => say(`${network.self} answers again`));
+  network.addEventListener("found", () => announce(`${network.self} answers again`));
   map.set({ delayOf: (dpid, replica) => network.delayOf(dpid, replica) });
   byId("path-from").value = address.get("from") ?? "";
   byId("path-to").value = address.get("to") ?? "";
@@ -219,14 +219,14 @@ function start() {
   if (id) select({ kind, id });
   if (address.has("trace")) tracer.ask(address.get("trace").split(" "));
   showTab(tab);
-  network.addEventListener("cluster", greet, { once: true });
+  network.addEventListener("cluster", announceFailover, { once: true });
   network.start();
 }
 
-/** Explains the change if this page replaces that of another replica. */
-function greet() {
+/** Tells the user if the web UI has just failed over from another replica. */
+function announceFailover() {
   if (address.has("left")) {
-    say(`${address.get("left")} did not answer; this is now the page of ${network.self}`);
+    announce(`${address.get("left")} did not answer; this is now the page of ${network.self}`);
     remember({ left: "" });
   }
 }

@@ -10,12 +10,15 @@ const MARGIN = 64;
 const MAX_RADIUS = 13;
 const CLICK_PIXELS = 4;
 const MANY_SWITCHES = 300;
-const REST_MILLIS = 150;
+const IDLE_MILLIS = 150;
 const ARROWS = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] };
 const ZOOMS = { "+": 1.25, "=": 1.25, "-": 0.8 };
 const COLOURS = ["background", "panel", "text", "soft", "bad", "rate", "host", "accent", "path", "outline", ...LEVELS.map(level => level.colour)];
 
-/** A route marks links by key, switches by ID and hosts by MAC address; it may be `lostAt` a switch, before its `target` host. */
+/**
+ * A route lists links by key, switches by ID and hosts by MAC address. `lostAt` is the switch that drops packets for
+ * `target`.
+ */
 export const NO_ROUTE = { links: new Set(), switches: [], hosts: [] };
 
 function distanceToSegment(x, y, [ax, ay], [bx, by]) {
@@ -35,9 +38,9 @@ export class NetworkMap {
   #colours = {};
   #isDue = false;
   #hasMoved = false;
-  #rest = null;
+  #idleTimer = null;
   #pointers = new Map();
-  #grip = null;
+  #dragState = null;
   #select;
 
   /** @param select receives the new selection: {kind, id}, or null */
@@ -94,17 +97,17 @@ export class NetworkMap {
     }
   }
 
-  /** Omits details while a large map moves, and draws them some time after the last moving frame. */
+  /** Omits details while a large map is moving, and draws them shortly after the movement stops. */
   #draw() {
     if (this.#hasMoved) {
       this.#hasMoved = false;
-      clearTimeout(this.#rest);
-      this.#rest = setTimeout(() => {
-        this.#rest = null;
+      clearTimeout(this.#idleTimer);
+      this.#idleTimer = setTimeout(() => {
+        this.#idleTimer = null;
         this.invalidate();
-      }, REST_MILLIS);
+      }, IDLE_MILLIS);
     }
-    const isCoarse = this.#rest !== null && this.#scene.nodes.length > MANY_SWITCHES;
+    const isCoarse = this.#idleTimer !== null && this.#scene.nodes.length > MANY_SWITCHES;
     const options = isCoarse ? { ...this.options, names: false, hosts: false } : this.options;
     draw(this.#context, this.#scene, this.#view, options, this.#colours);
   }
@@ -186,7 +189,7 @@ export class NetworkMap {
     this.#canvas.setPointerCapture(event.pointerId);
     this.#pointers.set(event.pointerId, [event.offsetX, event.offsetY]);
     const thing = this.#at(event.offsetX, event.offsetY);
-    this.#grip = { thing, x: event.offsetX, y: event.offsetY, moved: false };
+    this.#dragState = { thing, x: event.offsetX, y: event.offsetY, moved: false };
   }
 
   #move(event) {
@@ -201,10 +204,10 @@ export class NetworkMap {
       this.#pinch(before, [x, y], event.pointerId);
       return;
     }
-    this.#grip.moved ||= Math.hypot(x - this.#grip.x, y - this.#grip.y) > CLICK_PIXELS;
-    if (!this.#grip.moved) return;
-    if (this.#grip.thing?.kind === "switch" && !this.#layout.geographic) {
-      [this.#grip.thing.x, this.#grip.thing.y] = this.#view.toPlane(x, y);
+    this.#dragState.moved ||= Math.hypot(x - this.#dragState.x, y - this.#dragState.y) > CLICK_PIXELS;
+    if (!this.#dragState.moved) return;
+    if (this.#dragState.thing?.kind === "switch" && !this.#layout.geographic) {
+      [this.#dragState.thing.x, this.#dragState.thing.y] = this.#view.toPlane(x, y);
       this.invalidate();
     } else {
       this.#zoom.x += x - before[0];
@@ -214,7 +217,7 @@ export class NetworkMap {
   }
 
   #pinch(before, now, id) {
-    this.#grip.moved = true;
+    this.#dragState.moved = true;
     const [other] = [...this.#pointers].filter(([key]) => key !== id).map(([, point]) => point);
     const length = point => Math.hypot(point[0] - other[0], point[1] - other[1]) || 1;
     this.zoom(length(now) / length(before), (now[0] + other[0]) / 2, (now[1] + other[1]) / 2);
@@ -222,11 +225,11 @@ export class NetworkMap {
 
   #release(event) {
     this.#pointers.delete(event.pointerId);
-    if (!this.#grip.moved) {
-      const { thing } = this.#grip;
+    if (!this.#dragState.moved) {
+      const { thing } = this.#dragState;
       this.#select(thing ? { kind: thing.kind, id: thing.id } : null);
-    } else if (this.#grip.thing?.kind === "switch") {
-      this.#layout.drag(this.#grip.thing.id, this.#grip.thing.x, this.#grip.thing.y);
+    } else if (this.#dragState.thing?.kind === "switch") {
+      this.#layout.drag(this.#dragState.thing.id, this.#dragState.thing.x, this.#dragState.thing.y);
     }
   }
 

@@ -1,6 +1,6 @@
-// The page's data: read from the replica, and again when its events report a change.
+// The data of the web UI. It is read from the replica, and read again when an event reports a change.
 
-import { askEmulator, Refusal, follow, read, readText } from "./api.js";
+import { requestEmulator, ApiError, follow, read, readText } from "./api.js";
 import { changes, lostLinks, point } from "./changes.js";
 import { Counters } from "./counters.js";
 import { readPlaces } from "./places.js";
@@ -9,10 +9,10 @@ const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-chang
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
-/** A replica without a report yet; null means that it is unknown whether it answers. */
-const NOT_HEARD_OF = { reachable: null, ready: false, reasons: ["no report yet"] };
+/** The status of a replica that has not reported yet. Null means that its reachability is unknown. */
+const NO_REPORT = { reachable: null, ready: false, reasons: ["no report yet"] };
 
-/** Returns s1 for datapath ID 1; keeps long IDs. */
+/** Returns a short name, such as s1 for datapath ID 1. Long IDs are returned unchanged. */
 function plainName(id) {
   const number = BigInt("0x" + id);
   return number < 1_000_000n ? "s" + number : id;
@@ -47,7 +47,7 @@ export class Network extends EventTarget {
   /** Links that have gone down while the page was open. */
   lostLinks = [];
   ports = new Map();
-  /** What has gone down or come back with the last "structure". */
+  /** The links and ports that went down or came back with the last "structure" event. */
   changes = [];
   counters = new Counters();
   hosts = [];
@@ -55,14 +55,14 @@ export class Network extends EventTarget {
   seer = null;
   apps = [];
   intents = [];
-  /** The emulated network; null in a real one. */
+  /** The emulated network, or null in a real network. */
   wan = null;
   wanUrl = undefined;
   answerMillis = null;
   lost = false;
   #failures = 0;
   #replicas = [];
-  #said = new Map();
+  #reports = new Map();
   #structureText = "";
   #structureReads = 0;
   #structureShown = 0;
@@ -91,11 +91,11 @@ export class Network extends EventTarget {
     if (!hidden.signal.aborted) {
       hidden.abort();
       this.readCluster();
-      setTimeout(() => this.#followEvents(), failure instanceof Refusal ? 5000 : 1000);
+      setTimeout(() => this.#followEvents(), failure instanceof ApiError ? 5000 : 1000);
     }
   }
 
-  /** Runs a task periodically until it returns false; errors do not stop it. */
+  /** Runs a task periodically until it returns false. Errors do not stop it. */
   async #again(periodMillis, task) {
     try {
       if ((await task()) === false) return;
@@ -105,7 +105,7 @@ export class Network extends EventTarget {
     setTimeout(() => this.#again(periodMillis, task), periodMillis);
   }
 
-  #tell(type) {
+  #dispatch(type) {
     this.dispatchEvent(new Event(type));
   }
 
@@ -124,46 +124,46 @@ export class Network extends EventTarget {
       this.partitions = cluster.partitions;
       this.#replicas = cluster.replicas;
       this.#joinMembers();
-      this.#answered();
-      this.#tell("cluster");
+      this.#onResponse();
+      this.#dispatch("cluster");
     } catch (failure) {
       this.answerMillis = null;
-      if (failure instanceof Refusal) {
-        this.#answered();
+      if (failure instanceof ApiError) {
+        this.#onResponse();
       } else if (++this.#failures === LOST_AFTER_FAILURES) {
         this.lost = true;
-        this.#tell("lost");
+        this.#dispatch("lost");
       }
       throw failure;
     }
   }
 
-  /** Reads the health of all replicas, which takes a second if one does not answer; keeps its last known URL. */
+  /** Reads the health of all replicas. An unreachable replica delays this by a second, and keeps its last known URL. */
   async #readMembers() {
     const { members } = await read("members");
-    members.forEach(member => this.#said.set(member.id, { ...member, url: member.url ?? this.#said.get(member.id)?.url }));
+    members.forEach(member => this.#reports.set(member.id, { ...member, url: member.url ?? this.#reports.get(member.id)?.url }));
     this.#joinMembers();
-    if (this.self !== "") this.#tell("members");
+    if (this.self !== "") this.#dispatch("members");
   }
 
   async #readAlarms() {
     this.alarms = (await read("alarms")).alarms;
-    this.#tell("alarms");
+    this.#dispatch("alarms");
   }
 
   #joinMembers() {
-    this.members = this.#replicas.map(({ id, leads, drained }) => ({ ...(this.#said.get(id) ?? NOT_HEARD_OF), id, leads, drained }));
+    this.members = this.#replicas.map(({ id, leads, drained }) => ({ ...(this.#reports.get(id) ?? NO_REPORT), id, leads, drained }));
   }
 
-  #answered() {
+  #onResponse() {
     this.#failures = 0;
     if (this.lost) {
       this.lost = false;
-      this.#tell("found");
+      this.#dispatch("found");
     }
   }
 
-  /** Reads the structure once for a burst of events; the larger it is, the later. */
+  /** Reads the topology only once for a burst of events. The delay grows with the size of the network. */
   #readStructureSoon() {
     this.#due ??= setTimeout(() => {
       this.#due = null;
@@ -174,7 +174,7 @@ export class Network extends EventTarget {
   async #readStructure() {
     const number = ++this.#structureReads;
     const texts = await Promise.all(["topology", "ports", "configuration"].map(path => readText(path)));
-    if (number < this.#structureShown) return; // overtaken by a later read
+    if (number < this.#structureShown) return; // a later read has superseded this one
     this.#structureShown = number;
     const text = [...texts, this.wan?.topology, lostLinks(this.lostLinks, this).length].join();
     if (text !== this.#structureText) {
@@ -194,35 +194,37 @@ export class Network extends EventTarget {
     this.hosts = hosts;
     this.lostLinks = lostLinks([...before.links, ...before.lostLinks], this);
     this.changes = changes(before, this);
-    this.#tell("structure");
+    this.#dispatch("structure");
   }
 
-  /** Asks all switches: not while nobody looks, and less often if they are many. */
+  /**
+   * Reads the counters of all switches. This is skipped while nobody sees them, and done less often in a large network.
+   */
   async #readCounters() {
     if (document.hidden) return;
     this.counters.take(await read("counters", 8000));
-    this.#tell("counters");
+    this.#dispatch("counters");
     await new Promise(resolve => setTimeout(resolve, 8 * this.switches.size));
   }
 
   async #readSeer() {
     this.seer = await read("seer");
-    this.#tell("seer");
+    this.#dispatch("seer");
   }
 
   async readApps() {
     this.apps = (await read("apps", 8000)).apps;
-    this.#tell("apps");
+    this.#dispatch("apps");
   }
 
-  /** Reads the intents after a change; the next periodic read shows changes that the replica has not applied yet. */
+  /** Reads the intents after a change. If the replica has not applied the change yet, the next periodic read shows it. */
   async readIntents() {
     await this.#readIntents().catch(failure => console.debug(failure));
   }
 
   async #readIntents() {
     this.intents = (await read("intents")).intents;
-    this.#tell("intents");
+    this.#dispatch("intents");
   }
 
   /** Reads the emulated network after a change. */
@@ -230,18 +232,18 @@ export class Network extends EventTarget {
     await this.#readWan().catch(failure => console.debug(failure));
   }
 
-  /** Reads the emulated network; returns false, which ends the periodic reads, if there is none. */
+  /** Reads the emulated network. Returns false if there is none, which ends the periodic reads. */
   async #readWan() {
     if (this.self === "") await this.readCluster();
     if (!this.wanUrl) return this.self === "";
     const before = this.wan;
-    this.wan = await askEmulator(this.wanUrl, "GET", "");
-    if (before?.topology !== this.wan.topology) this.#readStructureSoon(); // for its sites
-    this.#tell("wan");
+    this.wan = await requestEmulator(this.wanUrl, "GET", "");
+    if (before?.topology !== this.wan.topology) this.#readStructureSoon(); // to show its locations
+    this.#dispatch("wan");
     return true;
   }
 
-  /** Returns the replica that leads a switch; undefined if there is none. */
+  /** Returns the replica that leads a switch, or undefined if there is none. */
   leaderOf(sw) {
     const partition = this.partitions.find(each => each.id === sw.partition);
     return (partition ? partition.leader : sw.master) ?? undefined;

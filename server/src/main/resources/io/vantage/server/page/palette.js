@@ -1,4 +1,4 @@
-// The looks of replicas: a colour that colour-blind people can distinguish (Okabe and Ito), a shape and a label.
+// The style of each replica: a colour that colour-blind people can distinguish (Okabe and Ito), a shape and a label.
 
 import { svg } from "./dom.js";
 
@@ -7,8 +7,8 @@ const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#d55e00", "#56b4e9
 /** Number of corners on the unit circle, and the angle of the first in turns. No corners means a circle. */
 const SHAPES = [[0, 0], [4, 1 / 8], [3, -1 / 4], [4, 0], [5, -1 / 4], [6, 0]];
 
-/** The look of an unknown leader. */
-export const NOBODY = { colour: "#9aa0a6", ink: "#000000", shape: 0, label: "?" };
+/** The style of an unknown leader. */
+export const UNKNOWN_STYLE = { colour: "#9aa0a6", ink: "#000000", shape: 0, label: "?" };
 
 function brightness(colour) {
   const [red, green, blue] = [1, 3, 5]
@@ -17,7 +17,7 @@ function brightness(colour) {
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }
 
-/** Returns the look of each replica by name. */
+/** Returns the style of each replica, by name. */
 export function looks(ids) {
   return new Map(ids.map((id, number) => {
     const colour = COLOURS[number % COLOURS.length];
@@ -30,7 +30,7 @@ export function looks(ids) {
   }));
 }
 
-/** Returns the corners of a shape; empty for a circle. All shapes have about the same area. */
+/** Returns the corners of a shape, or an empty list for a circle. All shapes have about the same area. */
 export function corners(shape, radius) {
   const [number, turn] = SHAPES[shape];
   const outer = radius * (number === 3 ? 1.5 : number === 4 ? 1.2 : 1.1);
@@ -40,7 +40,7 @@ export function corners(shape, radius) {
   });
 }
 
-/** Returns a replica's sign for use in text, next to its name. */
+/** Returns a replica's symbol for use in text, next to its name. */
 export function sign(look) {
   const points = corners(look.shape, 9);
   const shape = points.length === 0

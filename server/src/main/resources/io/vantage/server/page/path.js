@@ -1,19 +1,19 @@
-// Shows and installs the shortest path between two ends.
+// Shows and installs the shortest path between two endpoints.
 
 import { installPath } from "./actions.js";
-import { Refusal, read } from "./api.js";
+import { ApiError, read } from "./api.js";
 import { byId, count, element } from "./dom.js";
 import { showIntents } from "./intents.js";
 import { NO_ROUTE } from "./map.js";
 import { linkKey } from "./network.js";
 
-/** The path form and its result; marks the path on the map. */
+/** The path form and its result. It highlights the path on the map. */
 export class PathFinder {
   /** The path on the map. */
   route = NO_ROUTE;
   #network;
   #changed;
-  #asked = 0;
+  #requestCount = 0;
 
   /** @param changed is called when the route has changed */
   constructor(network, changed) {
@@ -25,14 +25,14 @@ export class PathFinder {
     });
     byId("path-clear").addEventListener("click", () => this.clear());
     network.addEventListener("structure", () => {
-      this.#offer();
+      this.#updateSuggestions();
       if (this.isChosen()) this.find();
     });
     network.addEventListener("intents", () => showIntents(byId("intents"), network, (links, start) => this.#mark(links, start)));
   }
 
   /** Updates the suggestions: names of switches and hosts. */
-  #offer() {
+  #updateSuggestions() {
     const switches = [...this.#network.switches.values()].map(sw => sw.name);
     const hosts = this.#network.hosts.map(host => this.#network.hostName(host));
     byId("ends").replaceChildren(...[...switches, ...hosts].map(value => element("option", { value })));
@@ -42,7 +42,7 @@ export class PathFinder {
     return byId("path-from").value !== "" && byId("path-to").value !== "";
   }
 
-  /** Sets one end, "from" or "to", and finds the path if both are set. */
+  /** Sets one endpoint, "from" or "to", and finds the path if both are set. */
   set(end, value) {
     byId(`path-${end}`).value = value;
     if (this.isChosen()) this.find();
@@ -52,11 +52,11 @@ export class PathFinder {
     byId("path-from").value = "";
     byId("path-to").value = "";
     byId("path-result").replaceChildren();
-    this.#asked++;
+    this.#requestCount++;
     this.#show(NO_ROUTE);
   }
 
-  /** Converts the name of a switch or host to its ID or MAC address; returns other text unchanged. */
+  /** Converts the name of a switch or host to its ID or MAC address. Other text is returned unchanged. */
   #resolve(text) {
     const named = [...this.#network.switches.values()].find(sw => sw.name.toLowerCase() === text.trim().toLowerCase());
     return named?.id ?? this.#network.findHost(text.trim())?.mac ?? text.trim();
@@ -64,15 +64,15 @@ export class PathFinder {
 
   async find() {
     const [from, to] = ["path-from", "path-to"].map(id => this.#resolve(byId(id).value));
-    const asked = ++this.#asked;
+    const asked = ++this.#requestCount;
     try {
       const path = await read(`paths?from=${encodeURIComponent(from)}&to=${encodeURIComponent(to)}`);
-      if (asked === this.#asked) this.#found(path);
+      if (asked === this.#requestCount) this.#found(path);
     } catch (failure) {
-      if (asked === this.#asked) {
+      if (asked === this.#requestCount) {
         this.#show(NO_ROUTE);
         byId("path-result").replaceChildren(element("p", { class: "failure" },
-          failure instanceof Refusal ? failure.message : "the replica does not answer"));
+          failure instanceof ApiError ? failure.message : "the replica does not answer"));
       }
     }
   }

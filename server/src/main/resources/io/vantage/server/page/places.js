@@ -1,4 +1,4 @@
-// Places of switches and replicas on Earth: {name, latitude, longitude} by datapath ID or replica.
+// Geographic locations of switches and replicas, as {name, latitude, longitude} by datapath ID or replica name.
 
 const PREFIX = "place.";
 
@@ -6,7 +6,7 @@ function isPlace(place) {
   return Number.isFinite(place?.latitude) && Number.isFinite(place.longitude);
 }
 
-/** Returns the places that are stored in the configuration as JSON, and else those of the emulated network, if any. */
+/** Returns the locations that are stored in the configuration as JSON, or else those of the emulated network, if any. */
 export function readPlaces(configuration, wan) {
   const sites = (wan?.switches ?? []).filter(isPlace).map(({ id, site, latitude, longitude }) => [id, { name: site, latitude, longitude }]);
   const replicas = (wan?.replicas ?? []).map(({ id, site }) => [id, sites.find(([, place]) => place.name === site)?.[1]]);

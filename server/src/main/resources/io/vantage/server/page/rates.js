@@ -1,4 +1,4 @@
-// Rates and times of the last two minutes, each as a number with a curve.
+// Shows the rates and times of the last two minutes, each as a number with a curve.
 
 import { byId, element, svg } from "./dom.js";
 

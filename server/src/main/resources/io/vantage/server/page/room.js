@@ -1,21 +1,21 @@
-// Finds room on the screen for labels. Points are [x, y] and sizes [width, height], in pixels.
+// Finds free space on the screen for labels. Points are [x, y] and sizes are [width, height], in pixels.
 
 const CELL = 48;
 const LINE_STEP = 6;
-/** Sixteenths of a turn, in the order of preference: straight on, opposite, the sides, and then all between. */
+/** Directions in sixteenths of a turn, in order of preference: straight ahead, opposite, the sides, and then the rest. */
 const TURNS = [0, 8, 4, 12, 2, 14, 6, 10, 1, 15, 7, 9, 3, 13, 5, 11];
 
-/** Returns the point at a share of the way. */
+/** Returns the point at a fraction of the distance between two points. */
 export function along(from, to, share) {
   return [from[0] + share * (to[0] - from[0]), from[1] + share * (to[1] - from[1])];
 }
 
-/** Returns the point at a distance along the way. */
+/** Returns the point at a distance from one point, in the direction of another. */
 export function toward(from, to, distance) {
   return along(from, to, distance / Math.hypot(to[0] - from[0], to[1] - from[1]));
 }
 
-/** Returns centres for a box at a distance around a point; the first is in the direction of the angle. */
+/** Returns candidate centres for a box at a distance around a point. The first one is in the direction of the angle. */
 export function around([x, y], distance, [width, height], angle) {
   return TURNS.map(turn => {
     const [dx, dy] = [Math.cos, Math.sin].map(part => part(angle + (turn * Math.PI) / 8));
@@ -33,11 +33,11 @@ function box([x, y], [width, height]) {
   return [x - width / 2, y - height / 2, x + width / 2, y + height / 2];
 }
 
-/** Boxes in a grid, so that a test looks only at those nearby. */
+/** Stores boxes in a grid, so that an overlap test checks only the nearby boxes. */
 class Boxes {
   #cells = new Map();
 
-  #under([left, top, right, bottom]) {
+  #cellsUnder([left, top, right, bottom]) {
     const cells = [];
     for (let x = Math.floor(left / CELL); x * CELL <= right; x++) {
       for (let y = Math.floor(top / CELL); y * CELL <= bottom; y++) {
@@ -50,16 +50,16 @@ class Boxes {
   }
 
   add(one) {
-    this.#under(one).forEach(cell => cell.push(one));
+    this.#cellsUnder(one).forEach(cell => cell.push(one));
   }
 
   overlapping(one) {
-    return this.#under(one).flatMap(cell => cell.filter(other =>
+    return this.#cellsUnder(one).flatMap(cell => cell.filter(other =>
       one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]));
   }
 }
 
-/** The screen of one frame. */
+/** Tracks which parts of the screen are occupied in one frame. */
 export class Room {
   #taken = new Boxes();
   #lines = new Boxes();
@@ -91,8 +91,8 @@ export class Room {
   }
 
   /**
-   * Takes one of these centres at which a box is free and on the screen: the first of those that cover least of any
-   * lines. Returns undefined if there is none.
+   * Reserves a box at one of these centres. The box must be free and on the screen. The first centre that covers the
+   * fewest lines wins. Returns undefined if there is none.
    */
   place(size, centres) {
     let [best, least] = [undefined, Infinity];

@@ -1,7 +1,7 @@
-// What the map shows, and where on the screen. Does not draw.
+// Computes what the map shows, and where on the screen. It does not draw.
 
 import { bits, levelOf } from "./counters.js";
-import { NOBODY } from "./palette.js";
+import { UNKNOWN_STYLE } from "./palette.js";
 import { Room, along, around, gapTo, toward } from "./room.js";
 
 const FONTS = {
@@ -12,15 +12,15 @@ const FONTS = {
 const HOSTS_FROM_RADIUS = 4.5;
 const NAMES_FROM_RADIUS = 6.5;
 const FULL_RADIUS = 11;
-/** Up to this many switches, the map takes the time to keep them apart, and labels off links. */
+/** Up to this many switches, the map also keeps switches apart and labels off links, which is slow. */
 const FEW_SWITCHES = 150;
 
-/** Creates the scene, which is needed whenever the network has changed. */
+/** Creates the scene. Call this whenever the network has changed. */
 export function makeScene(network, layout, looks) {
   const nodes = [...network.switches.values()].map(sw => {
     const leader = network.leaderOf(sw);
     const [x, y] = layout.positions.get(sw.id);
-    return { id: sw.id, kind: "switch", x, y, leader, look: looks.get(leader) ?? NOBODY, name: sw.name, connected: sw.connected };
+    return { id: sw.id, kind: "switch", x, y, leader, look: looks.get(leader) ?? UNKNOWN_STYLE, name: sw.name, connected: sw.connected };
   });
   const byId = new Map(nodes.map(node => [node.id, node]));
   const edges = [...network.links, ...network.lostLinks].map(link =>
@@ -34,7 +34,7 @@ export function makeScene(network, layout, looks) {
   return scene;
 }
 
-/** Sets the load of links, in their busier direction; returns whether they look different now. */
+/** Sets the load of each link to that of its busier direction. Returns whether the map must be redrawn. */
 export function setLoad({ edges, hosts }, counters) {
   let isNew = false;
   const set = (thing, there = 0, back = 0) => {
@@ -49,7 +49,7 @@ export function setLoad({ edges, hosts }, counters) {
   return isNew;
 }
 
-/** Hosts prefer the side of their switch with the fewest links. */
+/** Creates the hosts, each on the side of its switch that has the fewest links. */
 function makeHosts(network, byId, edges) {
   const away = new Map();
   for (const { a, b } of edges) {
@@ -81,7 +81,7 @@ export function selectedChannels(scene, replica, selected) {
 
 /**
  * Sets the point `at` of switches, replicas and shown hosts, and returns the labels: {kind, text, at, size}. No two
- * of them overlap: the more important are placed first, and those that find no room are left out.
+ * labels overlap. Important labels are placed first, and labels that do not fit are left out.
  *
  * @param widthOf returns the width of a text in a font
  */
@@ -143,7 +143,7 @@ function separate(points, distance) {
   }
 }
 
-/** Places replicas next to the switch at their place, if possible above it. */
+/** Places each replica next to the switch at its location, above the switch if possible. */
 function placeReplicas({ replicas }, { toScreen, radius }, room, widthOf) {
   for (const replica of replicas) {
     replica.text = replica.reachable === false ? `${replica.id} ✕` : replica.id;
@@ -195,7 +195,7 @@ function labelSwitches(nodes, { radius }, label) {
   }
 }
 
-/** Shows hosts as their names, and as dots where those have no room. */
+/** Shows each host as its name, or as a dot if there is no space for the name. */
 function placeHosts(hosts, { radius, spacing }, options, room, label) {
   const near = 1.1 * radius + Math.max(5, Math.min(22, 0.07 * spacing));
   for (const host of hosts) {

@@ -2,14 +2,14 @@
 
 import { byId, element } from "./dom.js";
 
-const MOST_SHOWN = 60;
+const MAX_ROWS = 60;
 
 export class Search {
   #input = byId("search");
   #list = byId("found");
   #network;
   #select;
-  #things = [];
+  #matches = [];
   #active = -1;
 
   constructor(network, select) {
@@ -37,12 +37,12 @@ export class Search {
   #find() {
     const words = this.#input.value.toLowerCase().split(/\s+/).filter(word => word !== "");
     const found = this.#all().filter(thing => words.every(word => `${thing.kind} ${thing.text}`.toLowerCase().includes(word)));
-    this.#things = found.slice(0, MOST_SHOWN);
+    this.#matches = found.slice(0, MAX_ROWS);
     this.#active = -1;
-    const options = this.#things.map((thing, i) => element("li",
+    const options = this.#matches.map((thing, i) => element("li",
       { role: "option", id: `option-${i}`, "aria-selected": "false", onclick: () => this.#choose(i) },
       element("span", { class: "kind" }, thing.kind), ` ${thing.text}`));
-    const rest = found.length - this.#things.length;
+    const rest = found.length - this.#matches.length;
     if (rest > 0 || found.length === 0) {
       const text = rest > 0 ? `${rest} more; refine the search` : "no matches";
       options.push(element("li", { role: "option", "aria-disabled": "true", "aria-selected": "false", class: "note" }, text));
@@ -75,7 +75,7 @@ export class Search {
   }
 
   #activate(wanted) {
-    const size = this.#things.length;
+    const size = this.#matches.length;
     if (size === 0) return;
     this.#list.children[this.#active]?.setAttribute("aria-selected", "false");
     this.#active = (wanted + size) % size;
@@ -86,7 +86,7 @@ export class Search {
   }
 
   #choose(number) {
-    const thing = this.#things[number];
+    const thing = this.#matches[number];
     if (thing) {
       this.#input.value = "";
       this.#close();

@@ -1,26 +1,26 @@
-// Leader placement: strategy, candidates with their predicted delays, and past moves.
+// Shows the leader placement: the strategy, the candidates with their predicted delays, and past moves.
 
 import { chooseStrategy } from "./actions.js";
 import { read } from "./api.js";
 import { isInUse, replicaButton } from "./cluster.js";
 import { ago, byId, count, element, fill, millis, svg, table } from "./dom.js";
-import { NOBODY } from "./palette.js";
+import { UNKNOWN_STYLE } from "./palette.js";
 import { Timeline } from "./timeline.js";
 
 const PERIOD_MILLIS = 2000;
-const MOST_PARTITIONS = 16;
-const MOST_MOVES = 40;
+const MAX_PARTITIONS = 16;
+const MAX_MOVES = 40;
 
 export class SeerView {
   #network;
-  #looks;
+  #replicaStyles;
   #select;
   #explanations = [];
   #timeline = new Timeline();
 
   constructor(network, looks, select) {
     this.#network = network;
-    this.#looks = looks;
+    this.#replicaStyles = looks;
     this.#select = select;
     network.addEventListener("seer", () => this.#showStrategy());
     network.addEventListener("seer", () => this.#load(), { once: true });
@@ -32,7 +32,7 @@ export class SeerView {
 
   async #load() {
     const used = new Set(this.#network.partitions.filter(isInUse).map(({ id }) => id));
-    const partitions = (this.#network.seer?.partitions ?? []).filter(({ id }) => used.has(id)).slice(0, MOST_PARTITIONS);
+    const partitions = (this.#network.seer?.partitions ?? []).filter(({ id }) => used.has(id)).slice(0, MAX_PARTITIONS);
     const answers = await Promise.allSettled(partitions.map(({ id }) => read(`seer/partitions/${encodeURIComponent(id)}`)));
     this.#explanations = answers.filter(answer => answer.status === "fulfilled").map(answer => answer.value);
     this.#render();
@@ -45,7 +45,7 @@ export class SeerView {
       element("option", { value: name, selected: name === strategy }, name)));
     fill(byId("seer-state"), [strategy, elector, trackRecord?.moves, trackRecord?.failedMoves, Math.round(trackRecord?.savedPercent), Math.round(trackRecord?.savedPercentError)], () => strategy === "off"
       ? "SEER, which moves leaders to where they serve best, is off. Select vantage to turn it on, or native to only measure."
-      : `Strategy ${strategy}, running on ${elector ?? "no replica"}. ${brought(trackRecord)}`);
+      : `Strategy ${strategy}, running on ${elector ?? "no replica"}. ${describeSavings(trackRecord)}`);
   }
 
   #render() {
@@ -56,15 +56,15 @@ export class SeerView {
     this.#timeline.add(explanations, this.#network.wan);
     fill(byId("candidates"), explanations.map(({ moves, decidedMsAgo, ...rest }) => rest), () =>
       explanations.flatMap(explanation => this.#partition(explanation)));
-    byId("timeline").replaceChildren(...this.#timeline.picture(explanations, this.#looks()));
+    byId("timeline").replaceChildren(...this.#timeline.picture(explanations, this.#replicaStyles()));
     fill(byId("moves"), moves.map(({ msAgo, ...rest }) => [Math.round(msAgo / 10000), rest]), () => this.#list(moves));
   }
 
   #partition({ id, leader, baselineLeader, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
     const best = Math.max(...candidates.map(each => each.scoreMs ?? 0), 1e-9);
     const rows = candidates.map(({ replica, scoreMs, note }) => [
-      replicaButton(replica, this.#looks(), this.#select),
-      scoreMs == null ? "–" : element("span", { class: "bar" }, bar(scoreMs / best, this.#looks().get(replica) ?? NOBODY),
+      replicaButton(replica, this.#replicaStyles(), this.#select),
+      scoreMs == null ? "–" : element("span", { class: "bar" }, bar(scoreMs / best, this.#replicaStyles().get(replica) ?? UNKNOWN_STYLE),
         ` ${millis(scoreMs)}`),
       replica === leader ? `leader, measured ${millis(measuredMs)}` : "",
       note,
@@ -84,14 +84,14 @@ export class SeerView {
 
   #list(moves) {
     if (moves.length === 0) return element("p", { class: "note" }, "SEER has not moved any leader yet.");
-    return element("ol", { class: "moves" }, moves.slice(0, MOST_MOVES).map(({ id, msAgo, decision, pauseMs }) => element("li", {},
+    return element("ol", { class: "moves" }, moves.slice(0, MAX_MOVES).map(({ id, msAgo, decision, pauseMs }) => element("li", {},
       element("strong", {}, `${id}: ${decision.from} → ${decision.to}`), ` ${ago(msAgo)}${pauseMs == null ? "" : `, paused ${millis(pauseMs)}`}. `,
       decision.reason)));
   }
 }
 
 /** Summarises the effect of the moves. */
-function brought(record) {
+function describeSavings(record) {
   const { moves = 0, failedMoves = 0, savedPercent, savedPercentError } = record ?? {};
   const saved = moves === 0 ? "" : savedPercentError == null ? " It is too early to tell what they save."
     : ` The predicted response time is ${Math.abs(savedPercent).toFixed(1)} ± ${savedPercentError.toFixed(1)} % ${savedPercent < 0 ? "higher" : "lower"} than without them.`;

@@ -1,4 +1,4 @@
-// Signs of switches on the map. Each is drawn once and then copied, which is three times as fast without a graphics card.
+// Draws the symbols of switches. Each symbol is drawn once and then copied, which is three times faster without a GPU.
 
 import { corners } from "./palette.js";
 
@@ -17,7 +17,7 @@ export function trace(context, shape, radius, [x, y]) {
   }
 }
 
-/** Draws the sign of a leader at these points; hollow for switches that are not connected. */
+/** Draws the symbol of a leader at these points. The symbol is hollow for switches that are not connected. */
 export function drawSigns(context, points, look, isConnected, radius, colours) {
   const ratio = context.getTransform().a;
   const key = [look.colour, look.shape, look.label, isConnected, radius, colours.background, colours.text, ratio].join(" ");

@@ -4,7 +4,7 @@
 const MAX_PIVOTS = 24;
 const POWER_STEPS = 60;
 const RELAX_STEPS = 120;
-const REACH = 3;
+const REPULSION_RANGE = 3;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 function hopsFrom(start, neighbours) {
@@ -22,7 +22,7 @@ function hopsFrom(start, neighbours) {
   return hops;
 }
 
-/** Returns hop counts from pivots that are far apart; unconnected parts count as far. */
+/** Returns the hop counts from pivots that are far apart. Unreachable nodes count as far away. */
 function pivotHops(neighbours) {
   const size = neighbours.length;
   const nearest = new Array(size).fill(Infinity);
@@ -78,11 +78,11 @@ function scaled(points, edges) {
   });
 }
 
-/** Visits every pair of points closer than the reach. */
+/** Visits every pair of points that are closer than REPULSION_RANGE. */
 function nearPairs(points, visit) {
   const cells = new Map();
   points.forEach(([x, y], i) => {
-    const key = `${Math.floor(x / REACH)},${Math.floor(y / REACH)}`;
+    const key = `${Math.floor(x / REPULSION_RANGE)},${Math.floor(y / REPULSION_RANGE)}`;
     cells.has(key) ? cells.get(key).push(i) : cells.set(key, [i]);
   });
   for (const [key, members] of cells) {
@@ -112,7 +112,7 @@ function relax(points, edges) {
       const dx = points[a][0] - points[b][0];
       const dy = points[a][1] - points[b][1];
       const distance = Math.hypot(dx, dy) || 0.01;
-      if (distance < REACH) push(a, b, (0.5 * (1 - distance / REACH)) / (distance * distance), dx, dy);
+      if (distance < REPULSION_RANGE) push(a, b, (0.5 * (1 - distance / REPULSION_RANGE)) / (distance * distance), dx, dy);
     });
     for (const [a, b] of edges) {
       const dx = points[b][0] - points[a][0];
@@ -129,7 +129,7 @@ function relax(points, edges) {
   }
 }
 
-/** Returns a position for every node. Links are pairs of IDs; self-links are ignored. */
+/** Returns a position for every node. Links are pairs of IDs. Self-links are ignored. */
 export function spread(ids, links) {
   if (ids.length < 3) {
     return new Map(ids.map((id, i) => [id, [i, 0]]));

@@ -1,7 +1,7 @@
-// Leaders over time, with the commit delays measured and those expected if no leader had moved.
+// Shows the leaders over time, with the measured commit delays and the delays expected if no leader had moved.
 
 import { ago, millis, svg } from "./dom.js";
-import { NOBODY } from "./palette.js";
+import { UNKNOWN_STYLE } from "./palette.js";
 
 const LANE = 22;
 const CURVE = 46;
@@ -9,8 +9,8 @@ const GAP = 14;
 const LEFT = 34;
 const WIDTH = 420;
 const LETTER = 9;
-const LONGEST_MILLIS = 3600e3;
-const SHORTEST_MILLIS = 60e3;
+const MAX_SPAN_MILLIS = 3600e3;
+const MIN_SPAN_MILLIS = 60e3;
 
 export class Timeline {
   #samples = new Map();
@@ -23,7 +23,7 @@ export class Timeline {
     for (const { id, leader, baselineLeader, measuredMs, candidates } of explanations) {
       const samples = this.#samples.get(id) ?? [];
       samples.push({ at: now, measured: measuredMs, native: instead(baselineLeader, leader, measuredMs, candidates) });
-      while (now - samples[0].at > LONGEST_MILLIS) samples.shift();
+      while (now - samples[0].at > MAX_SPAN_MILLIS) samples.shift();
       this.#samples.set(id, samples);
     }
   }
@@ -36,7 +36,7 @@ export class Timeline {
     const last = this.#added.at(-1);
     if (last) last.to = now;
     if (last?.text !== text) this.#added.push({ text, from: now, to: now });
-    while (now - this.#added[0].to > LONGEST_MILLIS) this.#added.shift();
+    while (now - this.#added[0].to > MAX_SPAN_MILLIS) this.#added.shift();
   }
 
   /** Returns the expected commit delay if SEER had moved no leader. */
@@ -50,7 +50,7 @@ export class Timeline {
     const now = performance.now();
     const oldest = Math.max(0, ...explanations.flatMap(({ id, moves }) =>
       [...moves.map(move => move.msAgo), now - (this.#samples.get(id)?.[0].at ?? now)]));
-    const span = Math.min(LONGEST_MILLIS, Math.max(SHORTEST_MILLIS, oldest));
+    const span = Math.min(MAX_SPAN_MILLIS, Math.max(MIN_SPAN_MILLIS, oldest));
     const x = msAgo => LEFT + (1 - Math.min(1, msAgo / span)) * WIDTH;
     const part = LANE + CURVE + GAP;
     const top = this.#added.some(({ text }) => text !== "") ? LANE + 4 : 0;
@@ -74,7 +74,7 @@ export class Timeline {
       ...this.#added.filter(({ text }) => text !== "").flatMap(({ text, from, to }) => {
         const [left, right] = [x(now - from), x(now - to)];
         const room = LETTER * text.length + 5;
-        // Inside the box if there is room, else before it, else after it.
+        // Put the label inside the box if it fits. Otherwise, put it before the box, or else after it.
         const [at, anchor] = right - left > room + 5 ? [left + 5, "start"] : left - room > LEFT ? [left - 5, "end"] : [right + 5, "start"];
         return [
           svg("rect", { x: left, y: 2, width: Math.max(2, right - left), height: LANE - 4, class: "added" }, svg("title", {}, text)),
@@ -128,7 +128,7 @@ function leads({ leader, moves }, span, x, y, looks) {
 }
 
 function segment(name, from, to, y, looks) {
-  const look = looks.get(name) ?? NOBODY;
+  const look = looks.get(name) ?? UNKNOWN_STYLE;
   const width = Math.max(0, to - from);
   const box = svg("rect", { x: from, y, width, height: LANE, fill: look.colour, class: "segment" }, svg("title", {}, name ?? "no leader"));
   return width < 18 ? [box] : [box, svg("text", { x: (from + to) / 2, y: y + 15, fill: look.ink, class: "leader" }, look.label)];

@@ -1,6 +1,6 @@
-// Why did my packet not arrive? Shows its way, rule by rule, and keeps that up to date.
+// Traces a packet: shows its path through the network rule by rule, and keeps the result up to date.
 
-import { Refusal, read } from "./api.js";
+import { ApiError, read } from "./api.js";
 import { byId, element, fill } from "./dom.js";
 import { NO_ROUTE } from "./map.js";
 
@@ -9,18 +9,18 @@ const FIELDS = ["from", "to", "traffic"];
 const RULES = { desired: "Desired rules", onSwitches: "On the switches" };
 
 export class Tracer {
-  /** The way on the map. */
+  /** The path on the map. */
   route = NO_ROUTE;
   #network;
   #changed;
-  #question = null;
+  #query = null;
   #trace = null;
-  /** The rules that the user has chosen to see; by default those with which the packet is lost. */
+  /** The rules that the user has chosen to see. By default, these are the rules that drop the packet. */
   #rules = null;
   #timer = null;
-  #asked = 0;
+  #requestCount = 0;
 
-  /** @param changed is called when the route or the question has changed */
+  /** @param changed is called when the route or the query has changed */
   constructor(network, changed) {
     this.#network = network;
     this.#changed = changed;
@@ -34,27 +34,27 @@ export class Tracer {
     });
   }
 
-  /** Returns the sender, the receiver and the traffic; empty before the first trace. */
+  /** Returns the sender, the receiver and the traffic, or an empty list before the first trace. */
   get question() {
-    return this.#question ?? [];
+    return this.#query ?? [];
   }
 
   ask([from, to, traffic]) {
-    this.#question = [from, to, traffic || "ping"];
+    this.#query = [from, to, traffic || "ping"];
     this.#rules = null;
-    FIELDS.forEach((field, i) => { byId(`trace-${field}`).value = this.#question[i]; });
+    FIELDS.forEach((field, i) => { byId(`trace-${field}`).value = this.#query[i]; });
     this.refresh();
   }
 
-  /** Traces again, and goes on doing so while the panel is shown. */
+  /** Repeats the trace, and keeps repeating it while the panel is open. */
   async refresh() {
     clearTimeout(this.#timer);
-    if (!this.#question || byId("panel-trace").hidden) return;
-    const asked = ++this.#asked;
-    const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#question[i]]));
+    if (!this.#query || byId("panel-trace").hidden) return;
+    const asked = ++this.#requestCount;
+    const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#query[i]]));
     const trace = await read(`trace?${query}`, 15000).catch(failure =>
-      ({ failure: failure instanceof Refusal ? failure.message.replace(/^query: /, "") : "the replica does not answer" }));
-    if (asked === this.#asked) {
+      ({ failure: failure instanceof ApiError ? failure.message.replace(/^query: /, "") : "the replica does not answer" }));
+    if (asked === this.#requestCount) {
       this.#trace = trace;
       this.#show();
       this.#timer = setTimeout(() => this.refresh(), PERIOD_MILLIS);
@@ -84,7 +84,7 @@ export class Tracer {
   }
 
   #routeOf({ hops, arrives }, isAnswer) {
-    const ends = this.#question.slice(0, 2).map(name => this.#network.findHost(name)?.mac);
+    const ends = this.#query.slice(0, 2).map(name => this.#network.findHost(name)?.mac);
     const [sender, receiver] = isAnswer ? ends.reverse() : ends;
     return {
       links: new Set(hops.slice(1).flatMap(hop => this.#network.linksAt(hop).map(link => link.key))),

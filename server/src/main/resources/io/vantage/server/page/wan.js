@@ -1,4 +1,4 @@
-// The emulated network, if there is one: shows and changes the delay added at each replica.
+// Shows and changes the delay that the emulated network adds at each replica, if there is such a network.
 
 import { delayReplica, healNetwork } from "./actions.js";
 import { replicaButton } from "./cluster.js";

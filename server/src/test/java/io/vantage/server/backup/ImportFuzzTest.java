@@ -47,7 +47,7 @@ class ImportFuzzTest extends FuzzTarget {
     Import file = new Import(null, null, now, SeerSettings.STRATEGY_KEY::equals);
     List<FieldError> errors = file.read(document);
     if (errors.isEmpty()) {
-      new Difference(now.state(), file.wanted(file.newIntents())).changes(10);
+      new Difference(now.state(), file.targetState(file.newIntents())).changes(10);
     } else {
       notation.withLines(input, errors);
     }

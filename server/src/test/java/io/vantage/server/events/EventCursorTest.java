@@ -101,7 +101,7 @@ class EventCursorTest {
       assertThat(read(cursor)).isEmpty();
 
       ByteArrayOutputStream gap = new ByteArrayOutputStream();
-      cursor.leaveOtherCluster(fresh, gap);
+      cursor.restartIfFromOtherCluster(fresh, gap);
 
       assertThat(gap.toString(StandardCharsets.UTF_8)).contains("gap", "\"partition\":\"p1\"");
       assertThat(ids(read(cursor))).containsExactly("system:0.0,p1:1.0,p2:0.0");
@@ -120,8 +120,8 @@ class EventCursorTest {
       EventCursor fromAnotherReplica = cursor(ALL, "p1:1.0");
 
       ByteArrayOutputStream gap = new ByteArrayOutputStream();
-      cursor.leaveOtherCluster(busy, gap);
-      fromAnotherReplica.leaveOtherCluster(busy, gap);
+      cursor.restartIfFromOtherCluster(busy, gap);
+      fromAnotherReplica.restartIfFromOtherCluster(busy, gap);
 
       assertThat(gap.toString(StandardCharsets.UTF_8)).isEmpty();
     }

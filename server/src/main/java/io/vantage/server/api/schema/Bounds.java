@@ -4,7 +4,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Bounds of a number, or of the length of a string or list. Requests that break them are refused.
+ * Limits the value of a number, or the length of a string or list. A request that exceeds the
+ * limits is rejected.
  */
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Bounds {

@@ -3,7 +3,7 @@ package io.vantage.server.api.schema;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
-/** The value, as JSON, of a field or parameter that a request omits. */
+/** Sets the default value, in JSON, of a field or parameter that a request omits. */
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Default {
   String value();

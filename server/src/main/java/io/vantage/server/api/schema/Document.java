@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Collects operations and writes their OpenAPI 3.1 document. Add all operations on one thread
- * before writing.
+ * Collects the operations of the API and generates their OpenAPI 3.1 document. Add all operations
+ * on one thread before you call {@link #toJson}.
  */
 public final class Document {
   /** Descriptions of the error responses by status. */
@@ -40,16 +40,18 @@ public final class Document {
   private final ObjectNode json = Types.parse("{\"openapi\": \"3.1.0\"}");
   private final Map<String, JsonNode> components = new TreeMap<>();
   private final Shapes responseShapes;
-  private final Shapes requests;
+  private final Shapes requestShapes;
   private final Class<? extends Record> problem;
   private final Map<String, Operation> operations = new LinkedHashMap<>();
 
   /**
-   * @param problem type of all error responses
+   * Creates a document without operations.
+   *
+   * @param problem the type of all error responses
    */
   public Document(String title, String description, Types types, Class<? extends Record> problem) {
     this.responseShapes = new Shapes(types, components, Optional.empty());
-    this.requests = responseShapes.forRequests();
+    this.requestShapes = responseShapes.forRequests();
     this.problem = problem;
     ObjectNode info = json.putObject("info");
     info.put("title", title).put("version", "1").put("description", description);
@@ -57,7 +59,7 @@ public final class Document {
     json.putArray("servers").addObject().put("url", "/");
   }
 
-  /** Describes a tag of operations. */
+  /** Adds a tag, which is the heading of a group of operations. */
   public void tag(String name, String description) {
     json.withArray("/tags").addObject().put("name", name).put("description", description);
   }
@@ -72,7 +74,7 @@ public final class Document {
     for (Method javaMethod : api.getDeclaredMethods()) {
       Route route = javaMethod.getAnnotation(Route.class);
       for (String target : route == null ? new String[0] : route.value()) {
-        added.add(new Operation(tag, javaMethod, target, requests));
+        added.add(new Operation(tag, javaMethod, target, requestShapes));
       }
     }
     added.sort(
@@ -89,7 +91,7 @@ public final class Document {
    * @throws IllegalStateException if an operation is inconsistent
    */
   public ObjectNode toJson() {
-    // Once all signatures exist, no request adds to the components.
+    // Derive all signatures first. After that, no concurrent request can modify the components.
     operations.values().forEach(Operation::signature);
     ObjectNode document = json.deepCopy();
     ObjectNode paths = document.putObject("paths");
@@ -103,10 +105,11 @@ public final class Document {
         .put("type", "http")
         .put("scheme", "bearer")
         .put("description", "As 'vantage token' prints it.");
-    ObjectNode refusal = responseShapes.of(problem).schema();
+    ObjectNode problemSchema = responseShapes.of(problem).schema();
     for (Map.Entry<Integer, String> each : ERRORS.entrySet()) {
       ObjectNode response = responses.putObject("Problem" + each.getKey());
-      content(response.put("description", each.getValue()), "application/problem+json", refusal);
+      content(
+          response.put("description", each.getValue()), "application/problem+json", problemSchema);
     }
     document.withObject("/components").putObject("schemas").setAll(components);
     return document;
@@ -151,8 +154,8 @@ public final class Document {
       ObjectNode schema = responseSchema(operation);
       ObjectNode response = responses.putObject(Integer.toString(status));
       String component = schema.path("$ref").asText().replaceFirst(".*/", "");
-      JsonNode whole = components.getOrDefault(component, schema);
-      response.put("description", whole.path("description").asText(summary));
+      JsonNode resolved = components.getOrDefault(component, schema);
+      response.put("description", resolved.path("description").asText(summary));
       content(response, route.produces(), schema);
       if (operation.javaMethod.getReturnType() == Tagged.class) {
         ObjectNode tag = response.putObject("headers").putObject("ETag");
@@ -173,7 +176,10 @@ public final class Document {
     return operation.list().map(name -> list(name, schema)).orElse(schema);
   }
 
-  /** Returns the schema of a list: an object, so that fields can be added. */
+  /**
+   * Returns the schema of a list response. The list is wrapped in an object, so that later versions
+   * can add fields.
+   */
   private static ObjectNode list(String name, ObjectNode items) {
     return Types.parse(
         """
@@ -186,7 +192,7 @@ public final class Document {
             .formatted(name, name, items));
   }
 
-  private static void content(ObjectNode into, String mediaType, ObjectNode schema) {
-    into.withObjectProperty("content").putObject(mediaType).set("schema", schema);
+  private static void content(ObjectNode parent, String mediaType, ObjectNode schema) {
+    parent.withObjectProperty("content").putObject(mediaType).set("schema", schema);
   }
 }

@@ -13,13 +13,13 @@ public record FieldError(
     @Description("What is wrong with it.") String rule) {
   private static final int MAX_LENGTH = 1000;
 
-  /** Shortens both, since they may quote the request. */
+  /** Truncates the field and the rule, because both may quote long parts of the request. */
   public FieldError {
-    field = shortened(field);
-    rule = shortened(rule);
+    field = truncate(field);
+    rule = truncate(rule);
   }
 
-  private static String shortened(String text) {
+  private static String truncate(String text) {
     return StringUtils.abbreviateMiddle(text, " ... ", MAX_LENGTH);
   }
 }

@@ -3,11 +3,11 @@ package io.vantage.server.api.schema;
 import java.util.List;
 
 /**
- * A part of a request that is being read.
+ * The position in a request that is being parsed, such as {@code [2].priority}.
  *
- * @param path name of the field or parameter; empty for the whole body
- * @param errors everything that is wrong with the request, so that one response can report it
- * @param isBody whether it is in the body, where the items of a list have numbers
+ * @param path the name of the field or parameter, or an empty string for the whole body
+ * @param errors collects all errors of the request, so that one response can report them
+ * @param isBody whether the position is in the body. Only there do paths contain list indexes.
  */
 record InputPath(String path, List<FieldError> errors, boolean isBody) {
   static InputPath body(List<FieldError> errors) {
@@ -26,7 +26,10 @@ record InputPath(String path, List<FieldError> errors, boolean isBody) {
     return isBody ? new InputPath(path + "[" + index + "]", errors, true) : this;
   }
 
-  /** Adds an error. Returns null, which stands for the value. */
+  /**
+   * Records an error at this position. Always returns null, which readers return in place of the
+   * invalid value.
+   */
   Object reject(String rule) {
     if (errors.size() >= TooManyErrorsException.MAX_ERRORS) {
       throw new TooManyErrorsException(errors);

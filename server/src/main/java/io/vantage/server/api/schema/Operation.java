@@ -31,9 +31,12 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** An operation of the API, as a method with a {@link Route} defines it. Thread-safe. */
+/**
+ * An operation of the API, defined by a method that is annotated with {@link Route}. This class is
+ * thread-safe.
+ */
 public final class Operation {
-  /** Start of paths that do not begin with a slash. */
+  /** The prefix of every route whose path does not begin with a slash. */
   public static final String PREFIX = "/api/v1/";
 
   public final Route route;
@@ -44,17 +47,17 @@ public final class Operation {
   /** The path, with the names of its parameters in braces. */
   public final String path;
 
-  /** The least role that may call it. */
+  /** The lowest role that may call this operation. */
   public final Role role;
 
   final String tag;
   final String id;
   final Method javaMethod;
-  private final Shapes requests;
+  private final Shapes requestShapes;
   private final List<Class<?>> groups = new ArrayList<>();
-  private final Supplier<Signature> signature = Suppliers.memoize(this::derive);
+  private final Supplier<Signature> signature = Suppliers.memoize(this::deriveSignature);
 
-  /** The part of a request that has a parameter. */
+  /** The part of a request that contains a parameter. */
   public enum In {
     PATH,
     QUERY,
@@ -70,12 +73,18 @@ public final class Operation {
       return in == In.PATH || field.absent().isEmpty();
     }
 
-    /** Lists may be given several times, or once with commas. */
+    /**
+     * Returns whether this parameter is a list. A client may repeat a list parameter, or separate
+     * its values with commas.
+     */
     boolean isList() {
       return field.shape().schema().has("items");
     }
 
-    /** Converts texts to JSON; what is not of the expected type stays a string. */
+    /**
+     * Converts the values of this parameter to JSON. A value of the wrong type stays a string,
+     * which the reader then rejects.
+     */
     JsonNode value(List<String> texts) {
       if (isList()) {
         ArrayNode list = JsonNodeFactory.instance.arrayNode();
@@ -98,29 +107,34 @@ public final class Operation {
     /** Returns the names of all parameters in the query. */
     Set<String> queryNames();
 
-    /** Returns the values of a parameter; none if it is missing. */
+    /** Returns the values of a parameter, or an empty list if the request omits it. */
     List<String> values(In in, String name);
 
-    /** Returns the body; a missing node if there is none. */
+    /** Returns the parsed body, or a {@code MissingNode} if there is no body. */
     JsonNode body();
 
     /** Returns the unparsed body, which is empty if there is none. */
     byte[] rawBody();
   }
 
-  /** Reads an argument of the method; null after an error. */
+  /**
+   * Reads one argument of the Java method from a request. The result is null if the input is
+   * invalid.
+   */
   @FunctionalInterface
   private interface Argument {
-    Object read(Request request, ObjectNode parameters, InputPath whole);
+    Object read(Request request, ObjectNode parameters, InputPath root);
   }
 
   /**
-   * @param target HTTP method and path; one of the route's
+   * Creates the operation for one of the paths of a route.
+   *
+   * @param target the HTTP method and the path, as written in the {@link Route}
    */
-  Operation(String tag, Method javaMethod, String target, Shapes requests) {
+  Operation(String tag, Method javaMethod, String target, Shapes requestShapes) {
     this.tag = tag;
     this.javaMethod = javaMethod;
-    this.requests = requests;
+    this.requestShapes = requestShapes;
     this.route = javaMethod.getAnnotation(Route.class);
     this.method = methodOf(target);
     this.path = pathOf(target);
@@ -148,32 +162,39 @@ public final class Operation {
         .orElse(reads ? Role.VIEWER : Role.OPERATOR);
   }
 
-  /** Returns the field of a response that holds a list. It is the last part of the path. */
+  /**
+   * Returns the name of the JSON field that holds the items of a list response. It is the last
+   * segment of the path.
+   */
   public static String listName(String path) {
     return path.substring(path.lastIndexOf('/') + 1);
   }
 
-  /** Adds a parameter for each component of a record; only before the operation is used. */
+  /**
+   * Adds a parameter for each component of a record. Call this method only before the operation is
+   * first used.
+   */
   public void with(Class<?> group) {
     groups.add(group);
   }
 
   /**
-   * Returns the signature, which is derived at its first use: all of them would delay the start.
+   * Returns the signature. It is derived on first use, because deriving all signatures at once
+   * would slow down the start of a replica.
    *
-   * @throws IllegalStateException if the method does not fit its route
+   * @throws IllegalStateException if the parameters of the method do not match its route
    */
   Signature signature() {
     return signature.get();
   }
 
-  private Signature derive() {
-    synchronized (requests) {
+  private Signature deriveSignature() {
+    synchronized (requestShapes) {
       return new Signature();
     }
   }
 
-  /** What requests consist of. */
+  /** The parameters and the body that this operation accepts. */
   final class Signature {
     final List<Parameter> parameters = new ArrayList<>();
     Optional<Shapes.Field> body = Optional.empty();
@@ -185,20 +206,19 @@ public final class Operation {
           body =
               Optional.of(
                   new Shapes.Field("body", Shape.text(0, Shape.UNLIMITED), Optional.empty()));
-          arguments.add((request, values, whole) -> request.rawBody());
+          arguments.add((request, values, root) -> request.rawBody());
         } else if (part.isAnnotationPresent(Body.class)) {
-          Shapes.Field field = requests.field("body", part.getParameterizedType(), part);
+          Shapes.Field field = requestShapes.field("body", part.getParameterizedType(), part);
           body = Optional.of(field);
           arguments.add(
-              (request, values, whole) ->
-                  field.read(request.body(), InputPath.body(whole.errors())));
+              (request, values, root) -> field.read(request.body(), InputPath.body(root.errors())));
         } else if (part.isAnnotationPresent(QueryParameters.class)) {
           addGroup(part.getType());
         } else {
           Shapes.Field field = parameter(part.getName(), part.getParameterizedType(), part);
           arguments.add(
-              (request, values, whole) ->
-                  field.read(values.path(field.name()), whole.field(field.name())));
+              (request, values, root) ->
+                  field.read(values.path(field.name()), root.field(field.name())));
         }
       }
       groups.forEach(this::addGroup);
@@ -213,30 +233,32 @@ public final class Operation {
         fields.add(parameter(part.getName(), part.getGenericType(), part.getAccessor()));
       }
       Shape.Reader reader = Shapes.values(group, fields);
-      arguments.add((request, values, whole) -> reader.read(values, whole));
+      arguments.add((request, values, root) -> reader.read(values, root));
     }
 
     private Shapes.Field parameter(String name, Type type, AnnotatedElement element) {
       Header header = element.getAnnotation(Header.class);
       In in = header != null ? In.HEADER : path.contains("{" + name + "}") ? In.PATH : In.QUERY;
-      Shapes.Field field = requests.field(header == null ? name : header.value(), type, element);
+      Shapes.Field field =
+          requestShapes.field(header == null ? name : header.value(), type, element);
       parameters.add(new Parameter(in, field));
       return field;
     }
   }
 
   /**
-   * Reads the arguments of the method, followed by one for each record that was added. They are
-   * invalid if there are errors.
+   * Reads the arguments of the Java method from a request. The result ends with one more element
+   * for each record that was passed to {@link #with}. Do not use the result if errors were added to
+   * the list.
    */
   public Object[] read(Request request, List<FieldError> errors) {
     List<Parameter> parameters = signature().parameters;
-    InputPath whole = InputPath.parameter("", errors);
+    InputPath root = InputPath.parameter("", errors);
     ObjectNode values = JsonNodeFactory.instance.objectNode();
     for (Parameter each : parameters) {
       List<String> texts = request.values(each.in, each.name());
       if (texts.size() > 1 && !each.isList()) {
-        whole.field(each.name()).reject("must be given once, got " + texts.size() + " values");
+        root.field(each.name()).reject("must be given once, got " + texts.size() + " values");
       }
       if (!texts.isEmpty()) {
         values.set(each.name(), each.value(texts));
@@ -250,16 +272,16 @@ public final class Operation {
     String none = "; this operation has none";
     for (String name : Sets.difference(request.queryNames(), known)) {
       String hint = known.isEmpty() ? none : Spelling.hint(name, known);
-      whole.field(name).reject("unknown query parameter" + hint);
+      root.field(name).reject("unknown query parameter" + hint);
     }
-    return signature().arguments.stream().map(each -> each.read(request, values, whole)).toArray();
+    return signature().arguments.stream().map(each -> each.read(request, values, root)).toArray();
   }
 
   public boolean hasBody() {
     return signature().body.isPresent();
   }
 
-  /** Calls the method. Throws what it throws. */
+  /** Calls the Java method on a resource, and rethrows any exception of that method. */
   public Object call(Object resource, Object[] values) throws Exception {
     try {
       return javaMethod.invoke(resource, Arrays.copyOf(values, javaMethod.getParameterCount()));
@@ -269,14 +291,17 @@ public final class Operation {
     }
   }
 
-  /** Returns the name of the list in the response; empty if it is not a list. */
+  /** Returns the name of the JSON field that holds the list, if the response is a list. */
   public Optional<String> list() {
     return Collection.class.isAssignableFrom(javaMethod.getReturnType())
         ? Optional.of(listName(path))
         : Optional.empty();
   }
 
-  /** Returns the type of the response; that of an item if it is a list, without the ETag. */
+  /**
+   * Returns the type of the response. For a list or a {@link Tagged} value, this is the type of the
+   * wrapped items.
+   */
   Type responseType() {
     if (!route.produces().equals(Route.JSON)) {
       return String.class;
@@ -284,7 +309,7 @@ public final class Operation {
     return Shapes.last(javaMethod.getGenericReturnType());
   }
 
-  /** Returns the statuses of its error responses. */
+  /** Returns the HTTP statuses of all error responses that this operation can send. */
   Set<Integer> errors() {
     Set<Integer> all = new TreeSet<>(Ints.asList(route.errors()));
     all.addAll(role == Role.ANYONE ? List.of(400) : List.of(400, 401, 403));

@@ -5,13 +5,16 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a record that exists only for requests. */
+/** Marks a record that is used only in requests. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface RequestBody {
-  /** A response that clients may send back as this request. Its additional fields are ignored. */
+  /**
+   * The type of a response that clients may send back as this request. The additional fields of the
+   * response are ignored.
+   */
   Class<?> response() default Void.class;
 
-  /** Examples in JSON. */
+  /** Example requests in JSON, for the OpenAPI document. */
   String[] examples() default {};
 }

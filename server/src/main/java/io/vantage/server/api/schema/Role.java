@@ -3,15 +3,15 @@ package io.vantage.server.api.schema;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What the holder of a token may do. Each role includes those before it. */
+/** The permissions of a token. Each role includes all roles before it. */
 public enum Role {
   /** Needs no token. */
   ANYONE,
-  /** Reads. */
+  /** May read, but not change anything. */
   VIEWER,
-  /** Changes the network. */
+  /** May change the network. */
   OPERATOR,
-  /** Changes the cluster, manages tokens, and runs code on the replicas. */
+  /** May change the cluster, manage tokens, and run code on the replicas. */
   ADMINISTRATOR;
 
   public boolean includes(Role other) {
@@ -19,9 +19,9 @@ public enum Role {
   }
 
   /**
-   * Reads the role of a token.
+   * Parses the role of a token.
    *
-   * @throws IllegalArgumentException if there is none of this name
+   * @throws IllegalArgumentException if no role has this name
    */
   public static Role parse(String text) {
     return Stream.of(VIEWER, OPERATOR, ADMINISTRATOR)

@@ -30,7 +30,7 @@ public @interface Route {
   /** The statuses of error responses, besides those that every operation can have. */
   int[] errors() default {};
 
-  /** The statuses of all other responses. */
+  /** The statuses of successful responses. */
   int[] statuses() default 200;
 
   /** The media types that the request's body may have. */
@@ -42,13 +42,15 @@ public @interface Route {
   /** The maximum size of the request's body, in bytes. */
   int maxBytes() default 4 << 20;
 
-  /** Whether the work for the response grows with the rules, hosts or ports of the network. */
+  /**
+   * Whether the cost of the response grows with the number of rules, hosts or ports in the network.
+   */
   boolean large() default false;
 
-  /** Whether a read waits for other replicas or for switches, as every change does. */
+  /** Whether a read waits for other replicas or for switches. Writes are always assumed to wait. */
   boolean waits() default false;
 
-  /** Whether the audit log records a read, as it records every change. */
+  /** Whether a read is recorded in the audit log. Writes are always recorded. */
   boolean audited() default false;
 
   /** Whether the operation reads or changes the replicated state. */

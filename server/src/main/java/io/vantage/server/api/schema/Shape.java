@@ -12,13 +12,16 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The JSON form of a type: its schema (JSON Schema 2020-12), and the reader that enforces it in
- * requests.
+ * The JSON form of a type. It consists of a schema (JSON Schema 2020-12) and a reader that
+ * validates requests against this schema.
  */
 record Shape(ObjectNode schema, Reader reader) {
   static final long UNLIMITED = Long.MAX_VALUE;
 
-  /** Reads a value. Returns null if it is invalid, after adding errors to its at. */
+  /**
+   * Converts JSON to a Java value. If the JSON is invalid, the reader reports the errors to the
+   * {@link InputPath} and returns null.
+   */
   @FunctionalInterface
   interface Reader {
     Object read(JsonNode value, InputPath at);
@@ -28,7 +31,10 @@ record Shape(ObjectNode schema, Reader reader) {
     return new Shape(JsonNodeFactory.instance.objectNode().put("type", type), reader);
   }
 
-  /** Returns the shape of a type whose parser throws errors as {@link IllegalArgumentException}. */
+  /**
+   * Returns a shape that uses a parser. The parser reports invalid input with an {@link
+   * IllegalArgumentException}.
+   */
   static Shape parsed(ObjectNode schema, Function<JsonNode, ?> parser) {
     return new Shape(
         schema,
@@ -41,7 +47,7 @@ record Shape(ObjectNode schema, Reader reader) {
         });
   }
 
-  /** Returns the shape of a type that a string stands for. */
+  /** Returns the shape of a type that is written as a JSON string. */
   static Shape text(ObjectNode schema, Function<String, ?> parser) {
     return parsed(
         schema,
@@ -66,7 +72,7 @@ record Shape(ObjectNode schema, Reader reader) {
                   ? at.reject("must have %d to %d characters, got %d".formatted(min, max, length))
                   : value.textValue();
         };
-    return of("string", reader).limited("minLength", min, "maxLength", max);
+    return of("string", reader).withLimits("minLength", min, "maxLength", max);
   }
 
   static Shape flag() {
@@ -79,23 +85,28 @@ record Shape(ObjectNode schema, Reader reader) {
   }
 
   /**
-   * @param isWhole whether it must be an integer
-   * @param as converts the number to the type
+   * Returns the shape of a number in a range.
+   *
+   * @param isInteger whether the number must be an integer
+   * @param converter converts the JSON number to the Java type
    */
-  static Shape number(boolean isWhole, long min, long max, Function<JsonNode, Object> as) {
-    String kind = isWhole ? "a whole number" : "a number";
+  static Shape number(boolean isInteger, long min, long max, Function<JsonNode, Object> converter) {
+    String kind = isInteger ? "a whole number" : "a number";
     Reader reader =
         (value, at) ->
-            (isWhole ? value.isIntegralNumber() && value.canConvertToLong() : value.isNumber())
+            (isInteger ? value.isIntegralNumber() && value.canConvertToLong() : value.isNumber())
                     && value.doubleValue() >= min
                     && value.doubleValue() <= max
-                ? as.apply(value)
+                ? converter.apply(value)
                 : at.reject(
-                    "must be %s from %d to %d, got %s".formatted(kind, min, max, got(value)));
-    return of(isWhole ? "integer" : "number", reader).limited("minimum", min, "maximum", max);
+                    "must be %s from %d to %d, got %s".formatted(kind, min, max, describe(value)));
+    return of(isInteger ? "integer" : "number", reader).withLimits("minimum", min, "maximum", max);
   }
 
-  /** Returns the shape of a type with few values. Requests may ignore the case of their names. */
+  /**
+   * Returns the shape of a type with a fixed set of values. Their names are case-insensitive in
+   * requests.
+   */
   static Shape choice(Map<String, ?> values) {
     String names = String.join(", ", values.keySet());
     String rule = "must be " + (values.size() == 1 ? "" : "one of ") + names;
@@ -106,11 +117,11 @@ record Shape(ObjectNode schema, Reader reader) {
               return each.getValue();
             }
           }
-          String near =
+          String suggestion =
               Spelling.closest(value.asText(), values.keySet())
                   .map(name -> "; did you mean " + name + "?")
                   .orElse("");
-          return at.reject(rule + ", got " + got(value) + near);
+          return at.reject(rule + ", got " + describe(value) + suggestion);
         };
     Shape choice = of("string", reader);
     values.keySet().forEach(choice.schema.putArray("enum")::add);
@@ -118,7 +129,9 @@ record Shape(ObjectNode schema, Reader reader) {
   }
 
   /**
-   * @param naming returns the name of a constant in JSON
+   * Returns the shape of an enum.
+   *
+   * @param naming returns the JSON name of a constant
    */
   static Shape choice(Class<?> type, Function<Enum<?>, String> naming) {
     List<Enum<?>> constants = List.of((Enum<?>[]) type.getEnumConstants());
@@ -139,7 +152,7 @@ record Shape(ObjectNode schema, Reader reader) {
           }
           return items;
         };
-    Shape list = of("array", reader).limited("minItems", min, "maxItems", max);
+    Shape list = of("array", reader).withLimits("minItems", min, "maxItems", max);
     list.schema.set("items", item.schema);
     return list;
   }
@@ -162,14 +175,14 @@ record Shape(ObjectNode schema, Reader reader) {
         });
   }
 
-  /** Returns the shape of an object with arbitrary names, for responses only. */
+  /** Returns the shape of an object with arbitrary field names. Only responses may use it. */
   static Shape map(Shape value) {
     Shape map = of("object", (object, at) -> at.reject("is not for requests"));
     map.schema.set("additionalProperties", value.schema);
     return map;
   }
 
-  /** Also allows null. */
+  /** Returns a copy of this shape whose schema also allows null. */
   Shape orNull() {
     ObjectNode json = schema.deepCopy();
     if (json.path("type").isTextual()) {
@@ -184,15 +197,15 @@ record Shape(ObjectNode schema, Reader reader) {
     return new Shape(either, reader);
   }
 
-  private Shape limited(String least, long min, String most, long max) {
+  private Shape withLimits(String minKeyword, long min, String maxKeyword, long max) {
     if (max < UNLIMITED) {
-      schema.put(least, min).put(most, max);
+      schema.put(minKeyword, min).put(maxKeyword, max);
     }
     return this;
   }
 
-  /** Returns a value that is out of range, for an error. */
-  private static Object got(JsonNode value) {
+  /** Returns how an error message shows an invalid value. */
+  private static Object describe(JsonNode value) {
     return value.isContainerNode() ? Types.kind(value) : value;
   }
 }

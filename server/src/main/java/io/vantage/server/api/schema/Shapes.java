@@ -21,18 +21,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Derives the shapes of types from their declarations. Not thread-safe. */
+/**
+ * Derives the {@link Shape} of a Java type from its declaration, by reflection. An instance handles
+ * either requests or responses. This class is not thread-safe.
+ */
 final class Shapes {
-  private static final String NO_OBJECT = "must be a JSON object";
+  private static final String NOT_AN_OBJECT = "must be a JSON object";
 
   private final Types types;
   private final Map<String, JsonNode> components;
   private final Map<Class<?>, Shape> records = new HashMap<>();
 
-  /** Those of responses; empty if this is about responses. */
+  /**
+   * The shapes of responses if this instance handles requests. It is empty if this instance handles
+   * responses.
+   */
   private final Optional<Shapes> responses;
 
   /**
+   * Creates an instance that has not derived any shapes yet.
+   *
    * @param components receives the schemas of records, named after their classes
    */
   Shapes(Types types, Map<String, JsonNode> components, Optional<Shapes> responses) {
@@ -41,7 +49,7 @@ final class Shapes {
     this.responses = responses;
   }
 
-  /** Returns the shapes of types in requests to which these responses belong. */
+  /** Returns the instance for requests that belongs to this instance for responses. */
   Shapes forRequests() {
     return new Shapes(types, components, Optional.of(this));
   }
@@ -49,7 +57,7 @@ final class Shapes {
   /**
    * A field of a record, a parameter or a body.
    *
-   * @param absent value if a request omits it; empty if it is required
+   * @param absent the value to use if a request omits the field, or empty if the field is required
    */
   record Field(String name, Shape shape, Optional<?> absent) {
     Object read(JsonNode value, InputPath at) {
@@ -68,7 +76,10 @@ final class Shapes {
     return of(type, 0, Shape.UNLIMITED);
   }
 
-  /** Returns the shape of a type with the description and limits of an element that has it. */
+  /**
+   * Returns the shape of a type, with the {@link Description} and {@link Bounds} of the field or
+   * parameter that has this type.
+   */
   private Shape of(Type type, AnnotatedElement declaration) {
     Bounds limits = declaration.getAnnotation(Bounds.class);
     Shape shape = limits == null ? of(type) : of(type, limits.min(), limits.max());
@@ -98,7 +109,7 @@ final class Shapes {
       case "Long" -> Shape.number(true, min, max, JsonNode::longValue);
       case "Double" -> Shape.number(false, min, max, JsonNode::doubleValue);
       case "JsonNode", "ObjectNode" ->
-          Shape.of("object", (value, at) -> value.isObject() ? value : at.reject(NO_OBJECT));
+          Shape.of("object", (value, at) -> value.isObject() ? value : at.reject(NOT_AN_OBJECT));
       default -> throw new IllegalStateException("no JSON form of " + type);
     };
   }
@@ -121,22 +132,25 @@ final class Shapes {
     return Shape.list(part, min, max);
   }
 
-  /** Returns the last type argument; the type itself if it is not generic. */
+  /** Returns the last type argument, or the type itself if it is not generic. */
   static Type last(Type type) {
     return type instanceof ParameterizedType generic
         ? generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1]
         : type;
   }
 
-  /** Returns the shape of a record, whose schema is a reference to the component. */
+  /**
+   * Returns the shape of a record. Its schema is a reference to a component of the OpenAPI
+   * document.
+   */
   private Shape component(Class<?> type) {
     // Requests and responses need different schemas, so a record that is in both gets two names.
     boolean isShared = responses.isPresent() && !type.isAnnotationPresent(RequestBody.class);
     String name = type.getSimpleName() + (isShared ? "InRequest" : "");
     if (!records.containsKey(type)) {
-      Shape whole = object(type);
-      records.put(type, whole);
-      checkState(components.put(name, whole.schema()) == null, "two types are named %s", name);
+      Shape definition = object(type);
+      records.put(type, definition);
+      checkState(components.put(name, definition.schema()) == null, "two types are named %s", name);
     }
     ObjectNode reference = Types.parse("{}").put("$ref", "#/components/schemas/" + name);
     return new Shape(reference, records.get(type).reader());
@@ -152,7 +166,7 @@ final class Shapes {
             "object",
             (value, at) -> {
               if (!value.isObject()) {
-                return at.reject(NO_OBJECT);
+                return at.reject(NOT_AN_OBJECT);
               }
               for (Map.Entry<String, JsonNode> each : value.properties()) {
                 String name = each.getKey();
@@ -173,14 +187,17 @@ final class Shapes {
         .ifPresent(text -> object.schema().put("description", text.value()));
     if (responses.isPresent()) {
       object.schema().put("additionalProperties", false);
-      RequestBody more = type.getAnnotation(RequestBody.class);
-      if (more != null) {
-        Stream.of(more.examples())
+      RequestBody requestBody = type.getAnnotation(RequestBody.class);
+      if (requestBody != null) {
+        Stream.of(requestBody.examples())
             .forEach(text -> object.schema().withArray("/examples").add(Types.parse(text)));
         List<Field> responseFields =
-            more.response() == Void.class ? List.of() : responses.get().fields(more.response());
+            requestBody.response() == Void.class
+                ? List.of()
+                : responses.get().fields(requestBody.response());
         for (Field field : responseFields) {
-          if (!known.contains(field.name())) { // requests may have it, but it is ignored
+          // A request may contain this field of the response, but it is ignored.
+          if (!known.contains(field.name())) {
             properties.set(field.name(), field.shape().schema().put("readOnly", true));
           }
         }
@@ -203,17 +220,17 @@ final class Shapes {
   }
 
   /**
-   * Returns a field or parameter.
+   * Creates the description of a field or parameter.
    *
-   * @param declaration has its annotations
+   * @param declaration the element that carries the annotations
    */
   Field field(String name, Type type, AnnotatedElement declaration) {
     Shape shape = of(type, declaration);
-    Default byDefault = declaration.getAnnotation(Default.class);
+    Default defaultValue = declaration.getAnnotation(Default.class);
     if (declaration.isAnnotationPresent(JsonInclude.class)) {
       return new Field(name, shape.orNull(), Optional.empty());
-    } else if (byDefault != null && responses.isPresent()) {
-      JsonNode value = Types.parse("{\"value\":%s}".formatted(byDefault.value())).path("value");
+    } else if (defaultValue != null && responses.isPresent()) {
+      JsonNode value = Types.parse("{\"value\":%s}".formatted(defaultValue.value())).path("value");
       shape.schema().set("default", value);
       InputPath at = InputPath.parameter(name, new ArrayList<>());
       return new Field(name, shape, Optional.of(shape.reader().read(value, at)));
@@ -234,20 +251,20 @@ final class Shapes {
     }
     constructor.setAccessible(true);
     return (value, at) -> {
-      int before = at.errors().size();
+      int errorsBefore = at.errors().size();
       Object[] values = new Object[fields.size()];
       for (int i = 0; i < values.length; i++) {
         Field field = fields.get(i);
         values[i] = field.read(value.path(field.name()), at.field(field.name()));
       }
-      if (at.errors().size() > before) {
+      if (at.errors().size() > errorsBefore) {
         return null;
       }
       try {
         return constructor.newInstance(values);
       } catch (ReflectiveOperationException e) {
-        if (e.getCause() instanceof InvalidFieldException wrong) {
-          return at.field(wrong.field()).reject(wrong.getMessage());
+        if (e.getCause() instanceof InvalidFieldException invalid) {
+          return at.field(invalid.field()).reject(invalid.getMessage());
         }
         throw new IllegalStateException(e);
       }

@@ -3,6 +3,6 @@ package io.vantage.server.api.schema;
 /**
  * A response with an entity tag.
  *
- * @param tag value of the header ETag
+ * @param tag the value of the {@code ETag} header
  */
 public record Tagged<T>(String tag, T value) {}

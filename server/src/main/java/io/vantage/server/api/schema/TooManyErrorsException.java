@@ -2,11 +2,11 @@ package io.vantage.server.api.schema;
 
 import java.util.List;
 
-/** Ends the reading of a request that has so many invalid parts that more would help nobody. */
+/** Thrown to stop the validation of a request after {@value #MAX_ERRORS} errors. */
 public final class TooManyErrorsException extends IllegalArgumentException {
   static final int MAX_ERRORS = 1000;
 
-  /** The first errors. */
+  /** The errors that were found before the validation stopped. */
   public final transient List<FieldError> errors;
 
   TooManyErrorsException(List<FieldError> errors) {

@@ -33,8 +33,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Declares the JSON forms of types, once for requests, responses and the OpenAPI document. Basic
- * types, records and lists need no declaration. Declare all others before the first use.
+ * A registry of the JSON forms of types. One declaration serves requests, responses and the OpenAPI
+ * document. Basic types, records and lists need no declaration. Declare all other types before the
+ * registry is first used.
  */
 public final class Types {
   private static final Supplier<JsonMapper> PLAIN = Suppliers.memoize(JsonMapper::new);
@@ -61,7 +62,7 @@ public final class Types {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the type of a value in words, for an error message. */
+  /** Returns the JSON type of a value for an error message, for example "a list". */
   public static String kind(JsonNode value) {
     return switch (value.getNodeType()) {
       case OBJECT -> "an object";
@@ -96,10 +97,11 @@ public final class Types {
   }
 
   /**
-   * Declares a type with a JSON form of its own.
+   * Declares a type with a custom JSON form.
    *
-   * @param writer returns what to write instead of a value
-   * @param parser throws {@link IllegalArgumentException} with the message for the client
+   * @param writer converts a value to the object that is serialized in its place
+   * @param parser reports invalid input with an {@link IllegalArgumentException}, whose message is
+   *     sent to the client
    */
   public <T> Types custom(
       Class<T> type, String schema, Function<T, ?> writer, Function<JsonNode, T> parser) {
@@ -139,7 +141,7 @@ public final class Types {
     };
   }
 
-  /** Returns the constant of an enum, whether it is written as a word or with its Java name. */
+  /** Returns the enum constant with this JSON name or Java name. */
   private static Object constant(Class<?> type, String text) {
     return Stream.of((Enum<?>[]) type.getEnumConstants())
         .filter(constant -> constant.name().equalsIgnoreCase(text.replace('-', '_')))
@@ -153,8 +155,9 @@ public final class Types {
   }
 
   /**
-   * Returns a function that reads and checks JSON like the body of a request. It adds every error
-   * to the list, which must be empty at first, and returns a value only if there is none.
+   * Returns a function that parses and validates JSON in the same way as a request body. The
+   * function adds every error to the list, which must be empty at first. It returns a value only if
+   * there are no errors.
    */
   public <T> BiFunction<JsonNode, List<FieldError>, Optional<T>> reader(Class<T> type) {
     Shape shape = new Shapes(this, new HashMap<>(), Optional.empty()).forRequests().of(type);

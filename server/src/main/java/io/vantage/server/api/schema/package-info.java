@@ -1,10 +1,10 @@
 /**
- * Operations of an HTTP API. Each is one method with a {@link io.vantage.server.api.schema.Route};
- * its parameters and records define what is read, how it is checked, and the OpenAPI 3.1 document.
- * Independent of the HTTP server.
+ * Declares the operations of an HTTP API, independently of the HTTP server. Each operation is a
+ * method with a {@link io.vantage.server.api.schema.Route}. Its parameters and records define how
+ * requests are parsed and validated, and what the OpenAPI 3.1 document says.
  *
- * <p>This is not left to a schema generator and a validator because reading and checking would then
- * be separate steps with messages of their own: here, one pass finds all errors of a request and
- * names for each the field, the rule and the nearest valid name.
+ * <p>We do not use a schema generator and a validation library, because parsing and validation
+ * would then be separate steps with different error messages. Here, one pass finds all errors of a
+ * request. Each error names the field, the violated rule and the most similar valid name.
  */
 package io.vantage.server.api.schema;

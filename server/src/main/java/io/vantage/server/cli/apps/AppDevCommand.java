@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Keeps the cluster running the app as its sources are now. */
+/** Rebuilds an app and installs it in the cluster whenever its sources change. */
 @Command(
     name = "dev",
     description = {
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  vantage app dev my-app")
 final class AppDevCommand extends LocalCommand {
-  private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   @Mixin private AppChange change;
 
@@ -35,11 +35,11 @@ final class AppDevCommand extends LocalCommand {
       description = "The project, as made by 'vantage app new' (default: the current directory).")
   private Path directory = Path.of(".");
 
-  /** The jar that is built, but has not reached a replica yet. */
+  /** The jar that has been built, but not uploaded yet. */
   private Optional<Path> pending = Optional.empty();
 
   private Optional<AppLogPrinter> log = Optional.empty();
-  private String complaint = "";
+  private String lastError = "";
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -50,15 +50,16 @@ final class AppDevCommand extends LocalCommand {
     }
     MavenProject project = new MavenProject(directory);
     Optional<List<String>> built = Optional.empty();
-    List<String> seen = project.fingerprint();
+    List<String> previous = project.fingerprint();
     while (true) {
-      List<String> now = project.fingerprint();
-      if (now.equals(seen) && !built.equals(Optional.of(now))) { // the editor has saved all
-        built = Optional.of(now);
+      List<String> current = project.fingerprint();
+      // Build only when two polls see the same files, so that the editor has finished saving.
+      if (current.equals(previous) && !built.equals(Optional.of(current))) {
+        built = Optional.of(current);
         build(project);
       }
-      seen = now;
-      Thread.sleep((talkToCluster() ? AppLogPrinter.POLL_INTERVAL : RETRY).toMillis());
+      previous = current;
+      Thread.sleep((syncWithCluster() ? AppLogPrinter.POLL_INTERVAL : RETRY_INTERVAL).toMillis());
     }
   }
 
@@ -68,22 +69,26 @@ final class AppDevCommand extends LocalCommand {
     try {
       pending = Optional.of(project.build(err()::println));
     } catch (CliException e) {
-      watchOn(e.getMessage());
+      printOutcome(e.getMessage());
     }
   }
 
-  /** Follows the log and installs what is built. Returns false if that must be tried again. */
-  private boolean talkToCluster() {
+  /**
+   * Prints new log lines and installs the pending jar. Returns false if this failed and must be
+   * retried.
+   */
+  private boolean syncWithCluster() {
     try {
-      printLog(); // first, because a start clears it
+      // Print the log first, because starting the new version clears it.
+      printLog();
       pending.ifPresent(this::install);
       pending = Optional.empty();
-      complaint = "";
+      lastError = "";
       return true;
     } catch (ApiException e) {
-      if (!complaint.equals(e.getMessage())) {
-        complaint = e.getMessage();
-        err().println(complaint + "; trying again");
+      if (!lastError.equals(e.getMessage())) {
+        lastError = e.getMessage();
+        err().println(lastError + "; trying again");
       }
       return false;
     }
@@ -93,7 +98,8 @@ final class AppDevCommand extends LocalCommand {
     try {
       log.ifPresent(AppLogPrinter::printNew);
     } catch (ApiException e) {
-      if (e.status() != ApiException.NOT_FOUND) { // else it was removed, or this is a new cluster
+      // NOT_FOUND is expected if the app was removed, or if this is a new cluster.
+      if (e.status() != ApiException.NOT_FOUND) {
         throw e;
       }
     }
@@ -102,12 +108,12 @@ final class AppDevCommand extends LocalCommand {
   private void install(Path jar) {
     String outcome;
     try {
-      InstallResponse sent = change.upload(jar);
-      String app = sent.name();
+      InstallResponse response = change.upload(jar);
+      String app = response.name();
       if (log.filter(each -> each.app().equals(app)).isEmpty()) {
         log = Optional.of(new AppLogPrinter(change, app));
       }
-      outcome = change.awaitInstalled(sent).text();
+      outcome = change.awaitInstalled(response).text();
     } catch (ApiException | CliException e) {
       CliException error = CliException.from(e).orElseThrow();
       if (error.exitCode() == ExitCode.UNREACHABLE) {
@@ -116,10 +122,10 @@ final class AppDevCommand extends LocalCommand {
       outcome = error.messageFor(spec);
     }
     printLog();
-    watchOn(outcome);
+    printOutcome(outcome);
   }
 
-  private void watchOn(String outcome) {
+  private void printOutcome(String outcome) {
     err().println(outcome);
     err().println("watching for changes; Ctrl-C ends");
   }

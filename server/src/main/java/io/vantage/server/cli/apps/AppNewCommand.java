@@ -100,7 +100,10 @@ final class AppNewCommand extends LocalCommand {
         "@ASSERTJ@", Version.of("assertj"));
   }
 
-  /** Names the Maven repository of an installation; the sources publish to the local one. */
+  /**
+   * Returns the POM section that points to the Maven repository of this Vantage installation. It is
+   * empty for a source checkout, which publishes to the local Maven repository.
+   */
   private static String repository() {
     Path shipped = Path.of(System.getProperty("vantage.home", ""), "repository");
     if (!Files.isDirectory(shipped)) {

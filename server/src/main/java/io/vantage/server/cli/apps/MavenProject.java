@@ -17,45 +17,47 @@ import java.util.stream.Stream;
 
 /** The Maven project of an app. */
 record MavenProject(Path directory) {
-  private static final int BUILD_MINUTES = 10;
+  private static final int BUILD_TIMEOUT_MINUTES = 10;
 
-  /** Files of editors: hidden ones, backups and automatic saves. */
-  private static final String SCRATCH = "[.#].*|.*~";
+  /** Matches the temporary files of editors: hidden files, backups and autosave files. */
+  private static final String EDITOR_FILES = "[.#].*|.*~";
 
-  /** Returns a value that changes whenever a file changes that goes into the jar. */
+  /** Returns a value that changes whenever a source file of the jar changes. */
   List<String> fingerprint() {
     Path sources = directory.resolve("src/main");
     try (Stream<Path> files = Files.walk(sources, FileVisitOption.FOLLOW_LINKS)) {
       return Stream.concat(Stream.of(directory.resolve("pom.xml")), files)
           .map(Path::toFile)
-          .filter(file -> file.isFile() && !file.getName().matches(SCRATCH))
+          .filter(file -> file.isFile() && !file.getName().matches(EDITOR_FILES))
           .map(file -> file + " " + file.length() + " " + file.lastModified())
           .sorted()
           .toList();
     } catch (IOException | UncheckedIOException e) {
-      return List.of(); // files are being moved
+      // Files are being moved. The next call will see the result.
+      return List.of();
     }
   }
 
   /**
-   * Builds the jar without tests, by the project's Maven wrapper if it has one.
+   * Builds the jar without running tests. It uses the project's Maven wrapper if there is one.
    *
-   * @param errors gets the lines of Maven that say why the build has failed
-   * @throws CliException if it has
+   * @param errors receives the lines of Maven's output that explain a failure
+   * @throws CliException if the build fails
    */
   Path build(Consumer<String> errors) throws IOException, InterruptedException {
     Path log = Files.createTempFile("vantage-build-", ".log");
     try {
       Process maven = start(log);
       try {
-        if (!maven.waitFor(BUILD_MINUTES, TimeUnit.MINUTES)) {
-          throw CliException.failed("Maven did not finish within %d minutes", BUILD_MINUTES);
+        if (!maven.waitFor(BUILD_TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+          throw CliException.failed(
+              "Maven did not finish within %d minutes", BUILD_TIMEOUT_MINUTES);
         }
       } finally {
         maven.destroy();
       }
       if (maven.exitValue() != 0) {
-        reasons(new String(Files.readAllBytes(log), StandardCharsets.UTF_8)).forEach(errors);
+        errorLines(new String(Files.readAllBytes(log), StandardCharsets.UTF_8)).forEach(errors);
         throw CliException.failed("the build has failed");
       }
       return newestJar();
@@ -81,7 +83,8 @@ record MavenProject(Path directory) {
     environment.putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1"); // starts faster
     String java = environment.getOrDefault("JAVA_HOME", "");
     if (!java.isEmpty() && !Files.exists(Path.of(java, "bin/javac"))) {
-      // The launcher has put a runtime first, which cannot compile.
+      // The launcher has selected a Java runtime without a compiler, so let Maven find the system's
+      // JDK.
       environment.remove("JAVA_HOME");
       environment.computeIfPresent("PATH", (key, path) -> path.replace(java + "/bin:", ""));
     }
@@ -93,8 +96,11 @@ record MavenProject(Path directory) {
     }
   }
 
-  /** Leaves out Maven's repetition of compiler errors, and its advice on how to use Maven. */
-  private static List<String> reasons(String output) {
+  /**
+   * Extracts the errors from Maven's output. It drops Maven's second copy of compiler errors, and
+   * its general advice.
+   */
+  private static List<String> errorLines(String output) {
     String text = output.replaceAll("\\e\\[[0-9;]*m", "");
     String end = text.contains("COMPILATION ERROR") ? "Failed to execute goal" : "To see the full";
     return text.lines()

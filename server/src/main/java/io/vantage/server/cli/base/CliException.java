@@ -17,12 +17,14 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Ends a command with an {@link ExitCode} and a one-line message on standard error. */
 public final class CliException extends RuntimeException {
-  /** Options with other names than the fields that they set. */
+  /** Maps request fields to their options, where the names differ. */
   private static final Map<String, String> OPTIONS =
       Map.of("a", "--hosts", "b", "--hosts", "ingress", "--from", "egress", "--to");
 
-  /** What a field's name may have after that of its option: a plural, or the option's unit. */
-  private static final String ENDING = "(e?s|-mbps|-millis|-seconds)?";
+  /**
+   * Matches the suffixes that a field may add to the name of its option: a plural ending or a unit.
+   */
+  private static final String FIELD_SUFFIX = "(e?s|-mbps|-millis|-seconds)?";
 
   private final int exitCode;
   private final transient List<FieldError> errors;
@@ -44,7 +46,10 @@ public final class CliException extends RuntimeException {
     this.errors = List.copyOf(errors);
   }
 
-  /** Returns the error for a failed request or an invalid field, and nothing for other failures. */
+  /**
+   * Converts a failed request or an invalid field to a command error. The result is empty for other
+   * exceptions.
+   */
   public static Optional<CliException> from(Exception e) {
     if (e instanceof ApiException failed) {
       int exitCode = ExitCode.ofStatus(failed.status());
@@ -57,7 +62,7 @@ public final class CliException extends RuntimeException {
           new CliException(
               ExitCode.USAGE, List.of(new FieldError(invalid.field(), invalid.getMessage()))));
     }
-    return e instanceof CliException own ? Optional.of(own) : Optional.empty();
+    return e instanceof CliException cliException ? Optional.of(cliException) : Optional.empty();
   }
 
   /** Returns the error for options that lead to an invalid configuration. */
@@ -73,20 +78,23 @@ public final class CliException extends RuntimeException {
     return new CliException(ExitCode.FAILED, message.formatted(arguments));
   }
 
-  /** Returns the error for an invalid option or argument; nothing has been done. */
+  /** Returns the error for an invalid option or argument. The command has not changed anything. */
   @FormatMethod
   public static CliException usage(String message, Object... arguments) {
     return new CliException(ExitCode.USAGE, message.formatted(arguments));
   }
 
-  /** Returns the message, with the command's options instead of the fields that they set. */
+  /** Returns the message, with the names of request fields replaced by the command's options. */
   public String messageFor(CommandSpec command) {
     return errors.isEmpty()
         ? String.valueOf(getMessage())
         : text(errors, name -> option(name, command));
   }
 
-  /** Leaves out the name of a request's body, which nobody at a command line knows of. */
+  /**
+   * Formats errors as one line. The field name "body" is omitted, because it means nothing on the
+   * command line.
+   */
   private static String text(List<FieldError> errors, UnaryOperator<String> naming) {
     return errors.stream()
         .map(
@@ -99,11 +107,11 @@ public final class CliException extends RuntimeException {
 
   private static String option(String name, CommandSpec command) {
     String field = name.replaceFirst("^vantage\\.", "").replaceFirst("[.\\[].*", "");
-    String hyphened = field.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
-    String wanted = OPTIONS.getOrDefault(field, "--" + hyphened);
+    String hyphenated = field.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+    String expected = OPTIONS.getOrDefault(field, "--" + hyphenated);
     return command.options().stream()
         .map(OptionSpec::longestName)
-        .filter(option -> wanted.matches(Pattern.quote(option) + ENDING))
+        .filter(option -> expected.matches(Pattern.quote(option) + FIELD_SUFFIX))
         .findFirst()
         .orElse(name);
   }

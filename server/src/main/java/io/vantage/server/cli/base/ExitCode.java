@@ -1,25 +1,27 @@
 package io.vantage.server.cli.base;
 
-/** Exit codes, the same for all commands. */
+/** The exit codes, which are the same for all commands. */
 public final class ExitCode {
   public static final int OK = 0;
 
   /** The command was valid but failed. */
   public static final int FAILED = 1;
 
-  /** Invalid options, arguments or configuration; nothing was done. */
+  /** The options, arguments or configuration are invalid. Nothing was changed. */
   public static final int USAGE = 2;
 
-  /** No such switch, replica, partition or other object. */
+  /** The switch, replica, partition or other object does not exist. */
   public static final int NOT_FOUND = 3;
 
   /** No replica answered. */
   public static final int UNREACHABLE = 4;
 
-  /** Not done by the deadline; the change may still happen. */
+  /** The command timed out. The change may still take effect. */
   public static final int TIMEOUT = 5;
 
-  /** The token is missing or does not allow it, or the replica cannot be trusted. */
+  /**
+   * The token is missing or lacks the required role, or the replica's certificate is not trusted.
+   */
   public static final int REFUSED = 6;
 
   private ExitCode() {}

@@ -9,11 +9,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command with work of its own, which prints what comes of it and returns its exit code. */
+/**
+ * The base class of commands that do more than call the REST API, such as writing files or starting
+ * processes. A command prints its own output and returns its exit code.
+ */
 public abstract class LocalCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec;
 
-  /** Returns standard output, which each line flushes. */
+  /** Returns standard output. It is flushed after each line. */
   protected final PrintWriter out() {
     return spec.commandLine().getOut();
   }
@@ -23,10 +26,11 @@ public abstract class LocalCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns what is read from options; one that breaks a rule is wrong usage.
+   * Computes a value from the options, and reports invalid options as a usage error.
    *
-   * @param reader throws {@link IllegalArgumentException} with the option and the rule, or {@link
-   *     BadConfigurationException} if the options lead to an invalid configuration
+   * @param reader throws an {@link IllegalArgumentException} that names the option and the violated
+   *     rule, or a {@link BadConfigurationException} if the options lead to an invalid
+   *     configuration
    */
   protected final <T> T checked(Supplier<T> reader) {
     try {
@@ -42,7 +46,7 @@ public abstract class LocalCommand implements Callable<Integer> {
     return typed(spec);
   }
 
-  /** Returns a command as it was given, so that it can be typed again. */
+  /** Returns the command line as the user typed it, quoted for a shell. */
   public static String typed(CommandSpec command) {
     return command.commandLine().getParseResult().originalArgs().stream()
         .map(

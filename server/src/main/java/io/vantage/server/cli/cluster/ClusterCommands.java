@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs replicas on this machine. */
+/** The {@code vantage cluster} commands, which start, stop and check a cluster. */
 @Command(
     name = "cluster",
     description = {
@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       UpgradeCommands.class
     })
 public final class ClusterCommands {
-  private static final int VERIFY_SECONDS = 100;
+  private static final int VERIFY_TIMEOUT_SECONDS = 100;
 
   @Command(
       description = {
@@ -58,13 +58,13 @@ public final class ClusterCommands {
       footer = "  vantage cluster verify")
   static int verify(@Mixin ApiOptions api) {
     List<ComparisonResponse> comparisons =
-        api.of(PartitionApi.class, VERIFY_SECONDS).compareStates();
+        api.of(PartitionApi.class, VERIFY_TIMEOUT_SECONDS).compareStates();
     List<String> lines = new ArrayList<>();
-    boolean sound = true;
+    boolean consistent = true;
     for (ComparisonResponse each : comparisons) {
       long hashes = each.replicas().stream().filter(replica -> replica.hash().isPresent()).count();
       boolean compared = hashes > 1 || each.replicas().size() == 1;
-      sound &= compared && each.equal();
+      consistent &= compared && each.equal();
       lines.add(
           "%s at %d: %s; %s"
               .formatted(
@@ -76,7 +76,7 @@ public final class ClusterCommands {
                       .collect(joining(", "))));
     }
     api.print(ApiOptions.asListResponse("comparisons", comparisons), String.join("\n", lines));
-    return sound ? ExitCode.OK : ExitCode.FAILED;
+    return consistent ? ExitCode.OK : ExitCode.FAILED;
   }
 
   @Command(
@@ -110,7 +110,7 @@ public final class ClusterCommands {
         });
   }
 
-  /** Returns a request on one line, without characters that would control the terminal. */
+  /** Formats a request on one line, without control characters that could affect the terminal. */
   private static String request(AuditEntry entry) {
     String text =
         entry.method() + " " + entry.path() + entry.body().map(body -> " " + body).orElse("");
@@ -192,14 +192,15 @@ public final class ClusterCommands {
       }
       List<RunningReplica> foreignReplicas = directory.foreignReplicas(cluster);
       if (cluster.replicas().isEmpty()
-          && directory.answering().stream().noneMatch(replica -> replica.isOf(cluster))) {
+          && directory.runningReplicas().stream().noneMatch(replica -> replica.isOf(cluster))) {
         cluster.clearCurrent();
-        out().println("no cluster in " + cluster.directory()); // and write nothing there
+        // Return before taking the lock, which would create the directory.
+        out().println("no cluster in " + cluster.directory());
         return ExitCode.OK;
       }
       cluster.exclusively(() -> stop(cluster, clean && foreignReplicas.isEmpty()));
       if (!foreignReplicas.isEmpty()) {
-        throw foreignReplicas.get(0).notOurs();
+        throw foreignReplicas.get(0).notManagedError();
       }
       return ExitCode.OK;
     }
@@ -207,14 +208,15 @@ public final class ClusterCommands {
     private int stop(LocalCluster cluster, boolean delete) throws IOException {
       PrintWriter out = out();
       List<LocalReplica> running = new ArrayList<>(cluster.running());
-      running.addAll(withoutFiles(cluster));
+      running.addAll(orphanedReplicas(cluster));
       if (running.isEmpty()) {
         out.println("no replica is running in " + cluster.directory());
       }
       running.forEach(replica -> replica.process().ifPresent(ProcessHandle::destroy));
       for (LocalReplica replica : running) {
-        boolean orderly = replica.stop(STOP_TIMEOUT);
-        out.println(replica.id() + (orderly ? " stopped" : " killed: it did not stop in time"));
+        boolean stoppedCleanly = replica.stop(STOP_TIMEOUT);
+        out.println(
+            replica.id() + (stoppedCleanly ? " stopped" : " killed: it did not stop in time"));
       }
       if (delete) {
         cluster.clean();
@@ -223,14 +225,15 @@ public final class ClusterCommands {
       return ExitCode.OK;
     }
 
-    /** Returns the replicas that run although somebody has deleted their files. */
-    private List<LocalReplica> withoutFiles(LocalCluster cluster) throws IOException {
+    /** Returns the replicas that are still running although their files have been deleted. */
+    private List<LocalReplica> orphanedReplicas(LocalCluster cluster) throws IOException {
       List<LocalReplica> found = new ArrayList<>();
-      for (RunningReplica running : directory.answering()) {
+      for (RunningReplica running : directory.runningReplicas()) {
         Optional<LocalReplica> replica =
             cluster.replicaWith(running.data()).filter(each -> !Files.exists(each.configFile()));
         Optional<ProcessHandle> process = ProcessHandle.of(running.process());
-        // In a container, the process may have another number.
+        // Check the command line too, because a replica in a container reports a PID that may
+        // belong to another process here.
         if (replica.isPresent()
             && process.isPresent()
             && PortUserFinder.command(process.get())

@@ -91,17 +91,17 @@ final class ClusterStartCommand extends LocalCommand {
       paramLabel = "PID",
       hidden = true,
       description = "Process that stops the replicas when it ends; 'stop' leaves that to it.")
-  private Optional<Long> user = Optional.empty();
+  private Optional<Long> ownerPid = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
     LocalClusterPlan plan = checked(this::plan);
     LocalCluster cluster = directory.toStart();
     RunningReplica.requireNone(
-        directory.answering().stream().filter(replica -> !replica.isOf(cluster)).toList());
+        directory.runningReplicas().stream().filter(replica -> !replica.isOf(cluster)).toList());
     List<LocalReplica> started = new CopyOnWriteArrayList<>();
-    Thread undo = new Thread(() -> started.forEach(LocalReplica::kill), "undo-start");
-    Runtime.getRuntime().addShutdownHook(undo);
+    Thread killStarted = new Thread(() -> started.forEach(LocalReplica::kill), "undo-start");
+    Runtime.getRuntime().addShutdownHook(killStarted);
     try {
       cluster.exclusively(() -> launch(cluster, plan, started));
       awaitReady(started, timeoutSeconds, out());
@@ -144,18 +144,18 @@ final class ClusterStartCommand extends LocalCommand {
 
   private int launch(LocalCluster cluster, LocalClusterPlan plan, List<LocalReplica> started)
       throws IOException {
-    boolean crashed = hasCrashed(cluster);
-    boolean needsRelay = crashed ? cluster.isOverWan() : overWan;
+    boolean resume = shouldResume(cluster);
+    boolean needsRelay = resume ? cluster.isOverWan() : overWan;
     if (needsRelay && !isWanEmulatorRunning()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
           "the emulated network for --over-wan is not running; start it with 'vantage wan run'");
     }
-    for (LocalReplica replica : crashed ? cluster.stopped() : setUp(cluster, plan)) {
+    for (LocalReplica replica : resume ? cluster.stopped() : setUp(cluster, plan)) {
       replica.start(ReplicaProcess.command(replica));
       started.add(replica);
     }
-    Optional<ProcessHandle> owner = user.flatMap(ProcessHandle::of);
+    Optional<ProcessHandle> owner = ownerPid.flatMap(ProcessHandle::of);
     if (owner.isPresent()) {
       cluster.setOwner(owner.get());
     }
@@ -163,10 +163,11 @@ final class ClusterStartCommand extends LocalCommand {
   }
 
   /**
-   * Returns whether replicas have ended without being stopped, or members have changed, and no
-   * option asks for a new start.
+   * Returns whether to restart the stopped replicas with their existing configuration. That is the
+   * case if replicas have crashed or the members have changed, and no option asks for a new
+   * configuration.
    */
-  private boolean hasCrashed(LocalCluster cluster) throws IOException {
+  private boolean shouldResume(LocalCluster cluster) throws IOException {
     return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "restore", "over-wan")
             .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
         && !cluster.stopped().isEmpty()
@@ -211,7 +212,7 @@ final class ClusterStartCommand extends LocalCommand {
     return cluster.setUp(plan);
   }
 
-  /** Waits until all replicas report that they are ready, and prints each one that is. */
+  /** Waits until all replicas are ready, and prints a line for each one as it becomes ready. */
   static void awaitReady(List<LocalReplica> replicas, int seconds, PrintWriter out)
       throws InterruptedException {
     long start = System.nanoTime();

@@ -65,7 +65,7 @@ final class ClusterStatusCommand implements Runnable {
   }
 
   private List<Row> rows(LocalCluster cluster) {
-    List<RunningReplica> others = new ArrayList<>(directory.answering());
+    List<RunningReplica> others = new ArrayList<>(directory.runningReplicas());
     if (directory.isGiven()) {
       others.removeIf(replica -> !replica.isOf(cluster));
     }

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The option that selects the cluster of a command. The default is the cluster that runs on this
- * machine, else the one that this user last started and has not stopped, else the one in the
- * default directory.
+ * The {@code --dir} option, which selects the cluster of a command. Without the option, the command
+ * uses the cluster that is running on this machine. If none is running, it uses the cluster that
+ * this user last started and has not stopped, or else the default directory.
  */
 final class DirectoryOption {
   @Spec(Spec.Target.MIXEE)
@@ -33,21 +33,23 @@ final class DirectoryOption {
               + " started and not stopped, else ~/.vantage/cluster).")
   private Path directory;
 
-  private List<RunningReplica> answering;
+  private List<RunningReplica> runningReplicas;
 
   PrintWriter out() {
     return spec.commandLine().getOut();
   }
 
-  /** Returns the replicas that ran on this machine when this was first called. */
-  List<RunningReplica> answering() {
-    if (answering == null) {
-      answering = RunningReplica.here();
+  /**
+   * Returns the replicas that are running on this machine. The result of the first call is cached.
+   */
+  List<RunningReplica> runningReplicas() {
+    if (runningReplicas == null) {
+      runningReplicas = RunningReplica.here();
     }
-    return answering;
+    return runningReplicas;
   }
 
-  /** Returns whether the command line names the cluster. */
+  /** Returns whether the user has passed {@code --dir}. */
   boolean isGiven() {
     return directory != null;
   }
@@ -56,7 +58,7 @@ final class DirectoryOption {
   LocalCluster cluster() {
     return Optional.ofNullable(directory)
         .map(LocalCluster::new)
-        .or(() -> answering().stream().findFirst().flatMap(RunningReplica::cluster))
+        .or(() -> runningReplicas().stream().findFirst().flatMap(RunningReplica::cluster))
         .or(LocalCluster::current)
         .orElseGet(() -> new LocalCluster(LocalCluster.defaultDirectory()));
   }
@@ -64,18 +66,21 @@ final class DirectoryOption {
   /**
    * Returns the cluster for a command that changes it.
    *
-   * @throws CliException if it belongs to another user, or was not started by 'vantage cluster'
+   * @throws CliException if the cluster belongs to another user, or was not started by 'vantage
+   *     cluster'
    */
   LocalCluster toChange() {
     LocalCluster cluster = cluster();
-    if (!isGiven() && !answering().isEmpty() && answering().get(0).cluster().isEmpty()) {
-      throw answering().get(0).notOurs();
+    if (!isGiven()
+        && !runningReplicas().isEmpty()
+        && runningReplicas().get(0).cluster().isEmpty()) {
+      throw runningReplicas().get(0).notManagedError();
     }
-    LocalCluster.owner(cluster.directory()).ifPresent(owner -> requireRights(cluster, owner));
+    LocalCluster.owner(cluster.directory()).ifPresent(owner -> requirePermission(cluster, owner));
     return cluster;
   }
 
-  private void requireRights(LocalCluster cluster, String owner) {
+  private void requirePermission(LocalCluster cluster, String owner) {
     String typed = LocalCommand.typed(spec);
     boolean isOurs =
         owner.equals(System.getProperty("user.name")) || owner.equals(System.getenv("SUDO_USER"));
@@ -92,8 +97,8 @@ final class DirectoryOption {
   /**
    * Returns the cluster for a command that starts its replicas.
    *
-   * @throws CliException as {@link #toChange} does, or if root would start replicas of another
-   *     user, who could neither change nor delete the files that they write
+   * @throws CliException in the same cases as {@link #toChange}, or if root would start the
+   *     replicas of another user. That user could then neither change nor delete their files.
    */
   LocalCluster toStart() {
     LocalCluster cluster = toChange();
@@ -114,7 +119,7 @@ final class DirectoryOption {
   /**
    * Returns a replica for a command that changes it.
    *
-   * @throws CliException if there is none with this name; the message lists the existing ones
+   * @throws CliException if no replica has this name. The message lists the existing replicas.
    */
   LocalReplica replica(LocalCluster cluster, String id) {
     Map<String, LocalReplica> all = Maps.uniqueIndex(cluster.replicas(), LocalReplica::id);
@@ -129,7 +134,7 @@ final class DirectoryOption {
     LocalReplica replica = all.get(id);
     for (RunningReplica each : foreignReplicas(cluster)) {
       if (each.data().equals(replica.data())) {
-        throw each.notOurs();
+        throw each.notManagedError();
       }
     }
     return replica;
@@ -137,7 +142,7 @@ final class DirectoryOption {
 
   /** Returns replicas of the cluster that run but were not started by 'vantage cluster'. */
   List<RunningReplica> foreignReplicas(LocalCluster cluster) {
-    return answering().stream()
+    return runningReplicas().stream()
         .filter(each -> cluster.stopped().stream().anyMatch(r -> r.data().equals(each.data())))
         .toList();
   }

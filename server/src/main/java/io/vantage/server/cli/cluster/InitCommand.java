@@ -42,8 +42,9 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  vantage cluster init r1=192.0.2.1 r2=192.0.2.2 r3=192.0.2.3")
 public final class InitCommand extends LocalCommand {
-  /** HOST or HOST:PORT, with an IPv6 address in brackets. */
-  private static final Pattern PLACE = Pattern.compile("(\\[.+]|[A-Za-z0-9.-]+)(?::([0-9]{1,9}))?");
+  /** Matches HOST or HOST:PORT. An IPv6 address must be in brackets. */
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(\\[.+]|[A-Za-z0-9.-]+)(?::([0-9]{1,9}))?");
 
   @Parameters(
       arity = "1..*",
@@ -51,7 +52,7 @@ public final class InitCommand extends LocalCommand {
       description =
           "Name of each replica, and the address or host name where the others reach it (default"
               + " port: 5679).")
-  private List<String> words;
+  private List<String> arguments;
 
   @Option(
       names = "--dir",
@@ -104,13 +105,14 @@ public final class InitCommand extends LocalCommand {
     files().createToken();
     for (Replica member : members) {
       authority.issueToReplica(member.id().name(), List.of(member.host()), Authority.DAYS);
-      Files.writeString(file(member), text(member, members), StandardOpenOption.CREATE_NEW);
+      Files.writeString(
+          file(member), configurationText(member, members), StandardOpenOption.CREATE_NEW);
       if (remoteApi) {
-        remember(member.host());
+        linkCredentials(member.host());
       }
     }
     if (json) {
-      out().println(ApiOptions.toJson(members.stream().map(this::written).toList()));
+      out().println(ApiOptions.toJson(members.stream().map(this::replicaFiles).toList()));
     } else {
       members.forEach(member -> out().println(file(member) + "  for " + member.host()));
       out()
@@ -136,8 +138,11 @@ public final class InitCommand extends LocalCommand {
     return new Credentials(directory);
   }
 
-  /** Lets this user's commands find the authority and the token for a host. */
-  private void remember(String host) {
+  /**
+   * Links the directory into {@code ~/.vantage/hosts}, so that this user's commands find the CA
+   * certificate and the token for a host.
+   */
+  private void linkCredentials(String host) {
     Path link = LocalCluster.credentialsFor(host);
     try {
       Files.createDirectories(link.getParent());
@@ -155,11 +160,11 @@ public final class InitCommand extends LocalCommand {
   private List<Replica> members() {
     List<Replica> members = new ArrayList<>();
     Set<String> seen = new HashSet<>();
-    for (String word : words) {
+    for (String argument : arguments) {
       try {
-        Replica member = member(word);
+        Replica member = member(argument);
         checkArgument(
-            !isOfOneMachine(member.host()),
+            !isLocalOnly(member.host()),
             "other machines cannot reach this address; 'vantage cluster start' runs all replicas on one"
                 + " machine");
         checkArgument(seen.add(member.id().name()), "two replicas are named %s", member.id());
@@ -167,38 +172,45 @@ public final class InitCommand extends LocalCommand {
             seen.add(member.host() + " " + member.port()), "another replica has this address");
         members.add(member);
       } catch (IllegalArgumentException e) {
-        throw CliException.usage("%s: %s", word, e.getMessage());
+        throw CliException.usage("%s: %s", argument, e.getMessage());
       }
     }
     return members;
   }
 
-  /** Reads NAME=HOST[:PORT]; throws {@link CliException} with the rule that it breaks. */
-  public static Replica parse(String word) {
+  /**
+   * Parses NAME=HOST[:PORT].
+   *
+   * @throws CliException if the argument is invalid
+   */
+  public static Replica parse(String argument) {
     try {
-      return member(word);
+      return member(argument);
     } catch (IllegalArgumentException e) {
-      throw CliException.usage("%s: %s", word, e.getMessage());
+      throw CliException.usage("%s: %s", argument, e.getMessage());
     }
   }
 
-  private static Replica member(String word) {
-    int equals = word.indexOf('=');
+  private static Replica member(String argument) {
+    int equals = argument.indexOf('=');
     checkArgument(equals >= 0, "must be NAME=HOST, for example r1=192.0.2.1");
-    Matcher place = PLACE.matcher(word.substring(equals + 1));
-    String host = place.matches() ? place.group(1).replaceAll("[\\[\\]]", "") : "";
+    Matcher hostAndPort = HOST_AND_PORT.matcher(argument.substring(equals + 1));
+    String host = hostAndPort.matches() ? hostAndPort.group(1).replaceAll("[\\[\\]]", "") : "";
     checkArgument(
         InetAddresses.isInetAddress(host) || InternetDomainName.isValid(host),
         "HOST must be an IP address or a host name, for example 192.0.2.1, [2001:db8::1] or"
             + " c1.example.org");
     checkArgument(
-        !word.startsWith(Credentials.AUTHORITY + "="),
+        !argument.startsWith(Credentials.AUTHORITY + "="),
         "this name is that of the authority's files");
-    int port = place.group(2) == null ? LocalReplica.RAFT_PORT : Integer.parseInt(place.group(2));
-    return new Replica(new ReplicaId(word.substring(0, equals)), host, port);
+    int port =
+        hostAndPort.group(2) == null
+            ? LocalReplica.RAFT_PORT
+            : Integer.parseInt(hostAndPort.group(2));
+    return new Replica(new ReplicaId(argument.substring(0, equals)), host, port);
   }
 
-  private static boolean isOfOneMachine(String host) {
+  private static boolean isLocalOnly(String host) {
     if (!InetAddresses.isInetAddress(host)) {
       return host.equals("localhost");
     }
@@ -206,11 +218,11 @@ public final class InitCommand extends LocalCommand {
     return address.isLoopbackAddress() || address.isAnyLocalAddress();
   }
 
-  private String text(Replica member, List<Replica> members) {
+  private String configurationText(Replica member, List<Replica> members) {
     return """
         # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/vantage.conf
         # `replica` and the names of its files differ between replicas; all else must be the same on all of them.
-        # Beside this file belong ca.crt, admin.token, and this replica's certificate and key.
+        # Put ca.crt, admin.token, and this replica's certificate and key in the same directory as this file.
         vantage {
           replica = %s
           members = [
@@ -260,12 +272,12 @@ public final class InitCommand extends LocalCommand {
   }
 
   /** A replica and its files, for {@code --json}. */
-  private record Written(
+  private record ReplicaFiles(
       ReplicaId replica, String host, int port, String file, String certificate, String key) {}
 
-  private Written written(Replica replica) {
+  private ReplicaFiles replicaFiles(Replica replica) {
     String name = replica.id().name();
-    return new Written(
+    return new ReplicaFiles(
         replica.id(),
         replica.host(),
         replica.port(),

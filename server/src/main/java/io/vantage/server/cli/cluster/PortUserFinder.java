@@ -15,15 +15,21 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds out which process listens on a port that we need, and how to stop it. */
+/**
+ * Checks that a port is free. If it is in use, finds the process that listens on it, and tells the
+ * user how to stop that process.
+ */
 public final class PortUserFinder {
   private static final Pattern PROCESS = Pattern.compile("\\(\\(\"(.*?)\",pid=(\\d+)");
 
-  /** The address in a line of {@code ss}; an IPv4 address may be IPv4-mapped. */
+  /**
+   * Matches the local address in a line of output from {@code ss}. An IPv4 address may appear as an
+   * IPv4-mapped IPv6 address.
+   */
   private static final Pattern LOCAL =
       Pattern.compile("^\\S+ +\\d+ +\\d+ +\\[?(?:::ffff:)?(.*?)(?:%\\w+)?]?:\\d+ ");
 
-  private static final Set<String> EVERYWHERE = Set.of("*", "0.0.0.0", "::");
+  private static final Set<String> WILDCARD_ADDRESSES = Set.of("*", "0.0.0.0", "::");
 
   private PortUserFinder() {}
 
@@ -36,9 +42,9 @@ public final class PortUserFinder {
   }
 
   /**
-   * Fails if the port is in use; the message names the process and how to stop it.
+   * Fails if the port is in use. The message names the process and says how to stop it.
    *
-   * @param option chooses another port; empty if there is none
+   * @param option the option that selects another port, or an empty string if there is none
    */
   static void requireFree(String address, int port, String option) {
     try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getByName(address))) {
@@ -46,20 +52,23 @@ public final class PortUserFinder {
     } catch (IllegalArgumentException e) {
       throw new CliException(ExitCode.USAGE, option + " must be a port from 0 to 65535", e);
     } catch (IOException e) {
-      requireOurs(address);
-      String holder =
+      requireLocalAddress(address);
+      String advice =
           processAt(address, port)
               .or(() -> serviceAt(address))
-              .map(PortUserFinder::text)
-              .orElse(unknown(port));
+              .map(PortUserFinder::stopAdvice)
+              .orElse(unknownProcessAdvice(port));
       String choice = option.isEmpty() ? "" : "; or choose another port with " + option;
       throw CliException.failed(
-          "%s:%d cannot be used (%s). %s%s", address, port, e.getMessage(), holder, choice);
+          "%s:%d cannot be used (%s). %s%s", address, port, e.getMessage(), advice, choice);
     }
   }
 
-  /** Fails if not even a free port can be bound, which means that the address is not ours. */
-  private static void requireOurs(String address) {
+  /**
+   * Fails if the address does not belong to this machine. In that case, not even a free port can be
+   * bound.
+   */
+  private static void requireLocalAddress(String address) {
     try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getByName(address))) {
       any.getLocalPort();
     } catch (IOException e) {
@@ -74,7 +83,7 @@ public final class PortUserFinder {
     return System.getProperty("user.name").equals("root") ? command : "sudo " + command;
   }
 
-  private static String unknown(int port) {
+  private static String unknownProcessAdvice(int port) {
     return "'%s' shows what uses it".formatted(asRoot("ss -ltnp sport = :" + port));
   }
 
@@ -93,17 +102,23 @@ public final class PortUserFinder {
     }
   }
 
-  /** Asks the replica at this address, since only root sees the sockets of other users. */
+  /**
+   * Finds the systemd service by asking the replica at this address. This is needed because only
+   * root can see which process owns another user's socket.
+   */
   private static Optional<ProcessHandle> serviceAt(String address) {
-    String host = EVERYWHERE.contains(address) ? "127.0.0.1" : address;
+    String host = WILDCARD_ADDRESSES.contains(address) ? "127.0.0.1" : address;
     return RunningReplica.at(List.of("http://" + host + ":" + LocalReplica.HTTP_PORT)).stream()
-        .filter(replica -> stopOfService(replica.process()).isPresent())
+        .filter(replica -> serviceStopCommand(replica.process()).isPresent())
         .findFirst()
         .flatMap(replica -> ProcessHandle.of(replica.process()));
   }
 
-  /** Returns the command that stops a process if it is the service, which a kill only restarts. */
-  static Optional<String> stopOfService(long pid) {
+  /**
+   * Returns the command that stops a process, if the process is the systemd service. Killing the
+   * service would only restart it.
+   */
+  static Optional<String> serviceStopCommand(long pid) {
     try {
       return Optional.of(Files.readString(Path.of("/proc", Long.toString(pid), "cgroup")))
           .filter(groups -> groups.contains("/vantage.service\n"))
@@ -113,16 +128,22 @@ public final class PortUserFinder {
     }
   }
 
-  /** Compares addresses, because replicas on one machine use the same port at different ones. */
+  /**
+   * Returns whether a line from {@code ss} is about this address. The port alone is not enough,
+   * because local replicas use the same port on different addresses.
+   */
   private static boolean isAt(String address, String listening) {
     Matcher local = LOCAL.matcher(listening);
     return local.find()
         && (local.group(1).equals(address)
-            || EVERYWHERE.contains(local.group(1))
-            || EVERYWHERE.contains(address));
+            || WILDCARD_ADDRESSES.contains(local.group(1))
+            || WILDCARD_ADDRESSES.contains(address));
   }
 
-  /** Reads the whole command line; Java omits those longer than a memory page. */
+  /**
+   * Returns the full command line of a process. It is read from {@code /proc}, because Java omits
+   * command lines that are longer than a memory page.
+   */
   public static String command(ProcessHandle process) {
     try {
       return Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"))
@@ -132,10 +153,10 @@ public final class PortUserFinder {
     }
   }
 
-  private static String text(ProcessHandle process) {
+  private static String stopAdvice(ProcessHandle process) {
     String command = command(process);
     long pid = process.pid();
-    Optional<String> stop = stopOfService(pid);
+    Optional<String> stop = serviceStopCommand(pid);
     if (stop.isPresent()) {
       return "Used by the Vantage service: use that, or stop it with " + stop.get();
     }

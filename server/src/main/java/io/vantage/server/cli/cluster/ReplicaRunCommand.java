@@ -53,7 +53,7 @@ final class ReplicaRunCommand extends LocalCommand {
     LoggingSetup.apply(settings.replica(), settings.logging(), false);
     RunningReplica.requireNoTakeover(settings);
     owner.ifPresent(ReplicaRunCommand::exitWith);
-    ReplicaServer.run(settings, node -> {});
+    ReplicaServer.run(settings, server -> {});
     return ExitCode.OK;
   }
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     },
     footer = "  vantage run --apps learning-switch")
 public final class RunCommand extends LocalCommand {
-  private static final String THIS_MACHINE = "127.0.0.1";
+  private static final String LOOPBACK = "127.0.0.1";
   private static final String DEBIAN_HOME = "/usr/share/vantage";
 
   @Option(
@@ -56,7 +56,7 @@ public final class RunCommand extends LocalCommand {
       description =
           "Address for switches (default: 127.0.0.1, for this machine only). Another one,"
               + " such as 0.0.0.0, needs --insecure; for TLS, see 'vantage cluster init'.")
-  private String bind = THIS_MACHINE;
+  private String bind = LOOPBACK;
 
   @Option(
       names = "--insecure",
@@ -86,24 +86,27 @@ public final class RunCommand extends LocalCommand {
           bind);
     }
     PortUserFinder.requireFree(bind, port, "--port");
-    PortUserFinder.requireFree(THIS_MACHINE, http, "--http");
+    PortUserFinder.requireFree(LOOPBACK, http, "--http");
     ReplicaSettings settings = settings(directory());
     LoggingSetup.apply(settings.replica(), settings.logging(), true);
     RunningReplica.requireNoTakeover(settings);
-    ReplicaServer.run(settings, this::greet);
+    ReplicaServer.run(settings, this::printReadyMessage);
     return ExitCode.OK;
   }
 
-  /** Returns the data directory; each port has its own, so that several controllers can run. */
+  /**
+   * Returns the data directory. Each OpenFlow port has its own directory, so that several
+   * controllers can run at once.
+   */
   private Path directory() throws IOException {
     Path runs = LocalCluster.defaultDirectory().resolveSibling("run");
-    Path mine = runs.resolve(Integer.toString(port));
+    Path runDirectory = runs.resolve(Integer.toString(port));
     if (Restart.ofThisProcess().count() > 0) {
-      return mine;
-    } else if (!keep && Files.exists(mine)) {
-      clear(mine);
+      return runDirectory;
+    } else if (!keep && Files.exists(runDirectory)) {
+      clear(runDirectory);
     }
-    return Files.createDirectories(mine);
+    return Files.createDirectories(runDirectory);
   }
 
   /** Deletes the state of the last run, unless a controller at another address still uses it. */
@@ -121,7 +124,7 @@ public final class RunCommand extends LocalCommand {
   }
 
   private ReplicaSettings settings(Path directory) {
-    Map<String, Object> own =
+    Map<String, Object> values =
         Map.of(
             "openflow.bind",
             bind,
@@ -130,24 +133,25 @@ public final class RunCommand extends LocalCommand {
             "openflow.port",
             port,
             "http.bind",
-            THIS_MACHINE,
+            LOOPBACK,
             "http.port",
             http,
             "apps",
             LocalClusterPlan.names(apps),
             "seer.period",
-            "400ms", // it has nothing to move, and only measures for the page
+            // With one replica, SEER cannot move leaders. It measures only for the web UI.
+            "400ms",
             "logging.level",
             verbose ? "debug" : "info",
             "logging.directory",
             LocalCluster.logs().map(Path::toString).orElse(""));
-    return checked(() -> SingleReplica.settings(directory, own));
+    return checked(() -> SingleReplica.settings(directory, values));
   }
 
-  private void greet(ReplicaServer node) {
-    node.ready().join();
+  private void printReadyMessage(ReplicaServer server) {
+    server.ready().join();
     double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
-    String page = "http://%s:%d".formatted(THIS_MACHINE, node.httpPort());
+    String url = "http://%s:%d".formatted(LOOPBACK, server.httpPort());
     out()
         .printf(
             """
@@ -160,17 +164,17 @@ public final class RunCommand extends LocalCommand {
             """,
             seconds,
             bind,
-            node.openflowPort(),
-            bind.equals(THIS_MACHINE) ? " (from this machine only, see --bind)" : "",
-            next(node.openflowPort(), page).indent(2).stripTrailing(),
-            ApiClient.webUiOf(page));
+            server.openflowPort(),
+            bind.equals(LOOPBACK) ? " (from this machine only, see --bind)" : "",
+            nextSteps(server.openflowPort(), url).indent(2).stripTrailing(),
+            ApiClient.webUiOf(url));
   }
 
-  /** Returns commands that connect a network. */
-  private String next(int openflow, String page) {
+  /** Returns example commands that start a Mininet network and list its switches. */
+  private String nextSteps(int openflow, String url) {
     String home = System.getProperty("vantage.home", "");
     String switches =
-        "vantage switch list" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + page);
+        "vantage switch list" + (http == LocalReplica.HTTP_PORT ? "" : " --url " + url);
     String controller =
         openflow == LocalReplica.OPENFLOW_PORT ? "remote" : "remote,port=" + openflow;
     String mn =

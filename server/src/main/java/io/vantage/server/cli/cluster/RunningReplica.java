@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A replica that runs on this machine, whoever started it and however. Commands use its cluster by
- * default.
+ * A replica that is running on this machine, no matter who started it or how. Commands use its
+ * cluster by default.
  *
  * @param process its process ID
  * @param data its data directory
@@ -36,17 +36,20 @@ public record RunningReplica(
     String url, long process, Path data, List<Replica> members, HealthResponse health) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Returns all replicas that answer within two seconds. */
+  /** Returns all replicas on this machine that respond within two seconds. */
   public static List<RunningReplica> here() {
     return at(ApiOptions.localUrls());
   }
 
-  /** Returns the replicas at these URLs; one that listens on several of them appears once. */
+  /**
+   * Returns the replicas at these URLs. A replica that listens on several of them is listed only
+   * once.
+   */
   public static List<RunningReplica> at(List<String> urls) {
     Map<Path, RunningReplica> found = new LinkedHashMap<>();
     for (String url : urls) {
       try {
-        RunningReplica replica = ask(url);
+        RunningReplica replica = query(url);
         found.putIfAbsent(replica.data, replica);
       } catch (ApiException noReplicaThere) {
         continue;
@@ -55,8 +58,8 @@ public record RunningReplica(
     return List.copyOf(found.values());
   }
 
-  /** Asks a replica about itself. One on this machine answers even a user without a token. */
-  private static RunningReplica ask(String url) {
+  /** Asks a replica to describe itself. A replica on this machine responds even without a token. */
+  private static RunningReplica query(String url) {
     ApiClient client = new ApiClient(List.of(url), TIMEOUT);
     if (url.startsWith("https")) {
       ClusterResponse cluster = client.of(ReplicaApi.class).getCluster();
@@ -80,7 +83,7 @@ public record RunningReplica(
     return health.replica().name();
   }
 
-  /** Returns its cluster; empty if 'vantage cluster' did not set it up. */
+  /** Returns the cluster of this replica, or empty if {@code vantage cluster} did not set it up. */
   public Optional<LocalCluster> cluster() {
     return LocalCluster.containing(data);
   }
@@ -90,45 +93,51 @@ public record RunningReplica(
   }
 
   /**
-   * Fails if a new replica would take over switches of another cluster on this machine, by
-   * listening on the address of a dead member.
+   * Fails if a new replica would take over the switches of another cluster on this machine. That
+   * happens if it listens on the address of a stopped replica of that cluster.
    */
-  static void requireNoTakeover(ReplicaSettings newcomer) {
-    Set<String> own =
-        newcomer.members().stream().map(member -> member.id().name()).collect(Collectors.toSet());
-    String bind = newcomer.openflow().bind();
+  static void requireNoTakeover(ReplicaSettings newReplica) {
+    Set<String> configuredMembers =
+        newReplica.members().stream().map(member -> member.id().name()).collect(Collectors.toSet());
+    String bind = newReplica.openflow().bind();
     for (RunningReplica replica : here()) {
       boolean sameSwitches =
-          newcomer.openflow().port() == LocalReplica.OPENFLOW_PORT
+          newReplica.openflow().port() == LocalReplica.OPENFLOW_PORT
               && (bind.equals("0.0.0.0")
                   || replica.members.stream().map(Replica::host).anyMatch(bind::equals));
-      List<String> live = replica.members.stream().map(member -> member.id().name()).toList();
-      // Its file may be older than the last change of members.
-      boolean isMember = own.size() > 1 && live.contains(newcomer.replica().name());
+      List<String> currentMembers =
+          replica.members.stream().map(member -> member.id().name()).toList();
+      // The new replica's configuration may be older than the last membership change, so the two
+      // lists may differ.
+      boolean isMember =
+          configuredMembers.size() > 1 && currentMembers.contains(newReplica.replica().name());
       boolean sameCluster =
-          newcomer.joins()
+          newReplica.joins()
               || isMember
-              || LocalCluster.containing(newcomer.dataDirectory())
+              || LocalCluster.containing(newReplica.dataDirectory())
                   .filter(replica::isOf)
                   .isPresent();
-      if (sameSwitches && !sameCluster && !Set.copyOf(live).equals(own)) {
+      if (sameSwitches && !sameCluster && !Set.copyOf(currentMembers).equals(configuredMembers)) {
         throw conflictError(List.of(replica));
       }
     }
   }
 
   /** Returns the error for a command that would stop this replica but did not start it. */
-  CliException notOurs() {
+  CliException notManagedError() {
     return CliException.failed(
         "%s (data in %s) was not started by 'vantage cluster'; stop it %s",
         id(),
         data,
-        PortUserFinder.stopOfService(process)
+        PortUserFinder.serviceStopCommand(process)
             .map(stop -> "with " + stop)
             .orElse("where it was started, or with 'kill %d'".formatted(process)));
   }
 
-  /** Fails if there are replicas of another cluster, which would lose its switches to a new one. */
+  /**
+   * Fails if the list is not empty. The list holds the replicas of other clusters, which would lose
+   * their switches to a new cluster.
+   */
   public static void requireNone(List<RunningReplica> others) {
     if (!others.isEmpty()) {
       throw conflictError(others);
@@ -137,15 +146,15 @@ public record RunningReplica(
 
   private static CliException conflictError(List<RunningReplica> others) {
     Map<Path, List<String>> names = new LinkedHashMap<>();
-    String how = "'vantage cluster stop'";
+    String stopAdvice = "'vantage cluster stop'";
     for (RunningReplica each : others) {
       if (each.cluster().isEmpty()) {
-        how =
-            PortUserFinder.stopOfService(each.process())
+        stopAdvice =
+            PortUserFinder.serviceStopCommand(each.process())
                 .orElse("Ctrl-C where it was started, or 'kill %d'".formatted(each.process()));
       }
-      Path place = each.cluster().map(LocalCluster::directory).orElse(each.data());
-      names.computeIfAbsent(place, directory -> new ArrayList<>()).add(each.id());
+      Path location = each.cluster().map(LocalCluster::directory).orElse(each.data());
+      names.computeIfAbsent(location, directory -> new ArrayList<>()).add(each.id());
     }
     return CliException.failed(
         "another cluster is running on this machine and would lose its switches: %s; stop it with"
@@ -153,6 +162,6 @@ public record RunningReplica(
         names.entrySet().stream()
             .map(each -> String.join(", ", each.getValue()) + " in " + each.getKey())
             .collect(Collectors.joining("; ")),
-        how);
+        stopAdvice);
   }
 }

@@ -57,10 +57,13 @@ public final class SingleReplica implements AutoCloseable {
     }
   }
 
-  /** Starts a replica with the default apps, calls {@code questions}, and removes it. */
-  public static <T> T ask(Function<ReplicaServer, T> questions) throws IOException {
+  /**
+   * Starts a replica with the default apps, calls {@code action} with it, and then stops and
+   * deletes the replica.
+   */
+  public static <T> T ask(Function<ReplicaServer, T> action) throws IOException {
     try (SingleReplica replica = start(LocalCluster.DEFAULT_APPS)) {
-      return questions.apply(replica.server);
+      return action.apply(replica.server);
     }
   }
 
@@ -71,14 +74,14 @@ public final class SingleReplica implements AutoCloseable {
   }
 
   /**
-   * Returns settings of a single replica, with short timers since there are no other votes to wait
-   * for.
+   * Returns the settings of a single replica. The Raft timers are short, because there are no other
+   * replicas to wait for.
    *
-   * @param directory for its data
-   * @param more values by their keys, such as {@code http.port}
+   * @param directory the directory for the replica's data
+   * @param overrides further settings, with keys such as {@code http.port}
    */
-  static ReplicaSettings settings(Path directory, Map<String, ?> more) {
-    Map<String, Object> values = new HashMap<>(more);
+  static ReplicaSettings settings(Path directory, Map<String, ?> overrides) {
+    Map<String, Object> values = new HashMap<>(overrides);
     values.put("members", List.of(Map.of("id", "r1", "host", "127.0.0.1", "port", freePort())));
     values.put("cluster.election-timeout", "50ms");
     values.put("cluster.heartbeat", "15ms");

@@ -9,26 +9,30 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Keeps secrets out of a bug report. Not thread-safe. */
+/** Removes secrets from the files of a bug report. This class is not thread-safe. */
 final class Secrets {
   static final String REMOVED = "(removed)";
 
-  /** Removing shorter values everywhere would garble the logs. */
+  /**
+   * The minimum length of a secret that is removed from all files. Removing shorter strings would
+   * make the logs unreadable.
+   */
   private static final int MIN_LENGTH = 6;
 
-  private static final String WORD =
+  private static final String SECRET_WORD =
       "(?i:passw(?:or)?d|pwd|passphrase|secret|token|credential|authorization|community"
           + "|(?:api|access|private)[-_.]?key)";
-  private static final Pattern NAME = Pattern.compile(WORD + "|(?i:key)$");
+  private static final Pattern SECRET_NAME = Pattern.compile(SECRET_WORD + "|(?i:key)$");
 
   /**
-   * Quotes are escaped in a JSON log. A value without quotes takes the rest of its line, or the
-   * next if that is indented.
+   * Matches an assignment such as {@code password=...}. The quotes may be escaped, as in a JSON
+   * log. An unquoted value extends to the end of its line, or is on the next line if that line is
+   * indented.
    */
   private static final Pattern ASSIGNMENT =
       Pattern.compile(
           "("
-              + WORD
+              + SECRET_WORD
               + "[\\w.-]{0,40}+\\\\?[\"']? *+[:=] *+(?:\\R[ \\t]++)?+|\\b(?i:bearer) ++)(?:(\")(?:[^\"\\\\\\n]|\\\\.)*+|.*)");
 
   private static final Pattern LOGIN_IN_URL = Pattern.compile("(?<=://)[^/\\s\"]{1,500}(?=@)");
@@ -36,14 +40,15 @@ final class Secrets {
       Pattern.compile(
           "-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|\\z)", Pattern.DOTALL);
 
-  /** The longest first, since it may contain another one. */
-  private final Set<String> known =
+  /** The secrets found so far. The longest comes first, because it may contain a shorter one. */
+  private final Set<String> knownSecrets =
       new TreeSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
   /**
-   * Returns settings whose meaning Vantage does not know, without their texts. Those with a name
-   * like "password" lose numbers too, and are from now on removed from all {@link #without texts}.
+   * Masks settings whose meaning Vantage does not know. All strings are removed. If a setting has a
+   * name like "password", even a number is removed, and {@link #without} also removes its value
+   * from all later texts.
    */
   JsonNode masked(String name, JsonNode value) {
     if (value instanceof ObjectNode object) {
@@ -53,21 +58,21 @@ final class Secrets {
     } else if (value instanceof ArrayNode array) {
       return array.arrayNode().addAll(array.valueStream().map(each -> masked(name, each)).toList());
     }
-    boolean isSecret = NAME.matcher(name).find();
+    boolean isSecret = SECRET_NAME.matcher(name).find();
     if (isSecret && value.asText().length() >= MIN_LENGTH) {
-      known.add(value.asText());
-      known.add(value.toString().replaceAll("^\"|\"$", "")); // as JSON escapes it
+      knownSecrets.add(value.asText());
+      knownSecrets.add(value.toString().replaceAll("^\"|\"$", "")); // as JSON escapes it
     }
     return isSecret || value.isTextual() ? TextNode.valueOf(REMOVED) : value;
   }
 
   /** Returns a text without known secrets, private keys, logins in URLs and "password=...". */
   String without(String text) {
-    String rest = PRIVATE_KEY.matcher(text).replaceAll(REMOVED);
-    for (String secret : known) {
-      rest = rest.replace(secret, REMOVED);
+    String result = PRIVATE_KEY.matcher(text).replaceAll(REMOVED);
+    for (String secret : knownSecrets) {
+      result = result.replace(secret, REMOVED);
     }
-    rest = LOGIN_IN_URL.matcher(rest).replaceAll(REMOVED);
-    return ASSIGNMENT.matcher(rest).replaceAll("$1$2" + REMOVED);
+    result = LOGIN_IN_URL.matcher(result).replaceAll(REMOVED);
+    return ASSIGNMENT.matcher(result).replaceAll("$1$2" + REMOVED);
   }
 }

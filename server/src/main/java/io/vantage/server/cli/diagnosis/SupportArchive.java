@@ -56,7 +56,10 @@ import java.util.function.Supplier;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** The files of a bug report. What cannot be read is noted, and stops nothing. Not thread-safe. */
+/**
+ * Collects the files of a bug report. Anything that cannot be read is listed as missing, and the
+ * collection continues. This class is not thread-safe.
+ */
 final class SupportArchive {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int MAX_LOG_BYTES = 5 << 20;
@@ -71,7 +74,7 @@ final class SupportArchive {
     return List.copyOf(missing);
   }
 
-  void lacks(String what) {
+  void addMissing(String what) {
     missing.add(what);
   }
 
@@ -79,13 +82,13 @@ final class SupportArchive {
     try {
       files.put(name, content.call());
     } catch (AccessDeniedException e) {
-      lacks(e.getFile() + ": no permission; try sudo");
+      addMissing(e.getFile() + ": no permission; try sudo");
     } catch (Exception e) {
-      lacks(name + ": " + e.getMessage());
+      addMissing(name + ": " + e.getMessage());
     }
   }
 
-  /** Adds what a program prints, errors too, if it is installed. */
+  /** Adds the standard output and standard error of a program, if the program is installed. */
   void addOutput(String name, String... command) throws IOException, InterruptedException {
     try (Scratch scratch = Scratch.onDisk("vantage-support")) {
       Path output = scratch.path().resolve("output");
@@ -101,9 +104,9 @@ final class SupportArchive {
       }
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        lacks(command[0] + " did not end in time");
+        addMissing(command[0] + " did not end in time");
       }
-      add(name, () -> end(output));
+      add(name, () -> tail(output));
     }
   }
 
@@ -137,17 +140,21 @@ final class SupportArchive {
         () -> new String(api.of(MetricsApi.class).getMetrics().bytes(), UTF_8));
   }
 
-  /** Only the settings of built-in apps and of SEER are known to hold no secrets. */
+  /**
+   * Returns the settings of the apps, and the replicated configuration. Values are masked, except
+   * those of built-in apps and of SEER, which are known to contain no secrets.
+   */
   private JsonNode settings(ApiClient api) {
     ObjectNode all = Json.MAPPER.createObjectNode();
     ObjectNode apps = all.putObject("apps");
     for (AppResponse app : api.of(AppApi.class).listApps()) {
       String name = app.name();
       try {
-        JsonNode own = api.of(AppApi.class).getSettingsOfApp(name);
-        apps.set(name, app.builtIn() ? own : secrets.masked("", own));
+        JsonNode appSettings = api.of(AppApi.class).getSettingsOfApp(name);
+        apps.set(name, app.builtIn() ? appSettings : secrets.masked("", appSettings));
       } catch (ApiException e) {
-        if (e.status() != ApiException.NOT_FOUND) { // else it has none
+        // NOT_FOUND only means that the app has no settings.
+        if (e.status() != ApiException.NOT_FOUND) {
           throw e;
         }
       }
@@ -162,36 +169,44 @@ final class SupportArchive {
   }
 
   /**
-   * Adds a configuration file, even an invalid one, and the logs that it names. Leaves out its
-   * comments, the values of environment variables, and the files for TLS.
+   * Adds a configuration file, even an invalid one, and the logs in its log directory. Comments,
+   * the values of environment variables and the TLS files are left out.
    */
   void addConfiguration(Path file) {
     add(
         "files" + file,
         () -> {
-          Files.newInputStream(file).close(); // tells why it cannot be read
+          // Open the file first, to get a precise error if it cannot be read.
+          Files.newInputStream(file).close();
           Config config;
           try {
             config = ConfigFactory.parseFile(file.toFile());
-          } catch (ConfigException e) { // whose message quotes the file
+            // Do not report the exception's message, because it quotes the file and may contain a
+            // secret.
+          } catch (ConfigException e) {
             int line = e.origin() == null ? 0 : e.origin().lineNumber();
             throw new IOException("syntax error in line " + line, e);
           }
           addLogsOf(config, file);
-          return known(config).root().render(ConfigRenderOptions.concise().setFormatted(true));
+          return maskUnknownKeys(config)
+              .root()
+              .render(ConfigRenderOptions.concise().setFormatted(true));
         });
   }
 
-  /** No setting of Vantage is a secret; any other may be one. */
-  private static Config known(Config config) {
+  /**
+   * Masks the values of all unknown keys. Vantage's own settings contain no secrets, but other keys
+   * might.
+   */
+  private static Config maskUnknownKeys(Config config) {
     Config reference = ConfigFactory.parseResources(SupportArchive.class, "/reference.conf");
-    Config rest = config;
+    Config result = config;
     for (var entry : config.entrySet()) {
       if (!reference.hasPath(entry.getKey())) {
-        rest = rest.withValue(entry.getKey(), ConfigValueFactory.fromAnyRef(Secrets.REMOVED));
+        result = result.withValue(entry.getKey(), ConfigValueFactory.fromAnyRef(Secrets.REMOVED));
       }
     }
-    return rest;
+    return result;
   }
 
   private void addLogsOf(Config config, Path file) {
@@ -201,30 +216,33 @@ final class SupportArchive {
         addLogs(file.resolveSibling(directory).normalize());
       }
     } catch (ConfigException e) {
-      lacks("the logs of " + file + ": logging.directory is not a plain text");
+      addMissing("the logs of " + file + ": logging.directory is not a plain text");
     }
   }
 
-  /** Adds the ends of the logs in a directory, if it exists. */
+  /** Adds the last part of each log in a directory, if the directory exists. */
   void addLogs(Path directory) {
     try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.{log,out}")) {
       for (Path log : logs) {
-        // A crash report of Java has the environment and parts of the memory.
+        // Skip JVM crash reports, because they contain the environment and parts of the memory.
         if (!log.getFileName().toString().startsWith("hs_err")) {
-          add("files" + log, () -> end(log));
+          add("files" + log, () -> tail(log));
         }
       }
     } catch (AccessDeniedException e) {
-      lacks(directory + ": no permission; try sudo");
+      addMissing(directory + ": no permission; try sudo");
     } catch (NoSuchFileException e) {
       return;
     } catch (IOException e) {
-      lacks(directory + ": " + e.getMessage());
+      addMissing(directory + ": " + e.getMessage());
     }
   }
 
-  /** Follows no link, with which a replica could make root pack any file. */
-  private static String end(Path log) throws IOException {
+  /**
+   * Returns the last part of a log. Symbolic links are not followed, because a replica could use
+   * one to make root include any file.
+   */
+  private static String tail(Path log) throws IOException {
     try (InputStream in = Files.newInputStream(log, LinkOption.NOFOLLOW_LINKS)) {
       long skipped = in.skip(Math.max(0, Files.size(log) - MAX_LOG_BYTES));
       String text = new String(in.readNBytes(MAX_LOG_BYTES), UTF_8);

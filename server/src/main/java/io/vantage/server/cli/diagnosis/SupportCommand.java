@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code vantage support}. */
+/** Writes logs, settings and state to a zip file for a bug report. */
 @Command(
     name = "support",
     description = {
@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
     },
     footer = "  vantage support --out report.zip")
 public final class SupportCommand extends LocalCommand {
-  private static final Path SERVICE = Path.of("/etc/vantage/vantage.conf");
+  private static final Path SERVICE_CONFIG = Path.of("/etc/vantage/vantage.conf");
   private static final Pattern CONFIG =
       Pattern.compile(" (?:node|replica run) .*--config[ =](/\\S+)");
   private static final Optional<String> SUDO_USER = LocalCluster.sudoUser();
@@ -96,7 +96,10 @@ public final class SupportCommand extends LocalCommand {
     return ExitCode.OK;
   }
 
-  /** Creates a file that only the user can read, also one who has used sudo. */
+  /**
+   * Creates a file that only the user can read. Under sudo, the file belongs to the user who ran
+   * sudo.
+   */
   private static void create(Path file) throws IOException {
     var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
     Files.createFile(file, mode);
@@ -122,29 +125,34 @@ public final class SupportCommand extends LocalCommand {
     archive.addOutput("journal.txt", "journalctl", "--unit=vantage", "--lines=10000");
     List<RunningReplica> replicas = urls.isEmpty() ? RunningReplica.here() : new ArrayList<>();
     for (String url : urls) {
-      List<RunningReplica> there = RunningReplica.at(List.of(ApiOptions.baseUrl(url)));
-      replicas.addAll(there);
-      if (there.isEmpty()) {
-        archive.lacks("state: no replica answers at " + url);
+      List<RunningReplica> atUrl = RunningReplica.at(List.of(ApiOptions.baseUrl(url)));
+      replicas.addAll(atUrl);
+      if (atUrl.isEmpty()) {
+        archive.addMissing("state: no replica answers at " + url);
       }
     }
     if (replicas.isEmpty() && urls.isEmpty()) {
-      archive.lacks("state: no replica answers on this machine");
+      archive.addMissing("state: no replica answers on this machine");
     }
     replicas.forEach(archive::addState);
     configurations().forEach(archive::addConfiguration);
     LocalCluster.logs().ifPresent(archive::addLogs);
-    if (SUDO_USER.isPresent()) { // who may have typed 'vantage run' without sudo
+    // The user may also have run 'vantage run' without sudo, which logs to the user's own home
+    // directory.
+    if (SUDO_USER.isPresent()) {
       homeOf(SUDO_USER.get()).ifPresent(home -> archive.addLogs(home.resolve(".vantage/logs")));
     }
     return archive;
   }
 
-  /** Returns the files of the service, of the last cluster, and of replicas that run or hang. */
+  /**
+   * Returns the configuration files of the systemd service, of the last started cluster, and of all
+   * replica processes, including those that do not respond.
+   */
   private Set<Path> configurations() {
     Set<Path> all = new LinkedHashSet<>();
     configs.forEach(each -> all.add(each.toAbsolutePath().normalize()));
-    Stream.of(SERVICE).filter(each -> !Files.notExists(each)).forEach(all::add);
+    Stream.of(SERVICE_CONFIG).filter(each -> !Files.notExists(each)).forEach(all::add);
     LocalCluster.current()
         .orElseGet(() -> new LocalCluster(LocalCluster.defaultDirectory()))
         .replicas()
@@ -161,12 +169,12 @@ public final class SupportCommand extends LocalCommand {
 
   private String machine() throws IOException, InterruptedException {
     StringWriter text = new StringWriter();
-    PrintWriter into = new PrintWriter(text, true);
-    into.println(now);
-    Stream.of(new Version().getVersion()).forEach(into::println);
+    PrintWriter writer = new PrintWriter(text, true);
+    writer.println(now);
+    Stream.of(new Version().getVersion()).forEach(writer::println);
     Stream.of("os.name", "os.version", "os.arch", "vantage.home")
-        .forEach(key -> into.println(key + " " + System.getProperty(key)));
-    DoctorCommand.check(false, into);
+        .forEach(key -> writer.println(key + " " + System.getProperty(key)));
+    DoctorCommand.check(false, writer);
     return text.toString();
   }
 }

@@ -57,10 +57,12 @@ public final class CertificateCommands {
   }
 
   /** The files of a certificate that has been issued. */
-  private record Issued(String certificate, String key, Instant expires) {}
+  private record IssuedCertificate(String certificate, String key, Instant expires) {}
 
-  /** Where certificates are issued, and for how long. */
-  static final class Issuing {
+  /**
+   * The options of all commands that issue certificates: the directory of the CA, and the validity.
+   */
+  static final class IssueOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -95,11 +97,11 @@ public final class CertificateCommands {
     }
 
     void print(List<String> names) throws IOException {
-      List<Issued> all = new ArrayList<>();
+      List<IssuedCertificate> all = new ArrayList<>();
       for (String name : names) {
         Path file = files().certificate(name);
         all.add(
-            new Issued(
+            new IssuedCertificate(
                 file.toString(),
                 files().key(name).toString(),
                 Pem.certificates(file).get(0).getNotAfter().toInstant()));
@@ -108,10 +110,10 @@ public final class CertificateCommands {
       if (json) {
         out.println(ApiOptions.toJson(all));
       } else {
-        new Columns<Issued>()
-            .add("CERTIFICATE", Issued::certificate)
-            .add("KEY", Issued::key)
-            .add("EXPIRES", Issued::expires)
+        new Columns<IssuedCertificate>()
+            .add("CERTIFICATE", IssuedCertificate::certificate)
+            .add("KEY", IssuedCertificate::key)
+            .add("EXPIRES", IssuedCertificate::expires)
             .print(all, out);
         out.println("next: copy each certificate to its machine, a new one with its key");
       }
@@ -122,20 +124,20 @@ public final class CertificateCommands {
       description = "Issues certificates for new replicas, or adds a host name.",
       footer = "  vantage certificate issue r4=192.0.2.4")
   static void issue(
-      @Mixin Issuing at,
+      @Mixin IssueOptions options,
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME=HOST",
               description =
                   "Name of a replica, and an address or host name at which clients reach it.")
-          List<String> words)
+          List<String> arguments)
       throws IOException {
-    List<Replica> replicas = words.stream().map(InitCommand::parse).toList();
-    Authority authority = at.authority();
+    List<Replica> replicas = arguments.stream().map(InitCommand::parse).toList();
+    Authority authority = options.authority();
     for (Replica each : replicas) {
-      authority.issueToReplica(each.id().name(), List.of(each.host()), at.days);
+      authority.issueToReplica(each.id().name(), List.of(each.host()), options.days);
     }
-    at.print(replicas.stream().map(each -> each.id().name()).distinct().toList());
+    options.print(replicas.stream().map(each -> each.id().name()).distinct().toList());
   }
 
   @Command(
@@ -146,7 +148,7 @@ public final class CertificateCommands {
       },
       footer = "  vantage certificate switch rack1")
   static void issueToSwitch(
-      @Mixin Issuing at,
+      @Mixin IssueOptions options,
       @Parameters(
               arity = "1..*",
               paramLabel = "NAME",
@@ -158,11 +160,11 @@ public final class CertificateCommands {
         throw CliException.usage("%s: NAME must be up to 50 letters, digits, dots, - or _", name);
       }
     }
-    Authority authority = at.authority();
+    Authority authority = options.authority();
     for (String name : names) {
-      authority.issueToSwitch(name, at.days);
+      authority.issueToSwitch(name, options.days);
     }
-    at.print(names);
+    options.print(names);
   }
 
   @Command(
@@ -172,23 +174,24 @@ public final class CertificateCommands {
       },
       footer = "  vantage certificate renew --days 365")
   static void renew(
-      @Mixin Issuing at,
+      @Mixin IssueOptions options,
       @Parameters(
               arity = "0..*",
               paramLabel = "NAME",
               description = "Name of a replica or switch (default: all).")
           List<String> names)
       throws IOException {
-    Authority authority = at.authority();
+    Authority authority = options.authority();
     List<String> renewed = new ArrayList<>();
-    for (String name : names == null ? at.files().names() : names) {
-      if (authority.renew(name, at.days)) {
+    for (String name : names == null ? options.files().names() : names) {
+      if (authority.renew(name, options.days)) {
         renewed.add(name);
       } else if (names != null) {
         throw new CliException(
-            ExitCode.NOT_FOUND, "this authority has not issued " + at.files().certificate(name));
+            ExitCode.NOT_FOUND,
+            "this authority has not issued " + options.files().certificate(name));
       }
     }
-    at.print(renewed);
+    options.print(renewed);
   }
 }

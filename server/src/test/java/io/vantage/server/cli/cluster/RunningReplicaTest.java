@@ -20,7 +20,7 @@ class RunningReplicaTest {
       assertThat(replica.data()).isAbsolute();
       assertThat(replica.members()).extracting(member -> member.id().name()).containsExactly("r1");
       assertThat(replica.cluster()).as("set up by hand").isEmpty();
-      assertThat(replica.notOurs()).hasMessageContaining("kill " + replica.process());
+      assertThat(replica.notManagedError()).hasMessageContaining("kill " + replica.process());
     }
   }
 }
