@@ -106,7 +106,7 @@ final class FlowConfirmation {
 
   /**
    * Returns a future that completes with an empty result when all rules are {@code ADDED}, or with
-   * the first rule that failed. The future fails at the deadline.
+   * the first rule that failed. The future fails after the timeout.
    */
   CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
     NetworkView.Subscription subscription =

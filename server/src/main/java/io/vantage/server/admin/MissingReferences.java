@@ -25,24 +25,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds references in flow rules and groups to ports, groups, meters and tables that their switch
- * does not have. This is useful because a switch accepts a rule for a missing port, and then drops
- * the packets. It also finds rules that prevent ARP packets from reaching the controller. Create
- * one instance per REST request.
+ * Finds likely mistakes in flow rules and groups. One mistake is a reference to a port, group,
+ * meter or table that the switch does not have. For example, a switch accepts a rule for a missing
+ * port, and then drops the packets. The other mistake is a rule that keeps ARP packets from
+ * reaching the controller.
+ *
+ * <p>An instance caches what it reads, so use it for one request only.
  */
 public final class MissingReferences {
-  /** Conditions that ARP requests of a host can meet. */
-  private static final Set<Field> OF_ANY_FRAME =
+  /** The match fields that do not exclude the ARP requests of a host. */
+  private static final Set<Field> ARP_COMPATIBLE_FIELDS =
       Set.of(Field.IN_PORT, Field.ETH_SRC, Field.VLAN_VID, Field.VLAN_PCP);
 
   private final NetworkView view;
   private final Topology topology;
 
-  /** Tables of a switch that rules lead to. */
-  private final Map<DatapathId, Set<Integer>> reached = new HashMap<>();
+  /** For each switch, the tables that some rule jumps to. */
+  private final Map<DatapathId, Set<Integer>> gotoTargets = new HashMap<>();
 
-  /** Groups and meters of a switch, as warnings name them. */
-  private final Map<DatapathId, Set<String>> present = new HashMap<>();
+  /** For each switch, its groups and meters, in the form "group 1". */
+  private final Map<DatapathId, Set<String>> existingGroupsAndMeters = new HashMap<>();
 
   MissingReferences(NetworkView view) {
     this.view = view;
@@ -54,7 +56,7 @@ public final class MissingReferences {
     if (entry.state() != FlowState.ADDED && entry.state() != FlowState.FAILED) {
       return entry.reason();
     }
-    Set<String> missing = of(entry.rule());
+    Set<String> missing = missingReferences(entry.rule());
     if (missing.isEmpty()) {
       return entry.reason();
     }
@@ -65,8 +67,8 @@ public final class MissingReferences {
   List<String> warnings(Collection<FlowRule> rules) {
     Set<String> warnings = new LinkedHashSet<>();
     for (FlowRule rule : rules) {
-      of(rule).forEach(missing -> warnings.add(warning(rule.dpid(), missing)));
-      if (takesArp(rule)) {
+      missingReferences(rule).forEach(missing -> warnings.add(warning(rule.dpid(), missing)));
+      if (divertsArp(rule)) {
         warnings.add(
             "a rule of switch %s also forwards ARP, without which Vantage forgets the hosts there; add ip to its match"
                 .formatted(rule.dpid()));
@@ -89,10 +91,10 @@ public final class MissingReferences {
   }
 
   /**
-   * Returns whether a rule takes ARP packets of hosts that never reach the controller then. Such
-   * hosts are soon forgotten.
+   * Returns whether a rule forwards the ARP packets of hosts without sending them to the
+   * controller. Vantage would soon forget those hosts.
    */
-  private boolean takesArp(FlowRule rule) {
+  private boolean divertsArp(FlowRule rule) {
     Match match = rule.match();
     List<Action> actions = rule.actions();
     Optional<ConnectPoint> from =
@@ -100,7 +102,7 @@ public final class MissingReferences {
     return rule.gotoTable().isEmpty()
         && actions.stream().anyMatch(MissingReferences::isForwarding)
         && !actions.contains(new Action.Output(PortNumbers.CONTROLLER))
-        && match.fields().stream().map(MatchField::field).allMatch(OF_ANY_FRAME::contains)
+        && match.fields().stream().map(MatchField::field).allMatch(ARP_COMPATIBLE_FIELDS::contains)
         && topology.links().stream().noneMatch(link -> from.equals(Optional.of(link.from())));
   }
 
@@ -108,14 +110,16 @@ public final class MissingReferences {
     return action instanceof Action.Output output && PortNumbers.isOrdinary(output.port());
   }
 
-  /** Returns what a rule names but its switch does not have. */
-  private Set<String> of(FlowRule rule) {
+  /**
+   * Returns the ports, groups, meters and tables that a rule needs but its switch does not have.
+   */
+  private Set<String> missingReferences(FlowRule rule) {
     DatapathId dpid = rule.dpid();
     Set<String> missing = new LinkedHashSet<>();
     rule.match().get(Field.IN_PORT).ifPresent(in -> checkPort(dpid, in.number(), missing));
     checkActions(dpid, rule.actions(), missing);
-    rule.meter().ifPresent(id -> check(dpid, "meter " + id, missing));
-    if (!isReached(dpid, rule.table())) {
+    rule.meter().ifPresent(id -> checkGroupOrMeter(dpid, "meter " + id, missing));
+    if (!isReachable(dpid, rule.table())) {
       missing.add("rule that leads to table " + rule.table());
     }
     return missing;
@@ -126,12 +130,15 @@ public final class MissingReferences {
       if (action instanceof Action.Output output) {
         checkPort(dpid, output.port(), missing);
       } else if (action instanceof Action.ToGroup to) {
-        check(dpid, "group " + Integer.toUnsignedString(to.group()), missing);
+        checkGroupOrMeter(dpid, "group " + Integer.toUnsignedString(to.group()), missing);
       }
     }
   }
 
-  /** The ports of a switch that has not connected yet are unknown. */
+  /**
+   * Adds a port to {@code missing} if the switch does not have it. A switch that has not connected
+   * yet is skipped, because its ports are unknown.
+   */
   private void checkPort(DatapathId dpid, int port, Set<String> missing) {
     if (PortNumbers.isOrdinary(port)
         && !topology.ports().containsKey(new ConnectPoint(dpid, port))
@@ -140,8 +147,10 @@ public final class MissingReferences {
     }
   }
 
-  private void check(DatapathId dpid, String groupOrMeter, Set<String> missing) {
-    if (!present.computeIfAbsent(dpid, this::groupsAndMeters).contains(groupOrMeter)) {
+  private void checkGroupOrMeter(DatapathId dpid, String groupOrMeter, Set<String> missing) {
+    if (!existingGroupsAndMeters
+        .computeIfAbsent(dpid, this::groupsAndMeters)
+        .contains(groupOrMeter)) {
       missing.add(groupOrMeter);
     }
   }
@@ -155,14 +164,17 @@ public final class MissingReferences {
     return all.keySet();
   }
 
-  /** Returns whether packets can reach a table: every switch has rules that lead to all stages. */
-  private boolean isReached(DatapathId dpid, int table) {
+  /**
+   * Returns whether packets can reach a table. The base rules of every switch already lead to the
+   * tables of all pipeline stages.
+   */
+  private boolean isReachable(DatapathId dpid, int table) {
     return !topology.switches().containsKey(dpid)
         || table <= topology.table(dpid, Stage.FORWARDING)
-        || reached.computeIfAbsent(dpid, this::tablesReached).contains(table);
+        || gotoTargets.computeIfAbsent(dpid, this::findGotoTargets).contains(table);
   }
 
-  private Set<Integer> tablesReached(DatapathId dpid) {
+  private Set<Integer> findGotoTargets(DatapathId dpid) {
     Set<Integer> tables = new HashSet<>();
     view.flows(dpid).forEach(entry -> entry.rule().gotoTable().ifPresent(tables::add));
     return tables;

@@ -102,8 +102,8 @@ public record LocalClusterPlan(
     values.put("logging.directory", replica.logFile().getParent().toString());
     if (overWan) {
       values.put("http.wan", RelayAddresses.CONTROL_URL);
-      // Without the WAN emulator, all replicas are equally close to every switch.
     } else {
+      // Without the WAN emulator, all replicas are equally close to every switch.
       // Send few echo requests, because each one wakes up all switches of Open vSwitch.
       values.put("openflow.echo-interval", "2s");
       values.put("assignment.policy", "hash");

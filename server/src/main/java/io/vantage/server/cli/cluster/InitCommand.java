@@ -222,7 +222,7 @@ public final class InitCommand extends LocalCommand {
     return """
         # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/vantage.conf
         # `replica` and the names of its files differ between replicas; all else must be the same on all of them.
-        # Put ca.crt, admin.token, and this replica's certificate and key in the same directory as this file.
+        # Put ca.crt, admin.token, and this replica's certificate and key next to this file.
         vantage {
           replica = %s
           members = [

@@ -181,9 +181,9 @@ final class SupportArchive {
           Config config;
           try {
             config = ConfigFactory.parseFile(file.toFile());
+          } catch (ConfigException e) {
             // Do not report the exception's message, because it quotes the file and may contain a
             // secret.
-          } catch (ConfigException e) {
             int line = e.origin() == null ? 0 : e.origin().lineNumber();
             throw new IOException("syntax error in line " + line, e);
           }
