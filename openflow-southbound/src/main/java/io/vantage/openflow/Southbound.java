@@ -114,7 +114,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.packetInCounter = packetInCounter;
     this.timers = new SwitchLoop(environment.timers(), "all switches");
     this.reachability =
-        new Reachability(cluster, timers, this::reconsider, this::connectedElsewhere);
+        new Reachability(cluster, timers, this::reconsiderMastership, this::connectedElsewhere);
     this.rtt =
         new SwitchRtt(settings.echoInterval(), environment.random(), reachability, sessions::size);
     this.mastership = new Mastership(cluster, view, settings.assignment(), reachability);
@@ -313,11 +313,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   private void leadershipChanged(PartitionId partition) {
-    Maps.filterValues(view.assignments(), partition::equals).keySet().forEach(this::reconsider);
+    Maps.filterValues(view.assignments(), partition::equals)
+        .keySet()
+        .forEach(this::reconsiderMastership);
   }
 
   /** Checks whether this replica must start or stop being the master of a switch. */
-  private void reconsider(DatapathId dpid) {
+  private void reconsiderMastership(DatapathId dpid) {
     session(dpid)
         .ifPresentOrElse(
             SwitchSession::reconsiderRole,
@@ -337,7 +339,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     } else if (event instanceof NetworkEvent.MeterChanged meter) {
       notifyProgrammer(meter.entry().meter().dpid(), event);
     } else if (event instanceof NetworkEvent.SwitchAssigned assigned) {
-      reconsider(assigned.dpid());
+      reconsiderMastership(assigned.dpid());
     } else if (event instanceof NetworkEvent.PartitionRestored) {
       for (SwitchSession session : sessions.values()) {
         session.reconsiderRole();

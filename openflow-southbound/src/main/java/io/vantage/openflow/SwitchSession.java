@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds everything that this replica does for one connection of a switch, from the end of the
- * handshake until the connection closes. Confined to the switch's event loop.
+ * Coordinates the work on one connected switch: its role, its flow rules and link discovery. A
+ * session lasts from the end of the handshake until the connection closes. Confined to the switch's
+ * event loop.
  */
 final class SwitchSession {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchSession.class);

@@ -37,7 +37,7 @@ public record Mutation(String name, String description, List<Edit> edits) {
    * A replacement in one source file.
    *
    * @param file the file's name, or the end of its path, such as {@code Voters.java}
-   * @param search code that must occur exactly once in the file; white space is ignored
+   * @param search code that must occur exactly once in the file. White space is ignored.
    */
   public record Edit(String file, String search, String replacement) {
     private String apply(String source) {

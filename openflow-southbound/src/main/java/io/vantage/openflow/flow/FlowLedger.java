@@ -41,8 +41,8 @@ import java.util.function.BooleanSupplier;
  *                    +-----notSent------+-------repair-------+
  * }</pre>
  *
- * <p>Every confirmation gets a sequence number. This way, statistics are compared only with entries
- * that were settled before the statistics were requested.
+ * <p>Every confirmation gets a sequence number. The {@link FlowReconciler} notes the current number
+ * when it requests flow statistics, and then ignores entries that were settled later.
  */
 final class FlowLedger {
   /** The pseudo-revision of an entry that the switch does not have. */
@@ -151,7 +151,8 @@ final class FlowLedger {
   }
 
   /**
-   * Reads the desired {@link Egress}, and marks the rules and groups that it changes as pending.
+   * Reads the desired {@link Egress}, which modifies the rules that output to certain ports, and
+   * marks the rules and groups that it changes as pending.
    */
   void updateEgress() {
     Egress before = egress;

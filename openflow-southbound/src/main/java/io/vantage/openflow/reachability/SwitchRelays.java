@@ -19,7 +19,7 @@ public interface SwitchRelays {
 
   /**
    * Asks a replica to relay its connection to a switch. That replica agrees only if the caller is
-   * the leader of the switch's partition. If a replica asks itself, it stops relaying the
+   * the leader of the switch's partition. If {@code via} is this replica, it stops relaying the
    * connection and uses it directly.
    *
    * @return a future that completes when the relay ends, and fails if there is no such connection

@@ -57,8 +57,8 @@ public final class ConnectionKeeper {
   private static final int SWEEPS_BEFORE_RELEASE = 4;
 
   /**
-   * A connection must last this long to reset the back-off. A better partition must stay better for
-   * this long before the switch is moved.
+   * The number of sweeps that a connection must last before the back-off is reset. It is also how
+   * long another partition must be the better choice before the switch is moved there.
    */
   private static final int STABLE_SWEEPS = 20;
 

@@ -207,12 +207,13 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
       try {
         PartitionApi api = cluster.api(polls++ % cluster.replicas().size(), PartitionApi.class);
         long sent = System.nanoTime();
-        PartitionResponse now = api.getPartition(PARTITION);
+        PartitionResponse partitionState = api.getPartition(PARTITION);
         httpNanos.accept(System.nanoTime() - sent);
         List<String> ids = cluster.replicas().stream().map(LocalReplica::id).toList();
-        int leaderNumber = now.leader().map(ReplicaId::name).map(ids::indexOf).orElse(-1);
-        if (leaderNumber >= 0 && now.term() > term) {
-          term = now.term();
+        int leaderNumber =
+            partitionState.leader().map(ReplicaId::name).map(ids::indexOf).orElse(-1);
+        if (leaderNumber >= 0 && partitionState.term() > term) {
+          term = partitionState.term();
           if (leaderNumber != Iterables.getLast(leaderPeriods).replica()) {
             leaderPeriods.add(new LeaderPeriod((System.nanoTime() - begin) / 1e9, 0, leaderNumber));
           }

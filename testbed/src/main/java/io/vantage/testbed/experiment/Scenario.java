@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 
 /**
  * Generates the disturbances that the SEER paper injects (section VI). At regular intervals, one
- * random replica is disturbed, and the previously disturbed one recovers. The paper does not say
- * whether an injection ends the previous one. See {@code docs/adr} for our choice.
+ * random replica is disturbed, and the previously disturbed one recovers. That recovery is our
+ * choice, because the paper does not say whether an injection ends the previous one.
  */
 enum Scenario {
   DELAY(Kind.DELAY_MS),

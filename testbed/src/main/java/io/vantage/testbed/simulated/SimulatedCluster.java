@@ -116,7 +116,7 @@ public final class SimulatedCluster {
     ReplicaId id = new ReplicaId("r" + number);
     Map<String, Object> values = new HashMap<>(config.settings());
     values.put("join", true);
-    values.put("partitions", "auto"); // usually wrong, so the cluster must correct it
+    values.put("partitions", "auto"); // usually wrong, so it must be learned on joining
     settings.put(id, settings(id.name(), number, values, directory));
     machines.put(id, new Machine(simulation, id.name(), config.cores(), config.taskNanos()));
     ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
