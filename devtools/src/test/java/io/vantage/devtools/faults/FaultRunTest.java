@@ -65,6 +65,15 @@ class FaultRunTest {
         .isEqualTo(String.format("%016x", outcomes.get(2).trace()));
   }
 
+  /**
+   * Faults can hide a wrong check. For example, a new master deletes the ephemeral rules of its
+   * switch, so the checks may never see one.
+   */
+  @Test
+  void shouldFindNothingWithoutFaults() {
+    assertThat(live(Plan.of(6, SIZES).with(List.of()).quiet()).violations()).isEmpty();
+  }
+
   private static Plan everyKind() {
     Fault.Kind[] kinds = Fault.Kind.values();
     long pause = Plan.LOAD_MILLIS / kinds.length;
