@@ -26,12 +26,13 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Drops IP traffic on the switches according to an ordered list of rules. The first matching rule
- * decides. Traffic that matches no rule passes, and so does all traffic that is not IP, such as
- * ARP. Denied packets are dropped in the first table, and never reach the controller.
+ * Drops IP traffic on the switches according to an access control list (ACL). The first matching
+ * ACL rule decides. Traffic that matches no ACL rule passes, and so does all traffic that is not
+ * IP, such as ARP. Denied packets are dropped in the first table, and never reach the controller.
  *
- * <p>A switch with a single table cannot continue after an allow. There, allowed packets that a
- * later denial would drop go through the controller.
+ * <p>A switch with a single flow table cannot pass an allowed packet on to a next table. On such a
+ * switch, a packet that matches an allow rule and also a later deny rule is forwarded by the
+ * controller.
  */
 @AutoService(App.class)
 public final class Acl implements App {
@@ -43,9 +44,10 @@ public final class Acl implements App {
   /**
    * The settings of the app.
    *
-   * @param rules the rules in order, such as {@code deny src=10.0.0.1 dst=10.0.1.0/24 proto=tcp
-   *     dport=80}
-   * @param switches {@code edge} for the switches with edge ports, or {@code all}
+   * @param rules the ACL rules in order, one line of text each, such as {@code deny src=10.0.0.1
+   *     dst=10.0.1.0/24 proto=tcp dport=80}
+   * @param switches where the list is enforced: {@code edge} for the switches with edge ports, or
+   *     {@code all}
    */
   public record Settings(List<String> rules, String switches) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of(), EDGE);
@@ -60,7 +62,7 @@ public final class Acl implements App {
     }
 
     private static List<AccessRule> parse(List<String> rules) {
-      return SettingLine.each("rules", rules, MAX_RULES, AccessRule::parse);
+      return SettingLine.parseAll("rules", rules, MAX_RULES, AccessRule::parse);
     }
 
     @Override
@@ -82,7 +84,7 @@ public final class Acl implements App {
           sw -> sw.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
       findings.checkBypasses(Stage.ACCESS);
-      return findings.withRejectedRulesOf(NAME);
+      return findings.finish(NAME);
     }
   }
 
@@ -91,28 +93,29 @@ public final class Acl implements App {
     /**
      * Parses {@code allow} or {@code deny} and a traffic selector, in any order.
      *
-     * @throws IllegalArgumentException naming the invalid part
+     * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
      */
     static AccessRule parse(String text) {
       SettingLine line = SettingLine.parse(text, TrafficSelector.KEYS);
-      String word = String.join(" ", line.words());
-      List<String> words = List.of("allow", "deny");
+      String action = String.join(" ", line.words());
+      List<String> actions = List.of("allow", "deny");
       checkArgument(
-          words.contains(word),
+          actions.contains(action),
           "must say allow or deny, not '%s'%s",
-          word,
-          SettingLine.hint(word, words));
+          action,
+          SettingLine.hint(action, actions));
       TrafficSelector traffic = TrafficSelector.of(line);
       return new AccessRule(
-          word.equals("allow"), traffic, RuleList.cookie(word + traffic.identity()));
+          action.equals("allow"), traffic, RuleList.cookie(action + traffic.identity()));
     }
 
     /**
      * Returns the matches of this rule on a switch. OpenFlow 1.0 cannot match the fields of IPv6
-     * packets, so there a deny matches more, and an allow matches less.
+     * packets, so on such a switch a deny rule matches more IPv6 packets than it should, and an
+     * allow rule matches fewer.
      */
     List<Match> matches(SwitchInfo sw, NamedHosts hosts) {
-      List<Match> matches = traffic.matches(hosts, allow);
+      List<Match> matches = traffic.matches(hosts, /* strict= */ allow);
       if (sw.version() != OpenFlowVersion.OF_1_0) {
         return matches;
       }
@@ -145,7 +148,7 @@ public final class Acl implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
@@ -153,17 +156,17 @@ public final class Acl implements App {
           List<AccessRule> rules = Settings.parse(settings.rules);
           hosts.track(rules.stream().map(AccessRule::traffic));
           boolean everywhere = settings.switches.equals(ALL);
-          // Ports that are down count too, because the rules must be in place before a host sends
-          // its first packet.
+          // A switch also counts as an edge switch if its edge ports are down, because the rules
+          // must be in place before a host sends its first packet.
           reconciler.setDesired(
               (sw, topology) ->
                   everywhere || RuleReconciler.isAtEdge(context, sw, topology, port -> true)
-                      ? DesiredRules.of(list(sw, rules, hosts).rules(context.network()))
+                      ? DesiredRules.of(buildRuleList(sw, rules, hosts).rules(context.network()))
                       : DesiredRules.NOTHING);
         });
   }
 
-  private static RuleList list(SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+  private static RuleList buildRuleList(SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
     RuleList list = new RuleList(sw, Stage.ACCESS, NAME);
     List<List<Match>> matches = rules.stream().map(rule -> rule.matches(sw, hosts)).toList();
     for (int index = 0; index < rules.size(); index++) {

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Distributes connections to a virtual address over several backend hosts. The client's switch
- * selects a backend with a select group, and rewrites the destination of the packets. From there on
- * they are forwarded like any other packets. The backend's switch restores the virtual address in
- * the replies.
+ * A load balancer. Clients connect to a virtual IP address, and the app distributes their
+ * connections over several backend hosts. The client's switch selects a backend with a select
+ * group, and rewrites the destination of the packets. From there on they are forwarded like any
+ * other packets. The backend's switch restores the virtual address in the replies.
  *
- * <p>If the client's switch can resubmit, rewritten packets take a {@link SecondPass} through its
- * tables, so that policies apply to the real address.
+ * <p>If the client's switch can send a packet through its tables again, rewritten packets take a
+ * {@link SecondPass} through its tables, so that the access list, rate limits and mirrors apply to
+ * the real address.
  */
 @AutoService(App.class)
 public final class Balancer implements App {
@@ -51,7 +52,7 @@ public final class Balancer implements App {
     }
 
     static List<Service> parse(List<String> services) {
-      return SettingLine.each("services", services, MAX_SERVICES, Service::parse);
+      return SettingLine.parseAll("services", services, MAX_SERVICES, Service::parse);
     }
 
     @Override
@@ -64,7 +65,7 @@ public final class Balancer implements App {
       findings.checkSwitches(
           sw -> !sw.supportsPolicyTables(),
           "hosts there can neither use services nor provide them");
-      return findings.withRejectedRulesOf(NAME);
+      return findings.finish(NAME);
     }
   }
 

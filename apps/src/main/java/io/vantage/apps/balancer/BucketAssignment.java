@@ -14,8 +14,8 @@ import java.util.function.ToDoubleFunction;
  *
  * <p>A switch selects a bucket by a hash of the connection. If the number of buckets or a weight
  * changed, all connections could move. So the number of buckets is fixed, and all have the same
- * weight. When a backend fails, only its buckets go to other backends, and it gets the same ones
- * back when it recovers.
+ * weight. When a backend fails, only its buckets go to other backends, and the backend gets the
+ * same buckets back when it recovers.
  */
 final class BucketAssignment {
   /**
@@ -30,41 +30,42 @@ final class BucketAssignment {
    * Returns the backend of each bucket, or an empty list if no backend is healthy. The result
    * depends only on the arguments, so all replicas and switches agree.
    *
-   * @param all backends whose weights add up to at most {@link #BUCKETS}
+   * @param backends backends whose weights add up to at most {@link #BUCKETS}
    */
-  static List<Backend> of(List<Backend> all, Predicate<Backend> isHealthy) {
-    List<Backend> healthy = all.stream().filter(isHealthy).toList();
-    List<Backend> slots = new ArrayList<>();
-    Map<Backend, Integer> remaining = shares(all);
-    for (int slot = 0; slot < BUCKETS && !healthy.isEmpty(); slot++) {
-      Backend owner = best(slot, all.stream().filter(each -> remaining.get(each) > 0).toList());
+  static List<Backend> of(List<Backend> backends, Predicate<Backend> isHealthy) {
+    List<Backend> healthy = backends.stream().filter(isHealthy).toList();
+    List<Backend> backendByBucket = new ArrayList<>();
+    Map<Backend, Integer> remaining = bucketCounts(backends);
+    for (int bucket = 0; bucket < BUCKETS && !healthy.isEmpty(); bucket++) {
+      Backend owner =
+          pickBackend(bucket, backends.stream().filter(each -> remaining.get(each) > 0).toList());
       remaining.merge(owner, -1, Integer::sum);
-      slots.add(isHealthy.test(owner) ? owner : best(slot, healthy));
+      backendByBucket.add(isHealthy.test(owner) ? owner : pickBackend(bucket, healthy));
     }
-    return slots;
+    return backendByBucket;
   }
 
   /** Returns the number of buckets that each backend gets while all are healthy. */
-  private static Map<Backend, Integer> shares(List<Backend> all) {
-    int total = all.stream().mapToInt(Backend::weight).sum();
-    Map<Backend, Integer> shares = new HashMap<>();
-    int before = 0;
-    for (Backend backend : all) {
-      int after = before + backend.weight();
-      shares.put(backend, BUCKETS * after / total - BUCKETS * before / total);
-      before = after;
+  private static Map<Backend, Integer> bucketCounts(List<Backend> backends) {
+    int total = backends.stream().mapToInt(Backend::weight).sum();
+    Map<Backend, Integer> bucketCounts = new HashMap<>();
+    int weightBefore = 0;
+    for (Backend backend : backends) {
+      int weightAfter = weightBefore + backend.weight();
+      bucketCounts.put(backend, BUCKETS * weightAfter / total - BUCKETS * weightBefore / total);
+      weightBefore = weightAfter;
     }
-    return shares;
+    return bucketCounts;
   }
 
   /**
    * Picks the backend for a bucket by rendezvous hashing, so that adding or removing a backend
    * changes little for the others.
    */
-  private static Backend best(int slot, List<Backend> candidates) {
+  private static Backend pickBackend(int bucket, List<Backend> candidates) {
     ToDoubleFunction<Backend> score =
         backend -> {
-          long seed = ((long) backend.number() << 8) + slot;
+          long seed = ((long) backend.number() << 8) + bucket;
           return Math.pow(new SplittableRandom(seed).nextDouble(), 1.0 / backend.weight());
         };
     return candidates.stream().max(Comparator.comparingDouble(score)).orElseThrow();

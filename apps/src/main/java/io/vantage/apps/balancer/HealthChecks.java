@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the health of the backends. The replica that leads a backend's switch probes it from the
- * virtual address. For a TCP service it opens a connection and resets it at once, and otherwise it
- * sends an ARP request. The results are committed, so that every replica knows them and a new
- * leader can continue.
+ * Checks the health of the backends. The master of a backend's switch sends it probes, with the
+ * virtual address as their source. For a TCP service, the probe opens a connection and resets it at
+ * once. For other services, the probe is an ARP request. The results are committed, so that every
+ * replica knows them and a new leader can continue.
  */
 final class HealthChecks {
-  /** The source port of TCP health checks. No service may use it. */
+  /** The TCP source port of health checks. No service may use it. */
   static final int PORT = 65_535;
 
   private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
@@ -44,13 +44,13 @@ final class HealthChecks {
   private final AppContext context;
 
   /**
-   * Has an entry for each healthy server, with a key such as {@code 10.0.0.1:80}. The values are
-   * unused.
+   * Has an entry for each healthy server. A server is a backend's address and, for a TCP service,
+   * its TCP port, such as {@code 10.0.0.1:80}. The values are unused.
    */
   private final AppMap<String> healthy;
 
-  private final ConcurrentMap<String, Integer> unanswered = new ConcurrentHashMap<>();
-  private final ExpiringSet<String> searched;
+  private final ConcurrentMap<String, Integer> unansweredProbes = new ConcurrentHashMap<>();
+  private final ExpiringSet<String> recentlySearched;
 
   /**
    * Creates the health checks.
@@ -61,19 +61,21 @@ final class HealthChecks {
     this.context = context;
     this.healthy = context.map("serving", Function.identity(), Function.identity());
     healthy.onChange((server, value) -> onChange.run());
-    this.searched = new ExpiringSet<>(MAX_SEARCHED, SEARCH_INTERVAL, context::nanoTime);
+    this.recentlySearched = new ExpiringSet<>(MAX_SEARCHED, SEARCH_INTERVAL, context::nanoTime);
   }
 
   boolean isHealthy(Service service, Backend backend) {
-    return healthy.get(server(service, backend)).isPresent();
+    return healthy.get(serverKey(service, backend)).isPresent();
   }
 
-  private static String server(Service service, Backend backend) {
-    return server(backend.address(), service.tcpPort());
+  private static String serverKey(Service service, Backend backend) {
+    return serverKey(backend.address(), service.tcpPort());
   }
 
-  /** Returns the key of a checked port of a host, or of a checked host. */
-  private static String server(InetAddress host, Optional<Integer> port) {
+  /**
+   * Returns the key of a server: the address of the host, followed by the TCP port if there is one.
+   */
+  private static String serverKey(InetAddress host, Optional<Integer> port) {
     return host.getHostAddress() + port.map(number -> ":" + number).orElse("");
   }
 
@@ -86,20 +88,20 @@ final class HealthChecks {
     Set<String> servers = new HashSet<>();
     for (Service service : services) {
       for (Backend backend : service.backends()) {
-        String server = server(service, backend);
+        String server = serverKey(service, backend);
         if (servers.add(server)) {
           check(service, backend, server, misses);
         }
       }
     }
-    unanswered.keySet().retainAll(servers);
+    unansweredProbes.keySet().retainAll(servers);
   }
 
   /** Removes the servers that are no longer checked from the replicated state. */
   void retainOnly(List<Service> services) {
     Set<String> gone = new HashSet<>(healthy.all().keySet());
     services.forEach(
-        service -> service.backends().forEach(each -> gone.remove(server(service, each))));
+        service -> service.backends().forEach(each -> gone.remove(serverKey(service, each))));
     gone.forEach(healthy::remove);
   }
 
@@ -109,29 +111,29 @@ final class HealthChecks {
     Optional<Switch> sw = host.flatMap(known -> context.switchOf(known.location().dpid()));
     boolean isHealthy = healthy.get(server).isPresent();
     if (sw.isPresent()) {
-      // A backend whose port is down is unhealthy at once. The host may be restarting, and its
-      // server comes up later than its port.
+      // A backend whose switch port is down is unhealthy at once. The host may be restarting, and
+      // then its server process starts later than its switch port comes up.
       boolean isReachable = Neighbours.isReachable(host.get(), topology, context.paths());
       int missed =
-          Math.max(unanswered.merge(server, 1, Integer::sum) - 1, isReachable ? 0 : misses);
+          Math.max(unansweredProbes.merge(server, 1, Integer::sum) - 1, isReachable ? 0 : misses);
       if (isHealthy && missed >= misses) {
         String why = isReachable ? missed + " checks unanswered" : "its port is down";
         LOG.warn("{} of {} is unhealthy: {}", server, service.name(), why);
         healthy.remove(server);
       }
       int port = host.get().location().port();
-      sw.get().packetOut(probeFrame(service, backend, host.get()), to(port));
+      sw.get().packetOut(probeFrame(service, backend, host.get()), outputTo(port));
     } else if (isHealthy && host.isEmpty() && context.leadsCluster()) {
-      // The host is unknown, so it cannot be probed. Once it is unhealthy, the code below searches
-      // for it.
-      if (unanswered.merge(server, 1, Integer::sum) > misses) {
+      // The host is unknown, so it cannot be probed. Once the backend is unhealthy, the code below
+      // searches for the host with ARP.
+      if (unansweredProbes.merge(server, 1, Integer::sum) > misses) {
         LOG.warn("{} of {} is unhealthy: its host is gone", server, service.name());
         healthy.remove(server);
       }
     } else {
-      unanswered.remove(server);
+      unansweredProbes.remove(server);
     }
-    if (!isHealthy && context.leadsCluster() && searched.add(server)) {
+    if (!isHealthy && context.leadsCluster() && recentlySearched.add(server)) {
       // The host may not have been seen yet, or may have moved silently.
       byte[] search = Frames.arpRequest(Balancer.MAC, service.address(), backend.address(), 0);
       context.broadcast(search, host.map(Host::location).orElse(ConnectPoint.NOWHERE));
@@ -154,11 +156,11 @@ final class HealthChecks {
 
   /**
    * Handles a packet to a virtual address, which may be the reply to a health check. Runs on the
-   * event loop of its switch.
+   * event loop of the switch that sent the packet-in.
    */
   void onPacket(EthernetFrame frame, PacketIn packet, Switch from, List<Service> services) {
     if (frame.payload() instanceof Arp arp) {
-      markHealthy(server(arp.senderAddress(), Optional.empty()));
+      markHealthy(serverKey(arp.senderAddress(), Optional.empty()));
       return;
     }
     Optional<TcpSegment> answer =
@@ -172,10 +174,10 @@ final class HealthChecks {
       probedBackend(answer.get(), ip.dst(), services)
           .ifPresent(
               backend -> {
-                markHealthy(server(backend, Optional.of(port)));
+                markHealthy(serverKey(backend, Optional.of(port)));
                 from.packetOut(
                     Frames.tcp(frame.src(), Balancer.MAC, frame.vlan(), ip.dst(), backend, reset),
-                    to(packet.inPort()));
+                    outputTo(packet.inPort()));
               });
     }
   }
@@ -191,14 +193,14 @@ final class HealthChecks {
   }
 
   private void markHealthy(String server) {
-    boolean wasProbed = unanswered.computeIfPresent(server, (same, missed) -> 0) != null;
+    boolean wasProbed = unansweredProbes.computeIfPresent(server, (same, missed) -> 0) != null;
     if (wasProbed && healthy.get(server).isEmpty()) {
       LOG.info("{} is healthy", server);
       healthy.put(server, "");
     }
   }
 
-  private static List<Action> to(int port) {
+  private static List<Action> outputTo(int port) {
     return List.of(new Action.Output(port));
   }
 }

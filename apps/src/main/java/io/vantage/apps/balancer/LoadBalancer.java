@@ -43,7 +43,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class LoadBalancer {
 
-  /** How long a change of the settings waits for new hosts to answer their first check. */
+  /**
+   * How long a change of the settings waits for new backends to answer their first health check.
+   */
   private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration TICK = Duration.ofMillis(100);
@@ -55,7 +57,7 @@ final class LoadBalancer {
   private final RuleReconciler reconciler;
   private final Neighbours neighbours;
   private volatile long nextCheckNanos;
-  private volatile long changedNanos;
+  private volatile long settingsChangedNanos;
 
   LoadBalancer(AppContext context) {
     this.context = context;
@@ -65,21 +67,21 @@ final class LoadBalancer {
   }
 
   void start() {
-    context.configure(Balancer.Settings.DEFAULT, this::apply);
+    context.configure(Balancer.Settings.DEFAULT, this::applySettings);
     context.onPacketIn(this::handle);
     context.every(TICK, this::check);
   }
 
-  private void apply(Balancer.Settings changed) {
+  private void applySettings(Balancer.Settings changed) {
     settings = changed;
     nextCheckNanos = context.nanoTime();
     services = Balancer.Settings.parse(changed.services());
-    changedNanos = context.nanoTime();
-    reconciler.setDesired(this::desired);
+    settingsChangedNanos = context.nanoTime();
+    reconciler.setDesired(this::desiredRules);
     context.schedule(FIRST_CHECK_TIMEOUT, reconciler::request);
     if (context.leadsCluster()) {
-      // If a real host has a virtual address, it answers this request. It then becomes known and
-      // causes a warning.
+      // If a real host uses a virtual address, the host answers this ARP request. The host then
+      // becomes known, and the check of the settings reports the conflict.
       for (Service service : services) {
         context.broadcast(
             Frames.whoHas(MacAddress.BROADCAST, service.address(), 0), ConnectPoint.NOWHERE);
@@ -100,7 +102,7 @@ final class LoadBalancer {
     }
   }
 
-  private DesiredRules desired(SwitchInfo sw, Topology topology) {
+  private DesiredRules desiredRules(SwitchInfo sw, Topology topology) {
     if (!sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
@@ -108,10 +110,10 @@ final class LoadBalancer {
     if (!sw.connected() || awaitsFirstCheck()) {
       return DesiredRules.present(context.network(), sw.id(), Balancer.NAME);
     }
-    boolean edge = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
+    boolean isEdgeSwitch = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
     List<FlowRule> rules = new ArrayList<>();
     List<Group> groups = new ArrayList<>();
-    if (edge && sw.canResubmit() && !services.isEmpty()) {
+    if (isEdgeSwitch && sw.canResubmit() && !services.isEmpty()) {
       rules.addAll(SecondPass.rules(sw, Balancer.NAME));
     }
     for (Service service : services) {
@@ -121,6 +123,7 @@ final class LoadBalancer {
             backend
                 .host(topology)
                 .filter(found -> Neighbours.isReachable(found, topology, context.paths()))
+                // Table 0 means that the backend's switch has no table for services.
                 .filter(found -> topology.table(found.location().dpid(), Stage.SERVICES) > 0);
         if (host.filter(found -> found.location().dpid().equals(sw.id())).isPresent()) {
           rules.add(replyRule(service, backend, sw));
@@ -129,7 +132,7 @@ final class LoadBalancer {
             .flatMap(known -> bucketFor(sw, backend, known))
             .ifPresent(bucket -> bucketByBackend.put(backend, bucket));
       }
-      if (edge) {
+      if (isEdgeSwitch) {
         rules.add(requestRule(service, sw));
         List<Group.Bucket> buckets =
             BucketAssignment.of(service.backends(), bucketByBackend::containsKey).stream()
@@ -146,14 +149,17 @@ final class LoadBalancer {
    * Otherwise a service whose backends are all new would briefly drop all connections.
    */
   private boolean awaitsFirstCheck() {
-    return context.nanoTime() - changedNanos < FIRST_CHECK_TIMEOUT.toNanos()
+    return context.nanoTime() - settingsChangedNanos < FIRST_CHECK_TIMEOUT.toNanos()
         && services.stream()
             .anyMatch(
                 service ->
                     service.backends().stream().noneMatch(each -> checks.isHealthy(service, each)));
   }
 
-  /** Returns a bucket that sends packets from a switch towards a backend, with its address. */
+  /**
+   * Returns a bucket that sets the backend's addresses as the destination of a packet, and sends
+   * the packet towards the backend.
+   */
   private Optional<Group.Bucket> bucketFor(SwitchInfo from, Backend backend, Host host) {
     return context
         .paths()
@@ -173,11 +179,11 @@ final class LoadBalancer {
   }
 
   private FlowRule requestRule(Service service, SwitchInfo sw) {
-    return rule(sw, service.requests()).actions(new Action.ToGroup(service.group())).build();
+    return rule(sw, service.requestMatch()).actions(new Action.ToGroup(service.group())).build();
   }
 
   private FlowRule replyRule(Service service, Backend backend, SwitchInfo sw) {
-    return rule(sw, service.replies(backend))
+    return rule(sw, service.replyMatch(backend))
         .actions(new Action.SetField(Field.IP_SRC.is(IpPrefix.of(service.address()))))
         .gotoTable(sw.tableAfter(Stage.SERVICES))
         .build();
@@ -189,14 +195,14 @@ final class LoadBalancer {
   }
 
   /**
-   * Handles the packets to a virtual address that no group has handled: ARP requests, replies to
+   * Handles the packets to a virtual address that reach the controller: ARP requests, replies to
    * health checks, and packets for a service without a healthy backend.
    */
   private boolean handle(PacketIn packet, Switch from) {
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     if (parsed.isPresent() && parsed.get().src().equals(Balancer.MAC)) {
-      return true; // This is our own ARP request, which came back over a link that is not known
-      // yet.
+      // This is our own ARP request, which came back over a link that is not known yet.
+      return true;
     }
     if (parsed.isEmpty() || !isForService(parsed.get())) {
       return false;

@@ -40,10 +40,11 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   /**
    * Parses a line such as {@code dst=10.0.0.100 proto=tcp dport=80 to=10.0.0.1,10.0.0.2*3}.
    *
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   static Service parse(String text) {
-    SettingLine line = SettingLine.parse(text, Set.of("dst", "proto", "dport", "to")).noWords();
+    SettingLine line =
+        SettingLine.parse(text, Set.of("dst", "proto", "dport", "to")).requireOnlyKeyValuePairs();
     TrafficSelector traffic = TrafficSelector.of(line);
     if (traffic.dst().prefix().filter(dst -> dst.isV4() && dst.isHost()).isEmpty()) {
       throw new IllegalArgumentException("dst must be an IPv4 address");
@@ -51,11 +52,11 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     checkArgument(
         !traffic.protocol().equals(Optional.of(MatchField.ICMPV6)),
         "proto=icmpv6 is for IPv6 only");
-    int first = traffic.dst().prefix().orElseThrow().address().getAddress()[0] & 0xff;
-    checkArgument(first > 0 && first < FIRST_MULTICAST, "dst must be a unicast address");
+    int firstByte = traffic.dst().prefix().orElseThrow().address().getAddress()[0] & 0xff;
+    checkArgument(firstByte > 0 && firstByte < FIRST_MULTICAST, "dst must be a unicast address");
     if (traffic.dstPort().equals(Optional.of(HealthChecks.PORT))) {
       throw new IllegalArgumentException(
-          "dport must not be " + HealthChecks.PORT + ": checks use it");
+          "dport must not be " + HealthChecks.PORT + ", because health checks use that port");
     }
     String name =
         Stream.of("dst", "proto", "dport")
@@ -68,26 +69,27 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   private static List<Backend> backends(String to) {
     List<Backend> backends = Arrays.stream(to.split(",", -1)).map(Backend::parse).toList();
     if (backends.stream().map(Backend::address).distinct().count() < backends.size()) {
-      throw new IllegalArgumentException("to names a host twice");
+      throw new IllegalArgumentException("'to=' lists a host twice");
     }
     if (backends.stream().mapToInt(Backend::weight).sum() > BucketAssignment.BUCKETS) {
       throw new IllegalArgumentException(
-          "to: the weights must add up to at most " + BucketAssignment.BUCKETS);
+          "'to=': the weights must add up to at most " + BucketAssignment.BUCKETS);
     }
     return backends;
   }
 
   /**
-   * Rejects services that switches could not tell apart by the packets of clients or backends.
+   * Rejects two services whose packets a switch could not distinguish. That is the case if they
+   * share the virtual address or a backend, and their protocols and ports overlap.
    *
-   * @throws IllegalArgumentException naming the services
+   * @throws IllegalArgumentException if two services conflict, or a backend has a virtual address
    */
   static void requireDistinct(List<Service> services) {
     Set<InetAddress> virtual = services.stream().map(Service::address).collect(Collectors.toSet());
     for (int i = 0; i < services.size(); i++) {
       Service one = services.get(i);
       if (one.backends.stream().map(Backend::address).anyMatch(virtual::contains)) {
-        throw new IllegalArgumentException(one.name + ": to must not contain a virtual address");
+        throw new IllegalArgumentException(one.name + ": 'to=' must not contain a virtual address");
       }
       for (Service other : services.subList(0, i)) {
         checkArgument(
@@ -122,8 +124,8 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   }
 
   /**
-   * Returns the group ID. It is derived from the name, so that it stays the same when the list of
-   * services changes.
+   * Returns the ID of the service's select group. It is derived from the name, so that it stays the
+   * same when the list of services changes.
    */
   int group() {
     return TableLayout.SERVICE_GROUPS
@@ -131,22 +133,22 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   }
 
   /** Returns the match for packets from clients. */
-  Match requests() {
+  Match requestMatch() {
     return traffic.match(
-        true, List.of(MatchField.UNTAGGED, Field.IP_DST.is(IpPrefix.of(address()))));
+        /* v4= */ true, List.of(MatchField.UNTAGGED, Field.IP_DST.is(IpPrefix.of(address()))));
   }
 
   /** Returns the match for packets from a backend. */
-  Match replies(Backend backend) {
+  Match replyMatch(Backend backend) {
     MatchField from = Field.IP_SRC.is(IpPrefix.of(backend.address()));
     return new TrafficSelector(
             Endpoint.ANY,
             Endpoint.ANY,
-            false,
+            /* bothWays= */ false,
             traffic.protocol(),
             traffic.dstPort(),
             Optional.empty())
-        .match(true, List.of(MatchField.UNTAGGED, from));
+        .match(/* v4= */ true, List.of(MatchField.UNTAGGED, from));
   }
 
   /** Checks the service against the network. */
@@ -157,7 +159,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         .findFirst()
         .ifPresent(
             host ->
-                findings.refuse(
+                findings.error(
                     "host "
                         + host.mac()
                         + " at "

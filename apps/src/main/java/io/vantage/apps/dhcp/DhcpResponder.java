@@ -26,15 +26,15 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * Runs the {@link DhcpServer} app on one replica. It handles each packet on the event loop of its
- * switch, without a lock.
+ * Runs the {@link DhcpServer} app on one replica. It handles each packet-in on the event loop of
+ * the switch that sent it, without a lock.
  */
 final class DhcpResponder {
 
-  private static final InetAddress NONE = Ipv4.of(0);
+  private static final InetAddress NO_ADDRESS = Ipv4.of(0);
   private static final InetAddress BROADCAST = Ipv4.of(0xffff_ffffL);
 
-  private static final Duration INTERVAL = Duration.ofMillis(50);
+  private static final Duration RATE_LIMIT_INTERVAL = Duration.ofMillis(50);
 
   private volatile Optional<Pool> pool = Optional.empty();
   private final AppContext context;
@@ -47,11 +47,11 @@ final class DhcpResponder {
       return message.clientId();
     }
 
-    Optional<Long> requested() {
+    Optional<Long> requestedAddress() {
       return message.address(DhcpMessage.REQUESTED_ADDRESS).map(Ipv4::number);
     }
 
-    Optional<Long> current() {
+    Optional<Long> currentAddress() {
       return message.current().isAnyLocalAddress()
           ? Optional.empty()
           : Optional.of(Ipv4.number(message.current()));
@@ -64,18 +64,18 @@ final class DhcpResponder {
      *     to an INFORM
      */
     byte[] answer(Kind kind, Optional<Long> address) {
-      boolean hasAddress = current().isPresent();
+      boolean hasAddress = currentAddress().isPresent();
       boolean isBroadcast =
           kind == Kind.NAK || (!hasAddress && (message.broadcast() || address.isEmpty()));
-      InetAddress assigned = address.map(Ipv4::of).orElse(NONE);
+      InetAddress assigned = address.map(Ipv4::of).orElse(NO_ADDRESS);
       DhcpMessage answer =
           new DhcpMessage(
               true,
               message.transaction(),
               message.broadcast(),
-              kind == Kind.NAK ? NONE : message.current(),
+              kind == Kind.NAK ? NO_ADDRESS : message.current(),
               assigned,
-              NONE,
+              NO_ADDRESS,
               message.hardware(),
               options(kind, address));
       return Frames.udp(
@@ -119,7 +119,8 @@ final class DhcpResponder {
     this.context = context;
     leases = new Leases(context.map("leases", Lease::text, Lease::parse), context.clock());
     rateLimiter =
-        new PortRateLimiter("DHCP messages", DhcpServer.BURST, INTERVAL, context::nanoTime);
+        new PortRateLimiter(
+            "DHCP messages", DhcpServer.BURST, RATE_LIMIT_INTERVAL, context::nanoTime);
   }
 
   void start() {
@@ -128,16 +129,16 @@ final class DhcpResponder {
   }
 
   private boolean handle(PacketIn packet, Switch from) {
-    Optional<Pool> now = pool;
+    Optional<Pool> currentPool = pool;
     Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     ConnectPoint port = packet.receivedAt();
-    if (now.isEmpty() || parsed.isEmpty() || !context.isEdge(port)) {
+    if (currentPool.isEmpty() || parsed.isEmpty() || !context.isEdge(port)) {
       return false;
     }
     EthernetFrame frame = parsed.get();
     if (frame.payload() instanceof Arp arp) {
-      // A client renews its lease by unicast, so it needs the server's DhcpServer.MAC address.
-      return asksForServer(arp, now.get())
+      // A client renews its lease by unicast, so it needs the server's MAC address.
+      return asksForServer(arp, currentPool.get())
           && from.packetOut(
               Neighbours.answer(frame, DhcpServer.MAC), List.of(new Action.Output(port.port())));
     }
@@ -148,7 +149,7 @@ final class DhcpResponder {
             .filter(
                 message ->
                     !rateLimiter.tryAcquire(port)
-                        || serve(new Request(message, frame, port, now.get())))
+                        || handleMessage(new Request(message, frame, port, currentPool.get())))
             .isPresent();
   }
 
@@ -159,15 +160,15 @@ final class DhcpResponder {
   }
 
   /** Handles a message. Returns false if it is not of a type that clients send. */
-  private boolean serve(Request request) {
+  private boolean handleMessage(Request request) {
     switch (request.message().kind()) {
       case DISCOVER -> offer(request);
-      case REQUEST -> lease(request);
+      case REQUEST -> acquireLease(request);
       case RELEASE ->
-          request.current().ifPresent(address -> leases.release(request.client(), address));
+          request.currentAddress().ifPresent(address -> leases.release(request.client(), address));
       case DECLINE ->
           request
-              .requested()
+              .requestedAddress()
               .ifPresent(address -> leases.decline(request.client(), address, request.pool()));
       case INFORM -> answer(request, Kind.ACK, Optional.empty());
       default -> {
@@ -179,7 +180,7 @@ final class DhcpResponder {
 
   private void offer(Request request) {
     leases
-        .offer(request.client(), request.requested(), request.pool(), unavailable(request))
+        .offer(request.client(), request.requestedAddress(), request.pool(), unavailable(request))
         .ifPresent(
             address -> {
               leases.assignToPort(address, request.port(), request.pool());
@@ -187,30 +188,35 @@ final class DhcpResponder {
             });
   }
 
-  private void lease(Request request) {
+  private void acquireLease(Request request) {
     boolean choseOtherServer =
         request
             .message()
             .address(DhcpMessage.SERVER)
             .filter(server -> Ipv4.number(server) != request.pool().server())
             .isPresent();
-    Optional<Long> address = request.current().or(request::requested);
+    Optional<Long> address = request.currentAddress().or(request::requestedAddress);
     if (choseOtherServer || address.isEmpty()) {
       return;
     }
     leases.assignToPort(address.get(), request.port(), request.pool());
+    // If the commit fails, no answer is sent, and the client will ask again.
     leases
         .acquire(request.client(), address.get(), request.pool(), unavailable(request))
         .thenAccept(
-            done -> {
-              if (done) {
+            isLeased -> {
+              if (isLeased) {
                 learn(request, address.get());
               }
-              answer(request, done ? Kind.ACK : Kind.NAK, done ? address : Optional.empty());
-            }); // If the commit fails, no answer is sent, and the client will ask again.
+              answer(
+                  request, isLeased ? Kind.ACK : Kind.NAK, isLeased ? address : Optional.empty());
+            });
   }
 
-  /** Returns the addresses that a client cannot get, unless it has a lease for them. */
+  /**
+   * Returns a test for the addresses that a client must not get. An address that the client has
+   * already leased is exempt from this test.
+   */
   private LongPredicate unavailable(Request request) {
     if (!leases.hasReachedLimit(request.port(), request.pool())) {
       return address -> isUsed(address, request);

@@ -16,8 +16,8 @@ public final class DhcpServer implements App {
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:44");
 
   /**
-   * The number of messages that a port may send in a burst. Each may cost a commit or a search of
-   * the pool.
+   * The number of messages that the server accepts from one switch port in a burst. They are
+   * rate-limited, because each message may cost a commit or a search of the pool.
    */
   static final int BURST = 1_000;
 

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  *     assigned
  * @param first first address to assign
  * @param last last address to assign
- * @param server address of the server itself, for which it answers ARP. No host may have it
- * @param router router of the clients
+ * @param server the address of the DHCP server itself. The server answers ARP requests for it, so
+ *     no host may use this address
+ * @param router the default gateway of the clients
  * @param dns name servers of the clients, separated by commas
  * @param leaseSeconds how long a client may keep an address without renewing its lease
  */
@@ -64,24 +65,29 @@ public record DhcpSettings(
       var unused = nameServers(dns);
       return Optional.empty();
     }
-    IpPrefix prefix = prefix(subnet);
-    long low = within("first", first, prefix);
-    long high = within("last", last, prefix);
+    IpPrefix prefix = parseSubnet(subnet);
+    long low = parseHostAddress("first", first, prefix);
+    long high = parseHostAddress("last", last, prefix);
     if (low > high || high - low >= MAX_ADDRESSES) {
       throw new IllegalArgumentException(
           "first to last must span 1 to %d addresses, got %s to %s"
               .formatted(MAX_ADDRESSES, first, last));
     }
-    long own = outside("server", within("server", server, prefix), low, high);
+    long serverAddress =
+        requireOutsidePool("server", parseHostAddress("server", server, prefix), low, high);
     Optional<Long> gateway =
         Optional.of(router)
             .filter(text -> !text.isBlank())
-            .map(text -> outside("router", within("router", text, prefix), low, high));
+            .map(
+                text ->
+                    requireOutsidePool(
+                        "router", parseHostAddress("router", text, prefix), low, high));
     return Optional.of(
-        new Pool(low, high, prefix.length(), own, gateway, nameServers(dns), leaseSeconds));
+        new Pool(
+            low, high, prefix.length(), serverAddress, gateway, nameServers(dns), leaseSeconds));
   }
 
-  private static IpPrefix prefix(String subnet) {
+  private static IpPrefix parseSubnet(String subnet) {
     return SettingLine.parse(
         subnet,
         IpPrefix::parse,
@@ -91,21 +97,21 @@ public record DhcpSettings(
             + "'");
   }
 
-  private static long within(String what, String text, IpPrefix subnet) {
-    long address = Ipv4.parse(what, text);
+  private static long parseHostAddress(String settingName, String text, IpPrefix subnet) {
+    long address = Ipv4.parse(settingName, text);
     long from = Ipv4.number(subnet.address());
     long size = 1L << (32 - subnet.length());
     if (address <= from || address >= from + size - 1) {
       throw new IllegalArgumentException(
-          what + " must be a host address in " + subnet + ", got " + text);
+          settingName + " must be a host address in " + subnet + ", got " + text);
     }
     return address;
   }
 
-  private static long outside(String what, long address, long low, long high) {
+  private static long requireOutsidePool(String settingName, long address, long low, long high) {
     if (address >= low && address <= high) {
       throw new IllegalArgumentException(
-          what + " must not be between first and last, got " + Ipv4.text(address));
+          settingName + " must not be between first and last, got " + Ipv4.text(address));
     }
     return address;
   }

@@ -5,20 +5,24 @@ import io.vantage.model.IpPrefix;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/** Converts IPv4 addresses to and from the numbers 0 to 2^32 - 1, which a pool uses. */
+/**
+ * Converts IPv4 addresses to and from the numbers 0 to 2^32 - 1. A {@link Pool} stores addresses as
+ * numbers, so that it can iterate over them.
+ */
 final class Ipv4 {
   private Ipv4() {}
 
   /**
    * Parses an address without using DNS.
    *
-   * @throws IllegalArgumentException naming {@code what}
+   * @param settingName the name of the value, for the error message
+   * @throws IllegalArgumentException if the text is not an IPv4 address
    */
-  static long parse(String what, String text) {
-    String rule = what + " must be an IPv4 address, got '" + text + "'";
+  static long parse(String settingName, String text) {
+    String errorMessage = settingName + " must be an IPv4 address, got '" + text + "'";
     IpPrefix address =
         SettingLine.parse(
-            text.strip(), IpPrefix::parse, found -> found.isV4() && found.isHost(), rule);
+            text.strip(), IpPrefix::parse, found -> found.isV4() && found.isHost(), errorMessage);
     return number(address.address());
   }
 

@@ -9,8 +9,8 @@ package io.vantage.apps.dhcp;
  */
 record Lease(String client, long untilMillis) {
   /**
-   * The client of a lease that blocks an address, because a host that the server does not know uses
-   * it.
+   * A placeholder for the client. It marks an address as blocked, because a host without a lease
+   * uses that address.
    */
   static final String NOBODY = "-";
 

@@ -24,38 +24,41 @@ import java.util.function.LongPredicate;
 final class Leases {
   static final Duration OFFER_LIFETIME = Duration.ofSeconds(10);
 
-  /** How long an address stays reserved after its lease, because the clocks of replicas differ. */
+  /**
+   * How long an address stays reserved after its lease has expired, because the clocks of replicas
+   * differ.
+   */
   static final Duration GRACE = Duration.ofSeconds(60);
 
   /** How long the topology may still show a host with an address that it has released. */
   private static final Duration RELEASE_GRACE = Duration.ofSeconds(60);
 
   /**
-   * A port may hold up to this many times the number of free addresses, which is four fifths of the
-   * pool.
+   * The clients at one switch port may hold up to this many times as many addresses as are still
+   * free. So a single port can get at most four fifths of the pool.
    */
   private static final int PORT_LIMIT_FACTOR = 4;
 
-  private final AppMap<Lease> committed;
+  private final AppMap<Lease> storedLeases;
   private final Clock clock;
   private final ConcurrentMap<Long, Lease> leases = new ConcurrentHashMap<>();
   private final ConcurrentMap<Long, Lease> offers = new ConcurrentHashMap<>();
 
-  /** The port at which each address was last requested or offered on this replica. */
-  private final ConcurrentMap<Long, ConnectPoint> ports = new ConcurrentHashMap<>();
+  /** The switch port at which each address was last requested or offered on this replica. */
+  private final ConcurrentMap<Long, ConnectPoint> portByAddress = new ConcurrentHashMap<>();
 
   /**
-   * Starts to follow the stored leases.
+   * Creates the lease table, and keeps it in sync with the replicated state.
    *
-   * @param committed the leases, with the address as their key
+   * @param storedLeases the leases, with the address as their key
    */
-  Leases(AppMap<Lease> committed, Clock clock) {
-    this.committed = committed;
+  Leases(AppMap<Lease> storedLeases, Clock clock) {
+    this.storedLeases = storedLeases;
     this.clock = clock;
-    committed.onChange(
+    storedLeases.onChange(
         (key, lease) -> {
           long address = Ipv4.parse("a lease", key);
-          lease.ifPresentOrElse(now -> leases.put(address, now), () -> leases.remove(address));
+          lease.ifPresentOrElse(value -> leases.put(address, value), () -> leases.remove(address));
         });
   }
 
@@ -64,36 +67,39 @@ final class Leases {
    * client's current or last address, the address that it requests, an address that was never
    * leased, or an address whose lease has expired.
    *
-   * @param used whether a host has the address without a lease
+   * @param isUsedByHost whether a host has the address without a lease
    * @return empty if there is none
    */
-  Optional<Long> offer(String client, Optional<Long> requested, Pool pool, LongPredicate used) {
-    Optional<Long> known =
+  Optional<Long> offer(
+      String client, Optional<Long> requested, Pool pool, LongPredicate isUsedByHost) {
+    Optional<Long> previousAddress =
         leases.entrySet().stream()
             .filter(each -> each.getValue().belongsTo(client) && pool.contains(each.getKey()))
             .max(Comparator.comparingLong(each -> Math.abs(each.getValue().untilMillis())))
             .map(Map.Entry::getKey);
-    for (Optional<Long> first : List.of(known, requested)) {
-      if (first.filter(address -> offerTo(client, address, pool, used)).isPresent()) {
+    for (Optional<Long> first : List.of(previousAddress, requested)) {
+      if (first.filter(address -> offerTo(client, address, pool, isUsedByHost)).isPresent()) {
         return first;
       }
     }
-    return search(client, pool, used, false).or(() -> search(client, pool, used, true));
+    return search(client, pool, isUsedByHost, /* reuseExpired= */ false)
+        .or(() -> search(client, pool, isUsedByHost, /* reuseExpired= */ true));
   }
 
   private Optional<Long> search(
-      String client, Pool pool, LongPredicate used, boolean reuseExpired) {
+      String client, Pool pool, LongPredicate isUsedByHost, boolean reuseExpired) {
     for (int distance = 0; distance < pool.size(); distance++) {
       long address = pool.candidate(client, distance);
-      if ((reuseExpired || !leases.containsKey(address)) && offerTo(client, address, pool, used)) {
+      if ((reuseExpired || !leases.containsKey(address))
+          && offerTo(client, address, pool, isUsedByHost)) {
         return Optional.of(address);
       }
     }
     return Optional.empty();
   }
 
-  private boolean offerTo(String client, long address, Pool pool, LongPredicate used) {
-    if (!isAvailableTo(client, address, pool, used)) {
+  private boolean offerTo(String client, long address, Pool pool, LongPredicate isUsedByHost) {
+    if (!isAvailableTo(client, address, pool, isUsedByHost)) {
       return false;
     }
     long now = clock.millis();
@@ -104,19 +110,20 @@ final class Leases {
         .belongsTo(client);
   }
 
-  private boolean isAvailableTo(String client, long address, Pool pool, LongPredicate used) {
+  private boolean isAvailableTo(
+      String client, long address, Pool pool, LongPredicate isUsedByHost) {
     Lease lease = leases.get(address);
     if (lease != null && isReserved(lease)) {
       return pool.contains(address) && lease.belongsTo(client);
     }
     boolean released = lease != null && isJustReleased(lease);
-    return pool.contains(address) && (released || !used.test(address));
+    return pool.contains(address) && (released || !isUsedByHost.test(address));
   }
 
   /** Counts an address towards the limit of a port, for as long as it is offered or leased. */
   void assignToPort(long address, ConnectPoint port, Pool pool) {
     if (pool.contains(address)) {
-      ports.put(address, port);
+      portByAddress.put(address, port);
     }
   }
 
@@ -137,7 +144,7 @@ final class Leases {
         .filter(it -> it.getValue().isActive(now))
         .forEach(it -> held.add(it.getKey()));
     held.removeIf(address -> !pool.contains(address));
-    long atPort = held.stream().filter(address -> port.equals(ports.get(address))).count();
+    long atPort = held.stream().filter(address -> port.equals(portByAddress.get(address))).count();
     return held.size() < pool.size()
         && atPort > (long) PORT_LIMIT_FACTOR * (pool.size() - held.size());
   }
@@ -158,12 +165,13 @@ final class Leases {
   /**
    * Leases an address to a client, or renews its lease.
    *
-   * @param used whether a host has the address without a lease
-   * @return whether the client's lease is committed. The future fails if that is unknown
+   * @param isUsedByHost whether a host has the address without a lease
+   * @return whether the client got the lease. The future fails if the outcome is unknown
    */
-  CompletableFuture<Boolean> acquire(String client, long address, Pool pool, LongPredicate used) {
+  CompletableFuture<Boolean> acquire(
+      String client, long address, Pool pool, LongPredicate isUsedByHost) {
     long now = clock.millis();
-    if (!offerTo(client, address, pool, used)) {
+    if (!offerTo(client, address, pool, isUsedByHost)) {
       return CompletableFuture.completedFuture(false);
     }
     Lease lease = new Lease(client, now + pool.leaseSeconds() * 1000L);
@@ -195,24 +203,26 @@ final class Leases {
   /**
    * Commits a lease. Completes with false if another client still holds the address.
    *
-   * @param stale the version with which the previous attempt has failed, if there was one
+   * @param failedVersion the version of the entry that the previous compare-and-set expected, or
+   *     empty on the first attempt
    */
   private CompletableFuture<Boolean> commit(
-      String client, long address, Lease next, Optional<Long> stale) {
+      String client, long address, Lease next, Optional<Long> failedVersion) {
     String key = Ipv4.text(address);
-    Optional<AppMap.Versioned<Lease>> before = committed.versioned(key);
+    Optional<AppMap.Versioned<Lease>> before = storedLeases.versioned(key);
     long version = before.map(AppMap.Versioned::version).orElse(0L);
     if (before
         .filter(entry -> !entry.value().belongsTo(client) && isReserved(entry.value()))
         .isPresent()) {
       return CompletableFuture.completedFuture(false);
     }
-    if (stale.filter(known -> known == version).isPresent()) {
-      // Do not send a NAK, because this client may be the owner of the newer lease.
+    if (failedVersion.filter(known -> known == version).isPresent()) {
+      // This replica does not show the newer lease yet. Do not send a NAK, because that lease may
+      // belong to this client.
       return CompletableFuture.failedFuture(
           new IllegalStateException("this replica does not know yet which client has " + key));
     }
-    return committed
+    return storedLeases
         .putIf(key, next, version)
         .thenCompose(
             done ->

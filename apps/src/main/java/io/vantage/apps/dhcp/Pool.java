@@ -25,18 +25,21 @@ record Pool(
   }
 
   /**
-   * Returns the address at a distance from where the client's search starts. The start differs for
-   * every client, so that two replicas serving two new clients rarely choose the same address.
+   * Returns the n-th address to try for a client, where n is {@code distance}. The first address
+   * differs for every client, so that two replicas serving two new clients rarely choose the same
+   * address.
    */
   long candidate(String client, int distance) {
     return first + Math.floorMod(mix(client.hashCode()) + (long) distance, (long) size());
   }
 
+  /** Scrambles a hash code, so that similar client IDs start at distant addresses. */
   private static int mix(int hash) {
     int mixed = hash * 0x9e37_79b9;
     return mixed ^ mixed >>> 16;
   }
 
+  /** Returns the subnet mask, such as 255.255.255.0 for a prefix length of 24. */
   long mask() {
     return 0xffff_ffffL << (32 - prefixLength) & 0xffff_ffffL;
   }

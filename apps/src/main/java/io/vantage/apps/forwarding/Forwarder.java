@@ -27,8 +27,8 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
- * Runs the {@link Forwarding} app on one replica. It handles each packet on the event loop of its
- * switch.
+ * Runs the {@link Forwarding} app on one replica. It handles each packet-in on the event loop of
+ * the switch that sent it.
  */
 final class Forwarder {
 
@@ -36,24 +36,29 @@ final class Forwarder {
   private static final int MAX_INSTALLING = 65_536;
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(25);
   private static final Duration MAX_BACKOFF = Duration.ofMillis(1600);
-  private static final Duration MAX_BACKOFF_FOR_HOSTS = Duration.ofMillis(200);
+  private static final Duration MAX_BACKOFF_FOR_UNKNOWN_HOST = Duration.ofMillis(200);
+
+  /** How long to wait for the rules that another replica is probably committing. */
   private static final Duration COMMIT_TIME = Duration.ofMillis(50);
+
   private static final int MAX_WAITING = 512;
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
 
-  private final Semaphore waiting = new Semaphore(MAX_WAITING);
+  private final Semaphore retryPermits = new Semaphore(MAX_WAITING);
   private final AppContext context;
+
+  /** Host pairs whose rules this replica has just started to install. */
   private final ExpiringSet<HostPair> installing;
 
-  /** Pairs whose rules another replica is probably committing. */
-  private final ExpiringSet<HostPair> awaited;
+  /** Host pairs whose rules another replica is probably committing. */
+  private final ExpiringSet<HostPair> committedElsewhere;
 
   /**
-   * Hosts that stayed unknown while a packet waited for them. Further packets to them are flooded
-   * at once.
+   * Receivers that were still unknown after the retries for a packet. Further packets to these
+   * hosts are flooded at once.
    */
-  private final ExpiringSet<MacAddress> unknown;
+  private final ExpiringSet<MacAddress> unknownHosts;
 
   private final Rerouting rerouting;
   private final Neighbours neighbours;
@@ -66,16 +71,17 @@ final class Forwarder {
     strays = new StrayPackets(context);
     pairLimiter = new PairLimiter(context, Forwarding.NAME);
     installing = new ExpiringSet<>(MAX_INSTALLING, INSTALL_TIMEOUT, context::nanoTime);
-    awaited = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, context::nanoTime);
-    unknown = new ExpiringSet<>(MAX_INSTALLING, SWEEP_INTERVAL, context::nanoTime);
+    committedElsewhere = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, context::nanoTime);
+    unknownHosts = new ExpiringSet<>(MAX_INSTALLING, SWEEP_INTERVAL, context::nanoTime);
     rerouting = new Rerouting(context, Forwarding.NAME, TableLayout.FORWARDING_PRIORITY);
   }
 
   void start() {
     context.configure(
-        Forwarding.Settings.DEFAULT, now -> rerouting.multipath.enabled = now.multipath());
+        Forwarding.Settings.DEFAULT,
+        settings -> rerouting.multipath.enabled = settings.multipath());
     context.every(SWEEP_INTERVAL, rerouting.multipath::sweep);
-    context.every(SWEEP_INTERVAL, pairLimiter::count);
+    context.every(SWEEP_INTERVAL, pairLimiter::findFullPorts);
     context.onPacketIn(this::handle);
   }
 
@@ -86,48 +92,50 @@ final class Forwarder {
     }
     EthernetFrame frame = parsed.get();
     ConnectPoint ingress = packet.receivedAt();
-    boolean edge = context.isEdge(ingress);
-    if (edge) {
+    boolean isEdgePort = context.isEdge(ingress);
+    if (isEdgePort) {
       neighbours.learnSender(frame, ingress);
     }
     if (frame.dst().isMulticast()) {
-      multicast(frame, packet, from, edge);
+      handleMulticast(frame, packet, from, isEdgePort);
     } else if (from.continueFlood(packet)) {
       strays.correctLearning(frame, ingress);
     } else {
-      unicast(frame, packet, from, FIRST_BACKOFF);
+      handleUnicast(frame, packet, from, FIRST_BACKOFF);
     }
     return true;
   }
 
-  private void multicast(EthernetFrame frame, PacketIn packet, Switch from, boolean edge) {
+  private void handleMulticast(
+      EthernetFrame frame, PacketIn packet, Switch from, boolean isEdgePort) {
     if (strays.correctLearning(frame, packet.receivedAt())) {
-      from.flood(packet); // without a rule, because the next frame needs the same correction
-    } else if (!edge || !neighbours.answer(frame, packet, from)) {
+      // Flood without installing a rule, because the next frame needs the same correction.
+      from.flood(packet);
+    } else if (!isEdgePort || !neighbours.answer(frame, packet, from)) {
       from.floodMulticast(packet);
     }
   }
 
   /**
    * Forwards or floods a unicast packet, or retries with exponential back-off. A retry is needed if
-   * this replica has not yet applied the hosts and links that the leader of the previous switch
-   * knew.
+   * this replica lags behind the master of the previous switch, and does not know the receiver or a
+   * link yet.
    */
-  private void unicast(EthernetFrame frame, PacketIn packet, Switch from, Duration backoff) {
+  private void handleUnicast(EthernetFrame frame, PacketIn packet, Switch from, Duration backoff) {
     ConnectPoint ingress = packet.receivedAt();
     Optional<ConnectPoint> target = locate(frame.dst(), frame.vlan(), ingress);
     if (target.isEmpty()
         && (context.isEdge(ingress)
-            || unknown.contains(frame.dst())
-            || backoff.compareTo(MAX_BACKOFF_FOR_HOSTS) > 0)) {
+            || unknownHosts.contains(frame.dst())
+            || backoff.compareTo(MAX_BACKOFF_FOR_UNKNOWN_HOST) > 0)) {
       if (!backoff.equals(FIRST_BACKOFF)) {
-        unknown.add(frame.dst());
+        unknownHosts.add(frame.dst());
       }
       from.floodUnicast(packet);
-      neighbours.resolveAgain(frame, packet, from);
+      neighbours.requestReceiverAddress(frame, packet, from);
     } else if (target.isEmpty() || !forward(frame, packet, from, target.get())) {
       if (backoff.compareTo(MAX_BACKOFF) <= 0) {
-        retryLater(backoff, () -> unicast(frame, packet, from, backoff.multipliedBy(2)));
+        retryLater(backoff, () -> handleUnicast(frame, packet, from, backoff.multipliedBy(2)));
       }
     }
   }
@@ -146,8 +154,8 @@ final class Forwarder {
     if (paths.portsOnSameLan(ingress).contains(target)) {
       return true;
     }
-    Optional<Path> remaining = paths.toHost(ingress, target);
-    if (remaining.isEmpty()) {
+    Optional<Path> remainingPath = paths.toHost(ingress, target);
+    if (remainingPath.isEmpty()) {
       return false;
     }
     HostPair pair = new HostPair(frame.src(), frame.dst(), frame.vlan());
@@ -155,27 +163,28 @@ final class Forwarder {
     Optional<Path> path = origin.flatMap(location -> paths.betweenHosts(location, target));
     if (path.isPresent() && StrayPackets.isStray(ingress, origin.get(), path.get(), paths)) {
       if (strays.mustForward(pair, ingress, path.get())) {
-        forwardStray(pair, packet, remaining.get());
+        forwardStray(pair, packet, remainingPath.get());
       }
       return true;
     }
     path.ifPresent(found -> addRules(pair, found, packet));
-    // Sending a packet back could cause a loop. It may be on a longer path whose rule on this
-    // switch is still pending.
+    // Sending the packet back over its link could cause a loop. The packet may be on a longer path
+    // whose rule on this switch is still pending, so use the output of that rule.
     Optional<ConnectPoint> output =
-        turnsBack(ingress, remaining.get())
+        wouldSendBack(ingress, remainingPath.get())
             ? desiredRule(pair, ingress).flatMap(entry -> HostPair.output(entry.rule()))
-            : Optional.of(remaining.get().firstOutput());
+            : Optional.of(remainingPath.get().firstOutput());
     if (output.isPresent() && !from.packetOut(packet, output.get().port())) {
       context.send(output.get(), packet.data()); // through the switch's new master
     }
     return output.isPresent();
   }
 
-  private boolean turnsBack(ConnectPoint ingress, Path remaining) {
+  /** Returns whether the path leaves by the link on which the packet has arrived. */
+  private boolean wouldSendBack(ConnectPoint ingress, Path remainingPath) {
     return !context.paths().isEdge(ingress)
-        && !remaining.links().isEmpty()
-        && context.paths().portsOnSameLan(ingress).contains(remaining.firstOutput());
+        && !remainingPath.links().isEmpty()
+        && context.paths().portsOnSameLan(ingress).contains(remainingPath.firstOutput());
   }
 
   private Optional<FlowEntry> desiredRule(HostPair pair, ConnectPoint ingress) {
@@ -195,18 +204,18 @@ final class Forwarder {
 
   /** Runs a task after a delay, unless too many tasks are waiting. */
   private void retryLater(Duration backoff, Runnable task) {
-    if (!waiting.tryAcquire()) {
+    if (!retryPermits.tryAcquire()) {
       return;
     }
     try {
       context.schedule(
           backoff,
           () -> {
-            waiting.release();
+            retryPermits.release();
             task.run();
           });
     } catch (RuntimeException e) { // too many tasks are waiting
-      waiting.release();
+      retryPermits.release();
     }
   }
 
@@ -222,27 +231,27 @@ final class Forwarder {
   }
 
   /** Forwards a packet that has arrived at a switch that is not on the pair's path. */
-  private void forwardStray(HostPair pair, PacketIn packet, Path remaining) {
-    if (turnsBack(packet.receivedAt(), remaining)) {
+  private void forwardStray(HostPair pair, PacketIn packet, Path remainingPath) {
+    if (wouldSendBack(packet.receivedAt(), remainingPath)) {
       strays
           .detourFrom(pair.reversed(), packet.receivedAt())
           .ifPresent(back -> context.send(back, packet.data()));
       return;
     }
-    context.send(remaining.firstOutput(), packet.data());
-    if (mayInstall(pair, remaining)) {
+    context.send(remainingPath.firstOutput(), packet.data());
+    if (mayInstall(pair, remainingPath)) {
       List<FlowRule> rules =
           pair.rules(
-              remaining,
+              remainingPath,
               context.network().topology(),
               Forwarding.NAME,
               TableLayout.FORWARDING_PRIORITY);
-      add(DesiredRules.of(withTag(rules, packet)), pair, remaining);
+      commitRules(DesiredRules.of(adaptToPriorityTag(rules, packet)), pair, remainingPath);
     }
   }
 
   /**
-   * Adds the rules of a path. If the packet is in the middle of the path, the leader of the first
+   * Adds the rules of a path. If the packet is in the middle of the path, the master of the first
    * switch is usually committing them already, so this replica first waits for them to appear.
    */
   private void addRules(HostPair pair, Path path, PacketIn packet) {
@@ -251,7 +260,7 @@ final class Forwarder {
     if (path.from().equals(ingress)
         || state.filter(known -> known != FlowState.PENDING_ADD).isPresent()) {
       install(pair, path, packet);
-    } else if (state.isEmpty() && !installing.contains(pair) && awaited.add(pair)) {
+    } else if (state.isEmpty() && !installing.contains(pair) && committedElsewhere.add(pair)) {
       retryLater(
           COMMIT_TIME,
           () -> {
@@ -266,17 +275,17 @@ final class Forwarder {
    * Adapts the first rule of a path if the packet has a priority tag, so that the following packets
    * match too.
    */
-  private static List<FlowRule> withTag(List<FlowRule> plain, PacketIn packet) {
+  private static List<FlowRule> adaptToPriorityTag(List<FlowRule> plain, PacketIn packet) {
     List<FlowRule> rules = new ArrayList<>(plain);
     if (EthernetHeader.hasPriorityTag(packet.data())) {
-      rules.replaceAll(rule -> isMissed(rule, packet) ? HostPair.untagging(rule) : rule);
+      rules.replaceAll(rule -> shouldHaveMatched(rule, packet) ? HostPair.untagging(rule) : rule);
     }
     return rules;
   }
 
   /**
    * Returns whether to install rules for a pair now. The rate limit is checked first, so that
-   * rejected pairs do not fill the set.
+   * rejected pairs do not fill {@link #installing}.
    */
   private boolean mayInstall(HostPair pair, Path path) {
     return !installing.contains(pair)
@@ -290,7 +299,7 @@ final class Forwarder {
     }
     Topology topology = context.network().topology();
     DesiredRules forward = rerouting.multipath.rules(pair, path, topology);
-    List<FlowRule> rules = withTag(forward.rules(), packet);
+    List<FlowRule> rules = adaptToPriorityTag(forward.rules(), packet);
     List<Group> groups = new ArrayList<>(forward.groups());
     if (installing.add(pair.reversed())) {
       context
@@ -304,12 +313,12 @@ final class Forwarder {
                 groups.addAll(reverse.groups());
               });
     }
-    rules.removeIf(rule -> !isMissed(rule, packet) && isPresent(rule));
-    add(new DesiredRules(rules, List.of(), groups), pair, path);
+    rules.removeIf(rule -> !shouldHaveMatched(rule, packet) && isPresent(rule));
+    commitRules(new DesiredRules(rules, List.of(), groups), pair, path);
   }
 
   /** Commits the rules of a path. If that fails, the next packet of the pair tries again. */
-  private void add(DesiredRules rules, HostPair pair, Path path) {
+  private void commitRules(DesiredRules rules, HostPair pair, Path path) {
     rules
         .put(context)
         .whenComplete(
@@ -324,10 +333,10 @@ final class Forwarder {
   }
 
   /**
-   * Returns whether this is the rule that the packet should have matched. The switch evidently
-   * lacks it, even if the view still shows it.
+   * Returns whether this is the rule that the packet should have matched. The packet-in proves that
+   * the switch lacks this rule, even if the network view still shows the rule.
    */
-  private static boolean isMissed(FlowRule rule, PacketIn packet) {
+  private static boolean shouldHaveMatched(FlowRule rule, PacketIn packet) {
     return rule.dpid().equals(packet.dpid())
         && rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(packet.inPort())));
   }

@@ -9,10 +9,10 @@ import java.util.Optional;
  * Connects hosts over shortest paths.
  *
  * <p>A packet that reaches the controller is sent out of the next port of its path, on the switch
- * that it came from. So it crosses every link and flow table, and never waits for a commit.
- * Meanwhile the rules of its path are committed in both directions, and they carry all later
- * packets. Broadcasts, multicast and packets for unknown hosts are flooded along the spanning tree.
- * See ADR 7.
+ * that it came from. So the packet travels hop by hop, passes the flow tables of each switch on its
+ * path, and never waits for a commit. Meanwhile the rules of its path are committed in both
+ * directions, and they carry all later packets. Broadcasts, multicast and packets for unknown hosts
+ * are flooded along the spanning tree. See ADR 7.
  */
 @AutoService(App.class)
 public final class Forwarding implements App {
@@ -21,7 +21,8 @@ public final class Forwarding implements App {
   /**
    * The settings of the app.
    *
-   * @param multipath whether the connections of a pair are spread over all its shortest paths
+   * @param multipath whether the connections between two hosts are spread over all shortest paths
+   *     between them (ECMP)
    */
   public record Settings(boolean multipath) {
     static final Settings DEFAULT = new Settings(false);

@@ -42,7 +42,10 @@ public record HostPair(MacAddress src, MacAddress dst, int vlan) {
     return rules;
   }
 
-  /** Returns the pair for which {@link #rules} made a rule. */
+  /**
+   * Returns the host pair that a rule matches, or empty if the rule does not match both MAC
+   * addresses.
+   */
   public static Optional<HostPair> of(FlowRule rule) {
     Optional<MacAddress> src = rule.match().get(Field.ETH_SRC).map(MatchField::mac);
     Optional<MacAddress> dst = rule.match().get(Field.ETH_DST).map(MatchField::mac);
@@ -51,7 +54,10 @@ public record HostPair(MacAddress src, MacAddress dst, int vlan) {
     return src.flatMap(from -> dst.map(to -> new HostPair(from, to, vlan)));
   }
 
-  /** Returns where a rule sends packets, if that is all it does, apart from removing a tag. */
+  /**
+   * Returns the output port of a rule. Returns empty if the rule does anything other than one
+   * output, optionally after removing a VLAN tag.
+   */
   public static Optional<ConnectPoint> output(FlowRule rule) {
     List<Action> actions = rule.actions();
     int first = !actions.isEmpty() && actions.get(0) instanceof Action.PopVlan ? 1 : 0;
@@ -61,9 +67,9 @@ public record HostPair(MacAddress src, MacAddress dst, int vlan) {
   }
 
   /**
-   * Returns the variant of a rule for frames with a priority tag. It removes the tag, so that the
-   * other rules of the path match. This is needed on switches with a single table, which do not
-   * remove such tags earlier.
+   * Returns the variant of a rule for frames with a priority tag (a VLAN tag with ID 0). The
+   * variant removes the tag, so that the other rules of the path match. This is needed on switches
+   * with a single table, which do not remove such tags earlier.
    */
   public static FlowRule untagging(FlowRule rule) {
     List<MatchField> match = new ArrayList<>(rule.match().fields());
@@ -73,7 +79,7 @@ public record HostPair(MacAddress src, MacAddress dst, int vlan) {
     return rule.toBuilder().match(new Match(match)).actions(actions).build();
   }
 
-  /** Returns the rule for packets that come in by a port. */
+  /** Returns the rule that forwards this pair's packets from an ingress port to an output port. */
   FlowRule rule(ConnectPoint in, int outPort, Topology topology, String owner, int priority) {
     return FlowRule.on(in.dpid())
         .table(topology.table(in.dpid(), Stage.FORWARDING))

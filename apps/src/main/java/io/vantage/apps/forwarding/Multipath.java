@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Spreads the connections of a pair of hosts over all shortest paths (ECMP), if that is enabled.
- * Where the paths diverge, the pair's rule points to a select group instead of a port. The ID of a
- * group is derived from its buckets, so pairs share groups and all replicas choose the same ID.
- * Thread-safe.
+ * Spreads the connections between two hosts over all shortest paths (ECMP), if that is enabled.
+ * Where the paths diverge, the flow rule points to a select group instead of a port. The ID of a
+ * group is derived from its buckets, so host pairs share groups and all replicas choose the same
+ * ID. Thread-safe.
  */
 final class Multipath {
 
@@ -40,7 +40,7 @@ final class Multipath {
   private final int priority;
 
   /** The groups that no rule used at the last {@link #sweep}. */
-  private Set<Group> unused = Set.of();
+  private Set<Group> unusedAtLastSweep = Set.of();
 
   Multipath(AppContext context, String owner, int priority) {
     this.context = context;
@@ -49,18 +49,20 @@ final class Multipath {
   }
 
   /** Returns whether a rule sends packets to a multipath group. */
-  static boolean splits(FlowRule rule) {
+  static boolean usesMultipathGroup(FlowRule rule) {
     return rule.actions().size() == 1
         && rule.actions().get(0) instanceof Action.ToGroup to
-        && isOurs(to.group());
+        && isMultipathGroup(to.group());
   }
 
-  private static boolean isOurs(int group) {
+  private static boolean isMultipathGroup(int group) {
+    // The top four bits of a group ID say which feature uses the group.
     return (group & 0xf000_0000) == TableLayout.MULTIPATH_GROUPS;
   }
 
   /**
-   * Returns the rules of a pair, and those of their groups that have not been requested yet.
+   * Returns the flow rules of a host pair, and the select groups that must be added for these
+   * rules.
    *
    * @param path a shortest path. Only this path is used if any of the paths crosses an unmanaged
    *     switch, because that switch would learn the sender on several ports
@@ -74,14 +76,15 @@ final class Multipath {
 
   private Optional<DesiredRules> spread(HostPair pair, Path path, Topology topology) {
     List<FlowRule> rules = new ArrayList<>();
-    Set<Group> missing = new LinkedHashSet<>();
-    Set<ConnectPoint> entries = Set.of(path.from());
+    Set<Group> missingGroups = new LinkedHashSet<>();
+    Set<ConnectPoint> ingressPorts = Set.of(path.from());
     int pathsSoFar = 1;
     for (int hopsLeft = path.links().size() - 1; hopsLeft >= 0; hopsLeft--) {
       Set<ConnectPoint> next = new TreeSet<>();
       int maxFanOut = 1;
-      for (ConnectPoint in : entries) {
+      for (ConnectPoint in : ingressPorts) {
         List<Link> nextHops = nextHops(in.dpid(), path.to(), hopsLeft, topology);
+        // More than two ports on one LAN means that there is an unmanaged switch.
         if (nextHops.isEmpty()
             || nextHops.stream()
                 .anyMatch(hop -> context.paths().portsOnSameLan(hop.from()).size() > 2)) {
@@ -91,7 +94,7 @@ final class Multipath {
         Group group = group(nextHops, pathsSoFar);
         if (nextHops.size() > 1
             && topology.switches().get(in.dpid()).supportsPolicyTables()
-            && isUsable(group, missing)) {
+            && isUsable(group, missingGroups)) {
           rule = rule.toBuilder().actions(new Action.ToGroup(group.id())).build();
         } else {
           nextHops = nextHops.subList(0, 1);
@@ -100,11 +103,12 @@ final class Multipath {
         nextHops.forEach(hop -> next.add(hop.to()));
         maxFanOut = Math.max(maxFanOut, nextHops.size());
       }
-      entries = next;
+      ingressPorts = next;
       pathsSoFar = pathsSoFar * maxFanOut * 2 > MAX_BUCKETS ? 1 : pathsSoFar * maxFanOut;
     }
-    entries.forEach(in -> rules.add(pair.rule(in, path.to().port(), topology, owner, priority)));
-    return Optional.of(new DesiredRules(rules, List.of(), List.copyOf(missing)));
+    ingressPorts.forEach(
+        in -> rules.add(pair.rule(in, path.to().port(), topology, owner, priority)));
+    return Optional.of(new DesiredRules(rules, List.of(), List.copyOf(missingGroups)));
   }
 
   /**
@@ -128,13 +132,16 @@ final class Multipath {
 
   /**
    * Creates the select group for some next hops, and avoids hash polarisation. Every Open vSwitch
-   * computes the same hash modulo the number of buckets. With equal groups, a connection that went
-   * left once would always go left, and half of a fat tree would be idle. Repeating each bucket by
-   * the number of paths so far makes this choice independent of the earlier ones.
+   * computes the same hash modulo the number of buckets. If all switches had equal groups, a
+   * connection that took the first bucket on one switch would take it on every switch, and half of
+   * a fat tree would be idle. So each bucket is repeated {@code pathsSoFar} times, which is the
+   * number of paths that the earlier switches choose from. That makes this switch's choice
+   * independent of theirs.
    */
   private Group group(List<Link> nextHops, int pathsSoFar) {
     int copies = Math.min(pathsSoFar, MAX_BUCKETS / nextHops.size());
     List<Group.Bucket> buckets = new ArrayList<>();
+    // The group ID is a 28-bit hash of the number of copies and the output ports.
     int hash = copies << 16;
     for (Link hop : nextHops) {
       int port = hop.from().port();
@@ -151,16 +158,16 @@ final class Multipath {
   }
 
   /**
-   * Returns whether a group can be used, and adds it to {@code missing} if it is new. It cannot be
-   * used if the switch has rejected it, or if a different group has its ID.
+   * Returns whether a group can be used, and adds it to {@code missingGroups} if it is new. A group
+   * cannot be used if the switch has rejected it, or if a different group has its ID.
    */
-  private boolean isUsable(Group group, Set<Group> missing) {
+  private boolean isUsable(Group group, Set<Group> missingGroups) {
     for (GroupEntry entry : context.network().groups(group.dpid())) {
       if (entry.group().id() == group.id() && entry.state() != FlowState.PENDING_REMOVE) {
         return entry.group().equals(group) && entry.state() != FlowState.FAILED;
       }
     }
-    missing.add(group);
+    missingGroups.add(group);
     return true;
   }
 
@@ -170,25 +177,25 @@ final class Multipath {
    * called on the app's thread.
    */
   void sweep() {
-    Set<Group> now = new HashSet<>();
+    Set<Group> unusedNow = new HashSet<>();
     for (DatapathId dpid : context.network().topology().switches().keySet()) {
       for (GroupEntry entry : context.network().groups(dpid)) {
         Group group = entry.group();
-        List<Action> use = List.of(new Action.ToGroup(group.id()));
+        List<Action> outputToGroup = List.of(new Action.ToGroup(group.id()));
         if (group.owner().equals(owner)
-            && isOurs(group.id())
+            && isMultipathGroup(group.id())
             && context.leads(dpid)
             && entry.state() != FlowState.PENDING_REMOVE
             && !(enabled && entry.state() == FlowState.FAILED)
             && DesiredRules.rulesOn(context.network(), dpid)
-                .noneMatch(rule -> rule.actions().equals(use))) {
-          now.add(group);
+                .noneMatch(rule -> rule.actions().equals(outputToGroup))) {
+          unusedNow.add(group);
         }
       }
     }
-    now.stream()
-        .filter(unused::contains)
+    unusedNow.stream()
+        .filter(unusedAtLastSweep::contains)
         .forEach(group -> context.removeGroup(group.dpid(), group.id()));
-    unused = now;
+    unusedAtLastSweep = unusedNow;
   }
 }

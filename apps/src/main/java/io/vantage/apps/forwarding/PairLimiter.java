@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits the rate and the number of host pairs that get rules, for each sender's port. Packets of
- * other pairs are still delivered, through the controller. Thread-safe.
+ * Limits how many host pairs get flow rules, and how fast, for each switch port with senders. This
+ * keeps spoofed addresses from filling the flow tables. Packets of a pair that exceeds the limit
+ * are still delivered, but through the controller. Thread-safe.
  */
 final class PairLimiter {
   private static final int BURST = 200;
@@ -46,7 +47,7 @@ final class PairLimiter {
    * Counts the rules of each port, to find the ports that have reached the maximum. Must be called
    * periodically.
    */
-  void count() {
+  void findFullPorts() {
     NetworkView view = context.network();
     Map<ConnectPoint, Integer> pairs = new HashMap<>();
     for (DatapathId dpid : view.topology().switches().keySet()) {

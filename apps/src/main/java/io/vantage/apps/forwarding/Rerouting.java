@@ -37,10 +37,10 @@ import java.util.stream.Collectors;
  * <p>Each replica checks the rules of the switches that it leads, after each change that can break
  * rules and also periodically. If a pair has a rule that is no longer {@linkplain RuleCheck valid},
  * the pair's rules on all switches are replaced with those of the current shortest path. If there
- * is no path, the rules stay, because they may still work, for example when only the connection to
- * a switch is lost. They are deleted when their destination is gone.
+ * is no path, the rules stay, because they may still work, for example when a switch has only lost
+ * its connection to the controller. The rules are deleted when their destination is gone.
  *
- * <p>If two switches of a path break at once, their leaders compute the same rules, because paths
+ * <p>If two switches of a path break at once, their masters compute the same rules, because paths
  * are the same on every replica. Runs on the app's thread.
  */
 public final class Rerouting {
@@ -52,7 +52,8 @@ public final class Rerouting {
   private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
   /**
-   * A check visits every switch, so in a large network it is delayed to cover more changes at once.
+   * A check reads the rules of every switch. In a large network the check is delayed, so that one
+   * check handles many changes.
    */
   private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
 
@@ -65,8 +66,8 @@ public final class Rerouting {
   private volatile Duration delay = Duration.ZERO;
 
   /**
-   * The delay of checks that host changes trigger. It limits them to a tenth of the thread's time,
-   * because an attacker can cause such changes continuously.
+   * The delay of a check after a host has changed. The delay limits such checks to a tenth of the
+   * thread's time, because an attacker can cause such changes continuously.
    */
   private volatile Duration hostDelay = Duration.ZERO;
 
@@ -111,7 +112,7 @@ public final class Rerouting {
     delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.switches().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
     Set<HostPair> changed = new HashSet<>();
-    for (HostPair pair : broken(topology)) {
+    for (HostPair pair : pairsWithInvalidRules(topology)) {
       Optional<Host> destination =
           Neighbours.reachable(pair.dst(), pair.vlan(), topology, context.paths());
       Optional<Path> path = destination.flatMap(to -> path(pair, to, topology));
@@ -125,30 +126,31 @@ public final class Rerouting {
       replace(changed, desired, topology);
       context.schedule(SETTLE_TIME, () -> removeLateRules(changed, desired));
     }
+    // Pause nine times as long as this check took.
     hostDelay = Duration.ofNanos(Math.min(9 * (context.nanoTime() - start), SETTLE_TIME.toNanos()));
   }
 
   /**
    * Deletes the rules of an old path that were added late, by a replica that did not know of the
-   * change yet. Pairs that have got yet another path since are skipped.
+   * change yet. A pair is skipped if its path has changed again in the meantime.
    */
   private void removeLateRules(Set<HostPair> changed, DesiredRules desired) {
     Topology topology = context.network().topology();
-    RuleCheck now = new RuleCheck(topology);
-    RuleChanges difference = RuleChanges.between(present(changed, topology), desired);
-    Set<HostPair> moved = pairs(difference.missing());
-    Set<HostPair> routed = pairs(desired);
+    RuleCheck ruleCheck = new RuleCheck(topology);
+    RuleChanges difference = RuleChanges.between(presentRules(changed, topology), desired);
+    Set<HostPair> movedAgain = pairsOf(difference.missing());
+    Set<HostPair> routed = pairsOf(desired);
     List<FlowKey> late = new ArrayList<>();
     for (FlowRule rule : difference.stale().rules()) {
       HostPair pair = HostPair.of(rule).orElseThrow();
-      if (!moved.contains(pair) && (routed.contains(pair) || !now.isValid(rule, pair))) {
+      if (!movedAgain.contains(pair) && (routed.contains(pair) || !ruleCheck.isValid(rule, pair))) {
         late.add(rule.key());
       }
     }
     context.removeFlows(late);
   }
 
-  private static Set<HostPair> pairs(DesiredRules of) {
+  private static Set<HostPair> pairsOf(DesiredRules of) {
     return of.rules().stream()
         .flatMap(rule -> HostPair.of(rule).stream())
         .collect(Collectors.toSet());
@@ -161,8 +163,8 @@ public final class Rerouting {
     replace(Set.of(pair), desired, topology);
   }
 
-  private void replace(Set<HostPair> pairs, DesiredRules desired, Topology seen) {
-    RuleChanges changes = RuleChanges.between(present(pairs, seen), desired);
+  private void replace(Set<HostPair> pairs, DesiredRules desired, Topology topology) {
+    RuleChanges changes = RuleChanges.between(presentRules(pairs, topology), desired);
     if (changes.isEmpty()) {
       return;
     }
@@ -172,19 +174,19 @@ public final class Rerouting {
         .apply(context)
         .thenRun(
             () -> {
-              if (!context.network().topology().links().equals(seen.links())) {
+              if (!context.network().topology().links().equals(topology.links())) {
                 request();
               }
             });
   }
 
-  private Set<HostPair> broken(Topology topology) {
-    RuleCheck now = new RuleCheck(topology);
+  private Set<HostPair> pairsWithInvalidRules(Topology topology) {
+    RuleCheck ruleCheck = new RuleCheck(topology);
     Set<HostPair> broken = new HashSet<>();
     for (DatapathId dpid : topology.switches().keySet()) {
       if (context.leads(dpid)) {
         for (FlowRule rule : rulesOn(dpid)) {
-          HostPair.of(rule).filter(pair -> !now.isValid(rule, pair)).ifPresent(broken::add);
+          HostPair.of(rule).filter(pair -> !ruleCheck.isValid(rule, pair)).ifPresent(broken::add);
         }
       }
     }
@@ -192,7 +194,7 @@ public final class Rerouting {
   }
 
   /** Returns the rules for some pairs on all switches. */
-  private DesiredRules present(Set<HostPair> pairs, Topology topology) {
+  private DesiredRules presentRules(Set<HostPair> pairs, Topology topology) {
     return DesiredRules.of(
         topology.switches().keySet().stream()
             .flatMap(dpid -> rulesOn(dpid).stream())
@@ -205,12 +207,12 @@ public final class Rerouting {
   }
 
   /**
-   * Returns whether this app has made a rule. A user may have added other rules with the app as
-   * their owner.
+   * Returns whether this app has made a rule. The owner alone does not prove this, because a user
+   * can add any rule and name the app as its owner.
    */
   private boolean isOurs(FlowRule rule) {
     return rule.owner().equals(owner)
-        && (HostPair.output(rule).isPresent() || Multipath.splits(rule));
+        && (HostPair.output(rule).isPresent() || Multipath.usesMultipathGroup(rule));
   }
 
   private Optional<Path> path(HostPair pair, Host to, Topology topology) {
@@ -220,16 +222,17 @@ public final class Rerouting {
   }
 
   /**
-   * Decides which rules still bring packets to their destination. An instance serves one check of
-   * all rules.
+   * Decides which rules still bring packets to their destination. Create a new instance for each
+   * check, because it caches results for one topology.
    *
    * <p>A rule must be in the forwarding table, whose number changes if the switch reconnects with
    * another OpenFlow version. Its output port must be up, must differ from the ingress port, and
    * must lead to the destination or to a connected switch that can forward the packet. A {@link
    * Multipath} rule is valid if the pair would get the same rule now.
    *
-   * <p>It is not enough that the output port has a link. An unmanaged switch may join several of
-   * our switches, and some of those links remain when the one that the packet needs is gone.
+   * <p>It is not enough that the output port has a link. If an unmanaged switch joins several of
+   * our switches, the port has a link to each of them. The link that the packet needs may be gone
+   * while the others remain.
    */
   private final class RuleCheck {
     private final Topology topology;
@@ -247,8 +250,8 @@ public final class Rerouting {
     }
 
     boolean isValid(FlowRule rule, HostPair pair) {
-      if (Multipath.splits(rule)) {
-        DesiredRules plan = plan(pair);
+      if (Multipath.usesMultipathGroup(rule)) {
+        DesiredRules plan = plannedRules(pair);
         return plan.rules().contains(rule)
             && plan.groups().stream().noneMatch(missing -> missing.dpid().equals(rule.dpid()));
       }
@@ -262,12 +265,12 @@ public final class Rerouting {
     }
 
     private boolean shouldSplit(FlowRule rule, HostPair pair) {
-      return plan(pair).rules().stream()
-          .anyMatch(other -> Multipath.splits(other) && other.key().equals(rule.key()));
+      return plannedRules(pair).rules().stream()
+          .anyMatch(other -> Multipath.usesMultipathGroup(other) && other.key().equals(rule.key()));
     }
 
     /** Returns the rules that a pair would get now. */
-    private DesiredRules plan(HostPair pair) {
+    private DesiredRules plannedRules(HostPair pair) {
       return plans.computeIfAbsent(
           pair,
           any ->
@@ -278,8 +281,9 @@ public final class Rerouting {
     }
 
     /**
-     * Returns whether the sender has left the rule's ingress port. The rule must then go, because
-     * it would hide the sender's return from the controller.
+     * Returns whether the sender has left the rule's ingress port. The rule must then be deleted.
+     * Otherwise, if the sender returned to that port, its packets would match the rule and the
+     * controller would not notice the move.
      */
     private boolean hasSenderMoved(FlowRule rule, HostPair pair) {
       return rule.match()
@@ -312,12 +316,12 @@ public final class Rerouting {
           || (linkPorts.contains(out)
               && lanPorts.stream()
                   .filter(next -> !next.equals(out))
-                  .anyMatch(next -> isOnTheWay(next, target, lanPorts) || hasRule(pair, next)));
+                  .anyMatch(next -> leadsOnward(next, target, lanPorts) || hasRule(pair, next)));
     }
 
     /**
-     * Returns whether an unmanaged switch would learn the sender on a port through which other
-     * hosts cannot reach it.
+     * Returns whether this output would make an unmanaged switch learn the sender on a wrong port,
+     * so that other hosts could no longer reach the sender.
      */
     private boolean isDetour(HostPair pair, ConnectPoint out, Host to) {
       Optional<Host> from = topology.host(pair.src(), pair.vlan());
@@ -330,15 +334,16 @@ public final class Rerouting {
      * Returns whether the shortest path from a port avoids going back to where the packet came
      * from.
      */
-    private boolean isOnTheWay(ConnectPoint next, ConnectPoint target, Set<ConnectPoint> cameFrom) {
+    private boolean leadsOnward(
+        ConnectPoint next, ConnectPoint target, Set<ConnectPoint> cameFrom) {
       Optional<Path> path = paths.shortest(next, target);
       return path.isPresent()
           && path.get().links().stream().map(Link::from).noneMatch(cameFrom::contains);
     }
 
     /**
-     * Returns whether the pair has a rule for this ingress port, as it does if it was moved to a
-     * longer path.
+     * Returns whether the pair has a rule for this ingress port, which is the case if the pair was
+     * moved to a longer path.
      */
     private boolean hasRule(HostPair pair, ConnectPoint in) {
       FlowKey key = pair.rule(in, in.port(), topology, owner, priority).key();

@@ -22,10 +22,11 @@ import java.util.Set;
  * <ol>
  *   <li>The unmanaged switch does not know the receiver, and floods. Another of our switches has
  *       the packet too.
- *   <li>It has learned the receiver on this port, because the receiver's own packets take a detour
- *       through here. No other switch has the packet, so it must be forwarded from here.
- *   <li>It has learned the receiver on this port from packets that no longer come this way. No
- *       other switch has the packet.
+ *   <li>The unmanaged switch has learned the receiver on this port, because the receiver's own
+ *       packets take a detour through here. No other switch has the packet, so it must be forwarded
+ *       from here.
+ *   <li>The unmanaged switch has learned the receiver on this port from packets that no longer come
+ *       this way. No other switch has the packet.
  * </ol>
  *
  * <p>In cases 1 and 3, the packet is dropped, and the unmanaged switch gets a <em>learning
@@ -33,11 +34,11 @@ import java.util.Set;
  * which packets for the receiver should arrive. Thread-safe.
  */
 final class StrayPackets {
-  private static final int MAX_KNOWN = 16_384;
+  private static final int MAX_REMEMBERED = 16_384;
 
   /**
-   * The time after which an unmanaged switch has processed a learning frame, and changed rules are
-   * visible.
+   * How long to wait until an unmanaged switch has processed a learning frame, and until new flow
+   * rules show in the network view.
    */
   private static final Duration LEARNING_TIME = Duration.ofMillis(100);
 
@@ -49,27 +50,33 @@ final class StrayPackets {
    */
   private static final int LOOPBACK = 0x9000;
 
-  private static final byte[] REPLY = {0, 0, 1, 0, 0, 0};
+  /**
+   * The payload of learning frames: skip count 0, function 1 (reply) and receipt number 0, each as
+   * two bytes in little-endian order.
+   */
+  private static final byte[] LOOPBACK_REPLY_PAYLOAD = {0, 0, 1, 0, 0, 0};
 
   private final AppContext context;
-  private final ExpiringSet<Stray> seen;
+  private final ExpiringSet<Stray> recentStrays;
   private final ExpiringSet<Stray> detours;
 
   private record Stray(HostPair pair, ConnectPoint ingress) {}
 
   StrayPackets(AppContext context) {
     this.context = context;
-    this.seen = new ExpiringSet<>(MAX_KNOWN, LEARNING_TIME, context::nanoTime);
-    this.detours = new ExpiringSet<>(MAX_KNOWN, DETOUR_LIFETIME, context::nanoTime);
+    this.recentStrays = new ExpiringSet<>(MAX_REMEMBERED, LEARNING_TIME, context::nanoTime);
+    this.detours = new ExpiringSet<>(MAX_REMEMBERED, DETOUR_LIFETIME, context::nanoTime);
   }
 
   /**
    * Returns whether a packet came by an unmanaged switch to a port that is not on its path.
    *
-   * @param origin location of its sender
+   * @param origin the port to which the packet's sender is attached
    */
   static boolean isStray(ConnectPoint ingress, ConnectPoint origin, Path path, Paths paths) {
     Set<ConnectPoint> lanPorts = paths.portsOnSameLan(ingress);
+    // A plain cable joins two ports. If the LAN has more ports, or has the sender on it, there is
+    // an unmanaged switch.
     return (lanPorts.size() > 2 || lanPorts.contains(origin))
         && !path.from().equals(ingress)
         && path.links().stream().noneMatch(link -> link.to().equals(ingress));
@@ -83,21 +90,22 @@ final class StrayPackets {
    */
   boolean mustForward(HostPair pair, ConnectPoint ingress, Path path) {
     Stray stray = new Stray(pair, ingress);
-    if (seen.add(stray)) {
+    if (recentStrays.add(stray)) {
       if (detourFrom(pair.reversed(), ingress).isPresent()) {
         detours.add(stray);
       } else {
-        entry(path, ingress).ifPresent(port -> context.send(port, learningFrame(pair)));
+        pathPortOnSameLan(path, ingress).ifPresent(port -> context.send(port, learningFrame(pair)));
       }
     }
     return detours.contains(stray);
   }
 
   /**
-   * Sends learning frames to the unmanaged switches on a new path, so that they know its sender
-   * before it has sent anything.
+   * Sends learning frames to the unmanaged switches on a new path, so that they learn the pair's
+   * sender before its first packet arrives.
    */
   void announce(HostPair pair, Path path) {
+    // A LAN with more than two ports contains an unmanaged switch.
     path.links().stream()
         .map(Link::from)
         .filter(port -> context.paths().portsOnSameLan(port).size() > 2)
@@ -105,9 +113,9 @@ final class StrayPackets {
   }
 
   /**
-   * Corrects what an unmanaged switch has learned from a flooded frame. In a network with a loop,
-   * the spanning tree can reach that switch by another port than the sender's shortest path. The
-   * switch would then drop or misdirect packets for the sender.
+   * Corrects what an unmanaged switch has learned from a flooded frame. In a network with a loop, a
+   * flooded frame can enter the unmanaged switch on a port that is not on the shortest path from
+   * the sender. The unmanaged switch would then drop or misdirect packets for the sender.
    *
    * @param ingress a port at which the unmanaged switch has delivered the frame
    * @return whether a correction was sent
@@ -117,17 +125,18 @@ final class StrayPackets {
       return false;
     }
     Paths paths = context.paths();
-    boolean isNearest =
+    boolean shortestPathEndsAtIngress =
         Neighbours.reachable(frame.src(), frame.vlan(), context.network().topology(), paths)
             .filter(sender -> !paths.portsOnSameLan(ingress).contains(sender.location()))
             .flatMap(sender -> paths.betweenHosts(sender.location(), ingress))
             .filter(path -> path.to().equals(ingress))
             .isPresent();
-    if (isNearest) { // The frame is addressed to its own source, so that the unmanaged switch does
-      // not forward it.
+    if (shortestPathEndsAtIngress) {
+      // The learning frame has the same source and destination, so the unmanaged switch does not
+      // forward it.
       context.send(ingress, learningFrame(new HostPair(frame.src(), frame.src(), frame.vlan())));
     }
-    return isNearest;
+    return shortestPathEndsAtIngress;
   }
 
   /**
@@ -147,8 +156,10 @@ final class StrayPackets {
         .findFirst();
   }
 
-  /** Returns where the path comes in from the unmanaged switch at the ingress port. */
-  private Optional<ConnectPoint> entry(Path path, ConnectPoint ingress) {
+  /**
+   * Returns the port on the path that is attached to the same unmanaged switch as {@code ingress}.
+   */
+  private Optional<ConnectPoint> pathPortOnSameLan(Path path, ConnectPoint ingress) {
     Set<ConnectPoint> lanPorts = context.paths().portsOnSameLan(ingress);
     return lanPorts.contains(path.from())
         ? Optional.of(path.from())
@@ -161,6 +172,10 @@ final class StrayPackets {
    */
   private static byte[] learningFrame(HostPair pair) {
     return Frames.ethernet(
-        /* dst= */ pair.src(), /* src= */ pair.dst(), pair.vlan(), LOOPBACK, REPLY);
+        /* dst= */ pair.src(),
+        /* src= */ pair.dst(),
+        pair.vlan(),
+        LOOPBACK,
+        LOOPBACK_REPLY_PAYLOAD);
   }
 }

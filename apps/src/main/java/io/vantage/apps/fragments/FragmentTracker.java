@@ -20,8 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the {@link FragmentLabel} of each fragment. Only the first fragment of a packet contains
- * the ports, so fragments that arrive before it are held back. Their number and waiting time are
+ * Finds the protocol and the TCP or UDP ports of IP fragments. Only the first fragment of a
+ * datagram contains the ports, so a switch cannot match fragments by port. It sends them to the
+ * controller, which sends each fragment back with a {@link FragmentLabel} that holds the protocol
+ * and the ports.
+ *
+ * <p>Fragments that arrive before the first one are held back. Their number and waiting time are
  * limited. Thread-safe.
  */
 final class FragmentTracker {
@@ -29,20 +33,20 @@ final class FragmentTracker {
   private static final int MAX_RECENT = 65_536;
   private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** The packets of which fragments have arrived recently, oldest first. */
-  private final Map<Key, Datagram> recent = new LinkedHashMap<>();
+  /** The datagrams with a recently received fragment, oldest first. */
+  private final Map<Key, Datagram> recentDatagrams = new LinkedHashMap<>();
 
   private final LongSupplier nanoTime;
   private int waiting;
 
   /**
-   * Identifies a packet. It includes the MAC address, because hosts in different VLANs may have the
-   * same IP address.
+   * Identifies a datagram. The key includes the MAC address, because hosts in different VLANs may
+   * have the same IP address.
    */
   private record Key(DatapathId dpid, MacAddress from, InetAddress src, InetAddress dst, int id) {}
 
   /**
-   * A packet of which fragments have arrived.
+   * An IP datagram that arrives in fragments.
    *
    * @param waiting fragments that arrived before the first one
    */
@@ -56,10 +60,10 @@ final class FragmentTracker {
   }
 
   /**
-   * Handles a packet whose ports the switch could not see.
+   * Handles a packet-in whose TCP or UDP ports the switch could not see.
    *
-   * @return the packets that can be sent back now, in order. A first fragment without ports is
-   *     dropped
+   * @return the fragments that can be sent back now, in order. A first fragment that is too short
+   *     to contain the ports is dropped
    */
   synchronized List<Labelled> arrive(PacketIn packet) {
     removeExpired();
@@ -76,24 +80,26 @@ final class FragmentTracker {
       return label.map(own -> List.of(new Labelled(packet, own))).orElse(List.of());
     }
     Key key = new Key(packet.dpid(), frame.src(), ip.src(), ip.dst(), fragment.get().id());
-    return fragment.get().first() ? first(key, packet, label) : later(key, packet, label);
+    return fragment.get().first()
+        ? onFirstFragment(key, packet, label)
+        : onLaterFragment(key, packet, label);
   }
 
-  private List<Labelled> first(Key key, PacketIn packet, Optional<MatchField> label) {
+  private List<Labelled> onFirstFragment(Key key, PacketIn packet, Optional<MatchField> label) {
     List<Labelled> ready = new ArrayList<>();
     if (label.isPresent()) {
       ready.add(new Labelled(packet, label.get()));
-      Optional.ofNullable(recent.remove(key)).stream()
+      Optional.ofNullable(recentDatagrams.remove(key)).stream()
           .flatMap(before -> release(before).stream())
           .forEach(each -> ready.add(new Labelled(each, label.get())));
-      recent.put(key, new Datagram(nanoTime.getAsLong(), label, List.of()));
+      recentDatagrams.put(key, new Datagram(nanoTime.getAsLong(), label, List.of()));
     }
     return ready;
   }
 
-  private List<Labelled> later(Key key, PacketIn packet, Optional<MatchField> label) {
+  private List<Labelled> onLaterFragment(Key key, PacketIn packet, Optional<MatchField> label) {
     Datagram datagram =
-        recent.computeIfAbsent(
+        recentDatagrams.computeIfAbsent(
             key, absent -> new Datagram(nanoTime.getAsLong(), label, new ArrayList<>()));
     if (datagram.label().isPresent()) {
       return List.of(new Labelled(packet, datagram.label().get()));
@@ -116,10 +122,10 @@ final class FragmentTracker {
 
   private void removeExpired() {
     long now = nanoTime.getAsLong();
-    Iterator<Datagram> eldest = recent.values().iterator();
+    Iterator<Datagram> eldest = recentDatagrams.values().iterator();
     while (eldest.hasNext()) {
       Datagram datagram = eldest.next();
-      if (now - datagram.sinceNanos() < LIFETIME_NANOS && recent.size() < MAX_RECENT) {
+      if (now - datagram.sinceNanos() < LIFETIME_NANOS && recentDatagrams.size() < MAX_RECENT) {
         return;
       }
       eldest.remove();

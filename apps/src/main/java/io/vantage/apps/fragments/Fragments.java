@@ -21,11 +21,14 @@ import io.vantage.northbound.Switch;
 import java.util.List;
 
 /**
- * Makes every rule that matches on ports apply to IP fragments too, whoever owns the rule. The
- * fragments to which such a rule may apply go to the controller. The controller reads the ports
- * from the first fragment, and sends each fragment back to the switch's first table with a {@link
- * FragmentLabel}. The policy apps add the fragment rules for their own rules, so that both change
- * together.
+ * Makes flow rules that match TCP or UDP ports apply to IP fragments too, whichever app owns the
+ * rule. The switch sends the fragments that such a rule might match to the controller. The
+ * controller reads the ports from the first fragment, and sends each fragment back to the switch's
+ * first table with a {@link FragmentLabel}. There it matches a <em>fragment rule</em>, which is a
+ * copy of the rule that matches the label (see {@link FragmentRules}).
+ *
+ * <p>This app does not add the fragment rules for the access list, the rate limits and the mirrors.
+ * Those apps add them, so that a rule and its fragment rule change together.
  */
 @AutoService(App.class)
 public final class Fragments implements App {
@@ -45,22 +48,22 @@ public final class Fragments implements App {
                 return DesiredRules.of(List.of());
               }
               List<FlowRule> others =
-                  context.network().flows(sw.id(), Fragments::isInForce).stream()
+                  context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
                       .map(FlowEntry::rule)
-                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isOfLine(rule))
+                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isPolicyRule(rule))
                       .toList();
               return DesiredRules.of(
                   new FragmentRules(sw, Stage.FORWARDING, NAME).forRules(others));
             });
     FragmentTracker datagrams = new FragmentTracker(context::nanoTime);
-    context.intercept((packet, from) -> relay(packet, from, datagrams));
+    context.intercept((packet, from) -> labelAndSendBack(packet, from, datagrams));
   }
 
   /**
    * Returns whether a rule is installed or pending. A rule that the switch has rejected gets no
-   * fragment rule, because that would be rejected too.
+   * fragment rule, because the switch would reject the fragment rule too.
    */
-  private static boolean isInForce(FlowEntry entry) {
+  private static boolean isAddedOrPending(FlowEntry entry) {
     return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;
   }
 
@@ -71,14 +74,15 @@ public final class Fragments implements App {
   }
 
   private static boolean ignoresFragments(FlowEntry entry) {
-    return FragmentRules.ignoresFragments(entry.rule().match()) && !RuleList.isOfLine(entry.rule());
+    return FragmentRules.ignoresFragments(entry.rule().match())
+        && !RuleList.isPolicyRule(entry.rule());
   }
 
   /**
    * Labels a fragment and sends it back to the switch. No app sees the fragment before the switch
    * has applied its policies to it.
    */
-  private static boolean relay(PacketIn packet, Switch from, FragmentTracker datagrams) {
+  private static boolean labelAndSendBack(PacketIn packet, Switch from, FragmentTracker datagrams) {
     if (packet.cookie() != PacketInterceptor.COOKIE) {
       return false;
     }

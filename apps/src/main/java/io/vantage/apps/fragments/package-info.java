@@ -1,5 +1,5 @@
 /**
- * Makes rules that match on ports apply to IP fragments. A switch cannot see the ports of a
- * fragment, so the fragment takes a detour through the controller.
+ * Makes rules that match TCP or UDP ports apply to IP fragments. A switch cannot see these ports of
+ * a fragment, so the fragment takes a detour through the controller.
  */
 package io.vantage.apps.fragments;

@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Orders the change from an intent's current rules to its new rules into steps that keep its
- * packets flowing.
+ * Plans the steps that replace an intent's current flow rules with its new rules, so that no packet
+ * is lost meanwhile.
  *
  * <p>The first step adds the new rules that no packet reaches yet. The next steps replace existing
- * rules and add new rules at the ingress, layer by layer, starting nearest to the egress. So a
- * packet that matches a rule of the new path finds the rest of that path in place. The last step
- * deletes the rules that only the old path needed.
+ * rules and add new rules at the ingress, hop by hop, starting at the switch nearest to the egress.
+ * So a packet that matches a rule of the new path finds the rest of that path in place. The last
+ * step deletes the rules that only the old path needed.
  */
 public final class ChangePlan {
   private ChangePlan() {}
@@ -37,29 +37,29 @@ public final class ChangePlan {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
     // An intent has at most one group on each switch.
     Set<DatapathId> oldGroups = before.groups().stream().map(Group::dpid).collect(toSet());
-    Set<ConnectPoint> entries =
+    Set<ConnectPoint> ingressPorts =
         after.routes().stream().map(route -> route.path().from()).collect(toSet());
-    Predicate<FlowRule> isReached =
-        rule -> oldRules.contains(rule.key()) || entries.contains(ingress(rule));
-    Predicate<Group> isChanged = group -> oldGroups.contains(group.dpid());
+    Predicate<FlowRule> receivesTraffic =
+        rule -> oldRules.contains(rule.key()) || ingressPorts.contains(ingress(rule));
+    Predicate<Group> replacesOldGroup = group -> oldGroups.contains(group.dpid());
 
     RuleChanges all = RuleChanges.between(before, after.desired());
     List<RuleChanges> steps = new ArrayList<>();
-    steps.add(adding(all.missing(), isReached.negate(), isChanged.negate()));
+    steps.add(stepThatAdds(all.missing(), receivesTraffic.negate(), replacesOldGroup.negate()));
     for (List<FlowRule> layer : after.layers()) {
       Set<FlowRule> rules = Set.copyOf(layer);
       steps.add(
-          adding(
+          stepThatAdds(
               all.missing(),
-              isReached.and(rules::contains),
-              isChanged.and(group -> layer.stream().anyMatch(rule -> uses(rule, group)))));
+              receivesTraffic.and(rules::contains),
+              replacesOldGroup.and(group -> layer.stream().anyMatch(rule -> uses(rule, group)))));
     }
     steps.add(new RuleChanges(DesiredRules.NOTHING, all.stale()));
     steps.removeIf(RuleChanges::isEmpty);
     return steps;
   }
 
-  private static RuleChanges adding(
+  private static RuleChanges stepThatAdds(
       DesiredRules missing, Predicate<FlowRule> rules, Predicate<Group> groups) {
     DesiredRules some =
         new DesiredRules(

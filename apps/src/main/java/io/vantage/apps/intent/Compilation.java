@@ -12,7 +12,10 @@ public sealed interface Compilation {
   /** Returns what should be on the switches. */
   Installed desiredState();
 
-  /** Returns whether the intent has everything that it requested. */
+  /**
+   * Returns whether the intent is fully satisfied: it has all its paths, and all backup paths that
+   * it asks for.
+   */
   default boolean isComplete() {
     return this instanceof Installed
         && desiredState().routes().stream().allMatch(route -> route.unprotected().isEmpty());
@@ -21,8 +24,9 @@ public sealed interface Compilation {
   /**
    * Rules and groups that implement the intent.
    *
-   * @param layers rules by the greatest number of links to the egress: layer 0 sends packets out,
-   *     the next layer hands them to layer 0, and so on
+   * @param layers the rules, grouped by their distance from the egress in links. The rules of layer
+   *     0 output to an egress port, those of layer 1 forward to a rule of layer 0, and so on. A
+   *     rule on several paths belongs to the layer of its longest path
    * @param groups the groups that the rules use. Each must be on its switch before the rule that
    *     refers to it
    * @param reservations bandwidth reserved on the links of its paths and backups
@@ -33,7 +37,7 @@ public sealed interface Compilation {
       List<Group> groups,
       Reservations reservations)
       implements Compilation {
-    /** The empty result, for an intent that has no rules yet or any more. */
+    /** The empty result, for an intent that is not compiled yet or has been deleted. */
     public static final Installed NOTHING =
         new Installed(List.of(), List.of(), List.of(), Reservations.NONE);
 
@@ -59,8 +63,8 @@ public sealed interface Compilation {
   }
 
   /**
-   * The intent cannot be satisfied. Rules that it already has may still work, for example when only
-   * the connection to a switch is lost.
+   * The intent cannot be satisfied. Rules that it already has may still work, for example when a
+   * switch has only lost its connection to the controller.
    *
    * @param isConflict whether the reason is that another intent has rules for the same packets
    * @param desiredState for a multi-point intent, the rules for the ports that can still be reached

@@ -32,8 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Installs the rules and groups of one intent on the switches, step by step. It remembers what it
- * has requested, because the view may show that only later. Non-blocking and not thread-safe.
+ * Installs the rules and groups of one intent on the switches, step by step. The rules and groups
+ * that the intent should have are called its target. This class remembers what it has requested,
+ * because the network view shows a change only after its commit. Non-blocking and not thread-safe.
  */
 final class Installation {
   /** How long switches may take to confirm a step. */
@@ -47,8 +48,8 @@ final class Installation {
   private final Map<DatapathId, Group> groups = new HashMap<>();
 
   /**
-   * The rules that carry traffic: those of the last fully confirmed target, unless they have been
-   * changed or lost since.
+   * The rules that carry traffic: the rules of the last target that the switches have fully
+   * confirmed, without those that were changed or lost later.
    */
   private final Map<FlowKey, FlowRule> inUse = new HashMap<>();
 
@@ -83,10 +84,10 @@ final class Installation {
   /**
    * A rule or group of the target that has been requested.
    *
-   * @param what "rule" or "group", for messages
-   * @param entry its entry in the view, if that shows it already
+   * @param kind "rule" or "group", for messages
+   * @param entry its entry in the network view, or empty if the view does not show it yet
    */
-  private record Requested(String what, DatapathId dpid, Optional<? extends DesiredEntry> entry) {
+  private record Requested(String kind, DatapathId dpid, Optional<? extends DesiredEntry> entry) {
     boolean is(FlowState state) {
       return entry.filter(stored -> stored.state() == state).isPresent();
     }
@@ -107,7 +108,7 @@ final class Installation {
    * every rule. Rules and groups that a switch has rejected are returned without their actions, so
    * that they differ from the target and are sent again.
    */
-  static Map<IntentId, DesiredRules> all(NetworkView view) {
+  static Map<IntentId, DesiredRules> storedRulesByIntent(NetworkView view) {
     Map<IntentId, List<FlowRule>> rules = new HashMap<>();
     Map<IntentId, List<Group>> groups = new HashMap<>();
     for (DatapathId dpid : view.assignments().keySet()) {
@@ -147,7 +148,10 @@ final class Installation {
     return new Group(group.dpid(), group.id(), group.type(), List.of(), group.owner());
   }
 
-  /** Replaces the record of what has been requested with what the view shows. */
+  /**
+   * Forgets what this instance has requested, and continues from the rules and groups in the
+   * replicated state.
+   */
   void resetTo(DesiredRules stored) {
     rules.clear();
     groups.clear();
@@ -166,14 +170,14 @@ final class Installation {
 
   /** Sets a new target, and abandons the remaining steps for the previous one. */
   void setTarget(Installed next, long nowNanos) {
-    halt();
+    cancelRemainingSteps();
     target = next;
     deadlineNanos = nowNanos + CONFIRM_TIMEOUT.toNanos();
     steps.addAll(ChangePlan.between(requestedRules(), next));
   }
 
   /** Abandons the remaining steps. The rules stay as they are. */
-  void halt() {
+  void cancelRemainingSteps() {
     steps.clear();
     pendingIngressDeletes = List.of();
     commit = CompletableFuture.completedFuture(true);
@@ -219,18 +223,19 @@ final class Installation {
   Progress advance(long nowNanos) {
     while (commit.isDone()) {
       if (commit.isCompletedExceptionally()) {
-        return new Progress.Stuck("its rules could not be committed", false);
+        return new Progress.Stuck("its rules could not be committed", /* refused= */ false);
       }
-      // This includes earlier rules that are not in use yet, because packets may reach them after
-      // the next step.
-      List<Requested> requested = requested();
+      // Also wait for rules of earlier steps that carry no traffic yet, because packets may reach
+      // them after the next step.
+      List<Requested> requested = entriesToConfirm();
       Optional<Requested> refused =
           requested.stream().filter(each -> each.is(FlowState.FAILED)).findFirst();
       if (refused.isPresent()) {
         Requested one = refused.get();
         String why = one.entry().get().reason();
         return new Progress.Stuck(
-            "switch " + one.dpid() + " has refused a " + one.what() + ": " + why, true);
+            "switch " + one.dpid() + " has refused a " + one.kind() + ": " + why,
+            /* refused= */ true);
       }
       if (!requested.stream().allMatch(each -> each.is(FlowState.ADDED))) {
         return nowNanos - deadlineNanos < 0
@@ -239,12 +244,12 @@ final class Installation {
                 "switches have not confirmed its rules within "
                     + CONFIRM_TIMEOUT.toSeconds()
                     + " s",
-                false);
+                /* refused= */ false);
       }
       if (steps.isEmpty()) {
         inUse.clear();
-        // With a backup, no rule is marked as in use, because those of the backup carry no traffic
-        // yet.
+        // If a route has a backup path, no rule is marked as in use, because the rules of the
+        // backup path carry no traffic yet.
         if (target.routes().stream().allMatch(route -> route.backup().isEmpty())) {
           target.rules().forEach(rule -> inUse.put(rule.key(), rule));
         }
@@ -254,7 +259,7 @@ final class Installation {
           && pendingIngressDeletes.stream().anyMatch(this::isStillInstalled)) {
         return new Progress.InProgress();
       }
-      startStep(ingressFirst(steps.remove()), nowNanos);
+      startStep(splitOffIngressDeletes(steps.remove()), nowNanos);
     }
     return new Progress.InProgress();
   }
@@ -268,7 +273,7 @@ final class Installation {
    * Returns the part of a step to apply now. Ingress rules are deleted before the others, so that
    * no packet enters a path that is being deleted.
    */
-  private RuleChanges ingressFirst(RuleChanges step) {
+  private RuleChanges splitOffIngressDeletes(RuleChanges step) {
     pendingIngressDeletes =
         step.stale().rules().stream()
             .filter(rule -> rule.match().get(Field.IN_PORT).isPresent())
@@ -299,11 +304,11 @@ final class Installation {
   }
 
   /**
-   * Returns what must be confirmed before the next step, or at the end. Rules that are already in
-   * use are checked only at the end, so that a switch that has lost and then rejects one does not
-   * block the steps for other switches.
+   * Returns what must be confirmed before the next step, or at the end. Rules that already carry
+   * traffic are checked only at the end. Otherwise, a switch that loses such a rule and rejects it
+   * when it is sent again would block the steps for all other switches.
    */
-  private List<Requested> requested() {
+  private List<Requested> entriesToConfirm() {
     NetworkView view = context.network();
     Stream<Requested> ofRules =
         target.rules().stream()

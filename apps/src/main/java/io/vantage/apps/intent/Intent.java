@@ -27,7 +27,7 @@ public sealed interface Intent {
   /** Returns the match for its packets, apart from the ingress port. */
   Match selector();
 
-  /** Returns whether to keep a second path ready, if there is one. */
+  /** Returns whether to install a backup path, if such a path exists. */
   default boolean protect() {
     return false;
   }
@@ -36,8 +36,8 @@ public sealed interface Intent {
    * Sends matching packets from one port to another.
    *
    * @param selector must not match on the ingress port
-   * @param protect whether to keep a second path ready that shares no link with the first, if there
-   *     is one
+   * @param protect whether to install a backup path that shares no link with the first path, if
+   *     such a path exists
    */
   record PointToPoint(
       IntentId id,
@@ -54,10 +54,10 @@ public sealed interface Intent {
   }
 
   /**
-   * Connects two hosts, wherever they are attached, for packets with the addresses of both. The
-   * constraints apply to each direction.
+   * Connects two hosts, wherever they are attached, for the packets that carry their two MAC
+   * addresses. The constraints apply to each direction.
    *
-   * @param protect whether to keep a second path ready for each direction, if there is one
+   * @param protect whether to install a backup path for each direction, if such a path exists
    */
   record HostToHost(IntentId id, HostKey a, HostKey b, Constraints constraints, boolean protect)
       implements Intent {
@@ -82,7 +82,7 @@ public sealed interface Intent {
    * Sends matching packets from one port to each of several ports, or from any of several ports to
    * one. The bandwidth applies to all packets together.
    *
-   * @param ingresses exactly one, unless there is exactly one egress
+   * @param ingresses the ingress ports. There may be several only if there is a single egress port
    * @param selector must not match on the ingress port
    */
   record MultiPoint(

@@ -88,7 +88,10 @@ public final class IntentCodec {
     }
   }
 
-  /** Parses a stored status. Returns empty if it is unreadable, and the app then replaces it. */
+  /**
+   * Parses a stored status. Returns empty if the text cannot be parsed. The app then writes a new
+   * status.
+   */
   public static Optional<IntentStatus> decodeStatus(String text) {
     try {
       JsonNode json = JSON.readTree(text);
@@ -97,7 +100,7 @@ public final class IntentCodec {
               IntentStatus.State.valueOf(json.required("state").asText()),
               json.path("reason").asText(),
               json.required("version").asLong(),
-              Streams.stream(json.path("paths")).map(IntentCodec::way).toList()));
+              Streams.stream(json.path("paths")).map(IntentCodec::route).toList()));
     } catch (JsonProcessingException | RuntimeException e) {
       return Optional.empty();
     }
@@ -132,7 +135,7 @@ public final class IntentCodec {
     };
   }
 
-  private static Route way(JsonNode json) {
+  private static Route route(JsonNode json) {
     Function<String, Path> path =
         name -> new Path(port(json, "from"), port(json, "to"), list(json, name, IntentCodec::link));
     return new Route(

@@ -46,32 +46,35 @@ import java.util.function.Function;
 public final class IntentCompiler {
 
   private final Intent intent;
-  private final List<Route> known;
+  private final List<Route> previousRoutes;
   private final Topology topology;
-  private final Reservations others;
+  private final Reservations reservedByOthers;
 
-  // The result so far. Directions are added one after the other.
+  // The result so far. For a host-to-host intent, the two directions are added one after the other.
   private final List<Route> routes = new ArrayList<>();
   private final SortedMap<Integer, List<FlowRule>> layers = new TreeMap<>();
   private final List<Group> groups = new ArrayList<>();
   private Reservations reservations = Reservations.NONE;
 
-  private IntentCompiler(Intent intent, List<Route> known, Topology topology, Reservations others) {
+  private IntentCompiler(
+      Intent intent, List<Route> previousRoutes, Topology topology, Reservations reservedByOthers) {
     this.intent = intent;
-    this.known = known;
+    this.previousRoutes = previousRoutes;
     this.topology = topology;
-    this.others = others;
+    this.reservedByOthers = reservedByOthers;
   }
 
   /**
    * Returns the rules for an intent, or why there can be none.
    *
-   * @param known the intent's previous routes, which it keeps if they still satisfy it
-   * @param others bandwidth reserved by other intents, without that of this one if it is installed
+   * @param previousRoutes the intent's previous routes, which are kept if they still meet its
+   *     constraints
+   * @param reservedByOthers the bandwidth that all other intents have reserved
    */
   public static Compilation compile(
-      Intent intent, List<Route> known, Topology topology, Reservations others) {
-    IntentCompiler compiler = new IntentCompiler(intent, known, topology, others);
+      Intent intent, List<Route> previousRoutes, Topology topology, Reservations reservedByOthers) {
+    IntentCompiler compiler =
+        new IntentCompiler(intent, previousRoutes, topology, reservedByOthers);
     if (intent instanceof Intent.PointToPoint pair) {
       return compiler.connect(pair.ingress(), pair.egress());
     }
@@ -83,7 +86,7 @@ public final class IntentCompiler {
 
   /** Returns a path finder that respects the bandwidth reserved so far. */
   private ConstrainedPaths paths() {
-    return new ConstrainedPaths(topology, others.plus(reservations));
+    return new ConstrainedPaths(topology, reservedByOthers.plus(reservations));
   }
 
   /** Returns where a host is, if it is known. */
@@ -130,26 +133,29 @@ public final class IntentCompiler {
   }
 
   private Route findRoute(ConstrainedPaths paths, ConnectPoint from, ConnectPoint to) {
-    for (Route route : known) {
+    for (Route route : previousRoutes) {
       if (route.endpoints().equals(List.of(from, to))
           && route.unprotected().isEmpty()
           && isAllowed(route, paths)) {
         return route;
       }
     }
-    String unprotected = "";
+    String noBackupReason = "";
     if (intent.protect()) {
       try {
-        PathPair two = paths.disjoint(from, to, intent.constraints());
-        boolean canFail = !two.primary().links().isEmpty();
-        return new Route(two.primary(), Optional.of(two.backup()).filter(path -> canFail), "");
+        PathPair disjointPaths = paths.disjoint(from, to, intent.constraints());
+        boolean hasLinks = !disjointPaths.primary().links().isEmpty();
+        return new Route(
+            disjointPaths.primary(),
+            Optional.of(disjointPaths.backup()).filter(path -> hasLinks),
+            "");
       } catch (NoPathException e) {
         // Fall back to a single path. This matters most when the other path has just failed.
-        unprotected = e.getMessage();
+        noBackupReason = e.getMessage();
       }
     }
     Path path = paths.shortest(from, to, intent.constraints());
-    return new Route(path, Optional.empty(), unprotected);
+    return new Route(path, Optional.empty(), noBackupReason);
   }
 
   private boolean isAllowed(Route route, ConstrainedPaths paths) {
@@ -160,7 +166,7 @@ public final class IntentCompiler {
   private Route reverseRoute(Route forward) {
     ConstrainedPaths paths = paths();
     Route independent = findRoute(paths, forward.path().to(), forward.path().from());
-    if (known.contains(independent)) {
+    if (previousRoutes.contains(independent)) {
       return independent;
     }
     Optional<Path> backup =
@@ -172,20 +178,21 @@ public final class IntentCompiler {
   }
 
   /**
-   * Compiles a multi-point intent. If some ports cannot be reached, it fails but still gets rules
-   * for the others.
+   * Compiles a multi-point intent. If some ports cannot be reached, the intent fails but still gets
+   * rules for the others.
    */
   private Compilation multiPoint(Intent.MultiPoint ports) {
     ConstrainedPaths allowed = paths();
-    if (!known.isEmpty() && known.stream().allMatch(route -> isAllowed(route, allowed))) {
-      add(known, intent.selector());
+    if (!previousRoutes.isEmpty()
+        && previousRoutes.stream().allMatch(route -> isAllowed(route, allowed))) {
+      add(previousRoutes, intent.selector());
       return installed();
     }
     try {
       addTree(allowed.tree(ports.ingresses(), ports.egresses(), ports.constraints()));
       return installed();
     } catch (NoPathException e) {
-      addTree(partOfTree(ports, allowed));
+      addTree(treeOfReachablePorts(ports, allowed));
       return new Failed(e.getMessage(), false, installed());
     }
   }
@@ -196,7 +203,8 @@ public final class IntentCompiler {
         intent.selector());
   }
 
-  private static List<Path> partOfTree(Intent.MultiPoint ports, ConstrainedPaths allowed) {
+  private static List<Path> treeOfReachablePorts(
+      Intent.MultiPoint ports, ConstrainedPaths allowed) {
     boolean isFanOut = ports.egresses().size() > 1;
     Set<ConnectPoint> reachable = new TreeSet<>(isFanOut ? ports.egresses() : ports.ingresses());
     Function<Set<ConnectPoint>, List<Path>> part =
@@ -216,9 +224,9 @@ public final class IntentCompiler {
 
   /** The outputs for the packets that arrive at one port. */
   private static final class Hop {
-    private final Set<ConnectPoint> exits = new TreeSet<>();
-    private int linksLeft;
-    private boolean hasGroup;
+    private final Set<ConnectPoint> outputPorts = new TreeSet<>();
+    private int linksToEgress;
+    private boolean usesFailoverGroup;
   }
 
   /**
@@ -235,7 +243,7 @@ public final class IntentCompiler {
     }
     hops.forEach(
         (in, hop) -> {
-          List<FlowRule> layer = layers.computeIfAbsent(hop.linksLeft, n -> new ArrayList<>());
+          List<FlowRule> layer = layers.computeIfAbsent(hop.linksToEgress, n -> new ArrayList<>());
           FlowRule rule = rule(selector, in, hop);
           layer.add(rule);
           if (rule.table() == 0 // a switch with several tables removes priority tags earlier
@@ -254,8 +262,8 @@ public final class IntentCompiler {
     ConnectPoint in = path.from();
     for (int i = 0; i <= links.size(); i++) {
       Hop hop = hops.computeIfAbsent(in, key -> new Hop());
-      hop.exits.add(i < links.size() ? links.get(i).from() : path.to());
-      hop.linksLeft = Math.max(hop.linksLeft, links.size() - i);
+      hop.outputPorts.add(i < links.size() ? links.get(i).from() : path.to());
+      hop.linksToEgress = Math.max(hop.linksToEgress, links.size() - i);
       in = i < links.size() ? links.get(i).to() : in;
     }
   }
@@ -265,13 +273,13 @@ public final class IntentCompiler {
    * two paths, if the switch supports groups.
    */
   private void addBackup(Path path, Path backup, SortedMap<ConnectPoint, Hop> hops) {
-    Hop entry = hops.get(path.from());
-    Set<ConnectPoint> chosen = Set.copyOf(entry.exits);
+    Hop firstHop = hops.get(path.from());
+    Set<ConnectPoint> chosen = Set.copyOf(firstHop.outputPorts);
     addHops(backup, hops);
-    entry.exits.retainAll(chosen);
+    firstHop.outputPorts.retainAll(chosen);
     DatapathId dpid = path.from().dpid();
-    if (hasGroups(dpid)) {
-      entry.hasGroup = true;
+    if (supportsGroups(dpid)) {
+      firstHop.usesFailoverGroup = true;
       groups.add(
           new Group(
               dpid,
@@ -282,7 +290,7 @@ public final class IntentCompiler {
     }
   }
 
-  private boolean hasGroups(DatapathId id) {
+  private boolean supportsGroups(DatapathId id) {
     SwitchInfo sw = topology.switches().get(id);
     return sw != null && sw.version() != OpenFlowVersion.OF_1_0;
   }
@@ -296,10 +304,10 @@ public final class IntentCompiler {
     List<MatchField> fields = new ArrayList<>(selector.fields());
     fields.add(Field.IN_PORT.is(in.port()));
     List<Action> actions = new ArrayList<>();
-    if (hop.hasGroup) {
+    if (hop.usesFailoverGroup) {
       actions.add(new Action.ToGroup(intent.id().group()));
     } else {
-      hop.exits.forEach(exit -> actions.add(new Action.Output(exit.port())));
+      hop.outputPorts.forEach(exit -> actions.add(new Action.Output(exit.port())));
     }
     return FlowRule.on(in.dpid())
         .table(topology.table(in.dpid(), Stage.FORWARDING))

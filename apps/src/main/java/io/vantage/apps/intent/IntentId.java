@@ -6,8 +6,9 @@ import io.vantage.model.TableLayout;
 import java.util.Optional;
 
 /**
- * The number of an intent, unique in the cluster. The cookies of its rules and the ids of its
- * groups are derived from it.
+ * The serial number of an intent, which is unique in the cluster. It is not the name that the user
+ * has chosen. The cookies of the intent's flow rules and the IDs of its groups are derived from
+ * this number.
  */
 public record IntentId(int number) {
   public static final int MAX = 1_000_000_000;

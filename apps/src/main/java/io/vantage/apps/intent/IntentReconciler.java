@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains all intents while this replica leads the cluster. It needs no handover from the
- * previous leader, because everything is in the replicated state: the intents, their statuses, and
- * the rules that carry their numbers. Non-blocking and not thread-safe.
+ * Maintains all intents while this replica leads the system partition. It needs no handover from
+ * the previous leader, because everything is in the replicated state: the intents, their statuses,
+ * and their flow rules. The cookie of each rule is the {@linkplain IntentId serial number} of its
+ * intent. Non-blocking and not thread-safe.
  */
 final class IntentReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(IntentReconciler.class);
@@ -37,7 +38,7 @@ final class IntentReconciler {
   private static final int MAX_PUBLISHING = 64;
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
-  /** The time after which the view is sure to show what was committed. */
+  /** The longest time that the network view takes to show a committed change. */
   private static final Duration VIEW_DELAY = Duration.ofSeconds(1);
 
   private final AppContext context;
@@ -49,7 +50,7 @@ final class IntentReconciler {
   /**
    * The intents whose installation is unfinished, including deleted intents that still have rules.
    */
-  private final Set<ManagedIntent> busy = new LinkedHashSet<>();
+  private final Set<ManagedIntent> unfinished = new LinkedHashSet<>();
 
   /** Intents whose status may have changed. */
   private final Set<String> dirtyStatuses = new LinkedHashSet<>();
@@ -58,21 +59,29 @@ final class IntentReconciler {
   private final Map<String, CompletableFuture<Void>> publishing = new HashMap<>();
 
   /**
-   * The owner of each rule. Without it, two intents that need the same rule would keep overwriting
-   * each other.
+   * The intent that owns each flow rule. Without this map, two intents that need the same rule
+   * would keep overwriting each other.
    */
-  private final Map<FlowKey, ManagedIntent> owners = new HashMap<>();
+  private final Map<FlowKey, ManagedIntent> ownerByRule = new HashMap<>();
 
   private Topology topology;
-  private Optional<Map<IntentId, DesiredRules>> inventory = Optional.empty(); // read when needed
-  private Set<IntentId> orphans = Set.of();
+
+  /** Caches the result of a scan of all rules. It is cleared in each {@link #reconcile}. */
+  private Optional<Map<IntentId, DesiredRules>> storedRulesByIntent = Optional.empty();
+
+  /** The serial numbers that had rules but no intent at the last {@link #audit}. */
+  private Set<IntentId> unknownAtLastAudit = Set.of();
+
+  /** Whether an intent has given up bandwidth or rules that another intent may be waiting for. */
   private boolean resourcesReleased;
+
   private long nextAuditNanos;
 
   /**
    * Takes over from the previous leader.
    *
-   * @param intents an intent is empty if it is unreadable. Its rules then stay as they are
+   * @param intents the stored intents. A value is {@code Optional.empty()} if it cannot be decoded.
+   *     The rules of such an intent stay as they are
    * @param onProgress is called on any thread when {@link #reconcile} has something to do
    */
   IntentReconciler(
@@ -106,16 +115,19 @@ final class IntentReconciler {
     for (ManagedIntent managed : managedIntents.values()) {
       Optional<IntentStatus> reported =
           statuses.get(managed.key).filter(status -> status.version() == managed.version());
-      // While an intent is being installed, it is not known which paths its rules serve.
+      // While an intent is being installed, its rules may belong to the old routes or to the new
+      // ones.
       reported.ifPresent(
           status ->
-              managed.trustRules(status.state() == State.INSTALLED ? status.routes() : List.of()));
+              managed.setInstalledRoutes(
+                  status.state() == State.INSTALLED ? status.routes() : List.of()));
       Optional<IntentStatus> healthy = reported.filter(status -> status.state() != State.FAILED);
       List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
       Compilation result =
           routes.isEmpty()
               ? Installed.NOTHING
-              : IntentCompiler.compile(managed.intent(), routes, topology, others(managed));
+              : IntentCompiler.compile(
+                  managed.intent(), routes, topology, bandwidthReservedByOthers(managed));
       if (!routes.isEmpty() && result.desiredState().routes().equals(routes)) {
         applyCompilation(managed, result, nowNanos);
       } else {
@@ -124,10 +136,10 @@ final class IntentReconciler {
     }
     working.forEach(managed -> compile(managed, nowNanos));
     rest.forEach(managed -> compile(managed, nowNanos));
-    markOrphans();
+    markStatusesOfDeletedIntents();
   }
 
-  /** Adds an intent that is new here, with any rules that it already has. */
+  /** Adds an intent that this reconciler does not know yet, with any rules that it already has. */
   private ManagedIntent add(String key, Versioned<Intent> entry) {
     ManagedIntent managed = new ManagedIntent(key, entry, new Installation(context, onProgress));
     DesiredRules stored = storedRules(managed);
@@ -140,7 +152,7 @@ final class IntentReconciler {
   /** Makes an intent the owner of the given rules, except those that already have an owner. */
   private void claim(ManagedIntent managed, Collection<FlowRule> rules) {
     for (FlowRule rule : rules) {
-      if (owners.putIfAbsent(rule.key(), managed) == null) {
+      if (ownerByRule.putIfAbsent(rule.key(), managed) == null) {
         managed.claims.add(rule.key());
       }
     }
@@ -160,8 +172,8 @@ final class IntentReconciler {
    * @param changed keys of intents that were added, changed or removed
    */
   void reconcile(Set<String> changed, long nowNanos) {
-    inventory = Optional.empty();
-    changed.forEach(key -> read(key, nowNanos));
+    storedRulesByIntent = Optional.empty();
+    changed.forEach(key -> reloadIntent(key, nowNanos));
     checkTopology(nowNanos);
     if (resourcesReleased) {
       resourcesReleased = false;
@@ -175,41 +187,43 @@ final class IntentReconciler {
       nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
       audit(nowNanos);
     }
-    publish();
+    publishStatuses();
   }
 
-  private void read(String key, long nowNanos) {
+  private void reloadIntent(String key, long nowNanos) {
     Optional<Versioned<Optional<Intent>>> stored = intents.versioned(key);
-    Optional<Versioned<Intent>> now = stored.flatMap(entry -> readable(key, entry));
-    if (stored.isPresent() && now.isEmpty()) {
+    Optional<Versioned<Intent>> current = stored.flatMap(entry -> readable(key, entry));
+    if (stored.isPresent() && current.isEmpty()) {
       return;
     }
     Optional<ManagedIntent> known = Optional.ofNullable(managedIntents.get(key));
-    if (known.isPresent() && now.filter(e -> e.value().id().equals(known.get().id())).isEmpty()) {
+    if (known.isPresent()
+        && current.filter(e -> e.value().id().equals(known.get().id())).isEmpty()) {
       managedIntents.remove(key);
       known.get().withdraw(nowNanos);
-      busy.add(known.get());
+      unfinished.add(known.get());
       resourcesReleased = true;
       dirtyStatuses.add(key);
     } else if (known.isPresent()) {
-      if (known.get().version() != now.get().version()) {
-        known.get().redefine(now.get());
+      if (known.get().version() != current.get().version()) {
+        known.get().redefine(current.get());
         compile(known.get(), nowNanos);
       }
       return;
     }
-    now.ifPresent(entry -> compile(add(key, entry), nowNanos));
+    current.ifPresent(entry -> compile(add(key, entry), nowNanos));
   }
 
   private void checkTopology(long nowNanos) {
-    Topology now = context.network().topology();
-    if (now == topology) {
+    Topology latest = context.network().topology();
+    if (latest == topology) {
       return;
     }
-    TopologyChange change = new TopologyChange(topology, now);
-    topology = now;
-    List<ManagedIntent> incomplete =
-        new ArrayList<>(); // compiled last, so that they get only the bandwidth that is left
+    TopologyChange change = new TopologyChange(topology, latest);
+    topology = latest;
+    // Intents that have failed or lack a backup path are compiled last, so that they get only the
+    // bandwidth that is left.
+    List<ManagedIntent> incomplete = new ArrayList<>();
     for (ManagedIntent managed : managedIntents.values()) {
       if (change.invalidates(managed.intent(), managed.compilation())) {
         compile(managed, nowNanos);
@@ -217,19 +231,19 @@ final class IntentReconciler {
         incomplete.add(managed);
       }
     }
-    incomplete.forEach(managed -> improve(managed, nowNanos));
+    incomplete.forEach(managed -> recompileIncomplete(managed, nowNanos));
   }
 
   /**
-   * Compiles an incomplete intent again. If the result is the same, its installation continues
-   * undisturbed.
+   * Compiles an intent again that has failed, or that lacks a backup path that it asks for. If the
+   * result is the same, its installation continues undisturbed.
    */
-  private void improve(ManagedIntent managed, long nowNanos) {
+  private void recompileIncomplete(ManagedIntent managed, long nowNanos) {
     Compilation result = computeCompilation(managed);
     // A failed intent is always updated, because the rules that it has kept may have become
     // useless.
-    boolean mayKeepRules = result instanceof Failed && !busy.contains(managed);
-    if (mayKeepRules || !result.equals(managed.compilation())) {
+    boolean mightHaveObsoleteRules = result instanceof Failed && !unfinished.contains(managed);
+    if (mightHaveObsoleteRules || !result.equals(managed.compilation())) {
       applyCompilation(managed, result, nowNanos);
     }
   }
@@ -240,9 +254,10 @@ final class IntentReconciler {
 
   private Compilation computeCompilation(ManagedIntent managed) {
     Compilation result =
-        IntentCompiler.compile(managed.intent(), List.of(), topology, others(managed));
+        IntentCompiler.compile(
+            managed.intent(), List.of(), topology, bandwidthReservedByOthers(managed));
     for (FlowRule rule : result.desiredState().rules()) {
-      ManagedIntent owner = owners.getOrDefault(rule.key(), managed);
+      ManagedIntent owner = ownerByRule.getOrDefault(rule.key(), managed);
       if (owner != managed) {
         return Failed.conflictWith(owner.id());
       }
@@ -251,7 +266,8 @@ final class IntentReconciler {
   }
 
   private void applyCompilation(ManagedIntent managed, Compilation result, long nowNanos) {
-    if (managed.isPaused()) { // the last request may have failed, so start from the view
+    if (managed.isWaitingForRetry()) {
+      // The last request may have failed, so start from the replicated state.
       managed.installation.resetTo(storedRules(managed));
     }
     claim(managed, result.desiredState().rules());
@@ -259,18 +275,18 @@ final class IntentReconciler {
     boolean needsUpdate = managed.setCompilation(result, topology, nowNanos);
     resourcesReleased |= !before.mbps().isEmpty() && !before.equals(managed.reservations());
     if (needsUpdate) {
-      busy.add(managed);
-      if (busy.size() <= MAX_IN_PROGRESS) {
+      unfinished.add(managed);
+      if (unfinished.size() <= MAX_IN_PROGRESS) {
         advance(managed, nowNanos);
       }
     } else {
-      busy.remove(managed);
+      unfinished.remove(managed);
     }
     dirtyStatuses.add(managed.key);
   }
 
   /** Returns the bandwidth reserved by all other intents. */
-  private Reservations others(ManagedIntent managed) {
+  private Reservations bandwidthReservedByOthers(ManagedIntent managed) {
     return Reservations.sum(
         managedIntents.values().stream()
             .filter(each -> each != managed)
@@ -279,35 +295,35 @@ final class IntentReconciler {
 
   private void advance(long nowNanos) {
     int inProgress = 0;
-    for (ManagedIntent managed : List.copyOf(busy)) {
+    for (ManagedIntent managed : List.copyOf(unfinished)) {
       if (inProgress < MAX_IN_PROGRESS && managed.isDue(nowNanos)) {
         advance(managed, nowNanos);
-        inProgress += busy.contains(managed) ? 1 : 0;
+        inProgress += unfinished.contains(managed) ? 1 : 0;
       }
     }
   }
 
   private void advance(ManagedIntent managed, long nowNanos) {
-    if (managed.isPaused()) {
+    if (managed.isWaitingForRetry()) {
       managed.resume(storedRules(managed), nowNanos);
     }
     Installation.Progress progress = managed.installation.advance(nowNanos);
     if (progress instanceof Installation.Progress.Done) {
-      busy.remove(managed);
+      unfinished.remove(managed);
       Set<FlowKey> kept = managed.installation.keys();
       resourcesReleased |=
-          managed.claims.removeIf(key -> !kept.contains(key) && owners.remove(key, managed));
-      managed.markSettled(nowNanos);
+          managed.claims.removeIf(key -> !kept.contains(key) && ownerByRule.remove(key, managed));
+      managed.markInstallationDone(nowNanos);
     } else if (progress instanceof Installation.Progress.Stuck stuck) {
       managed.scheduleRetry(stuck, nowNanos);
-      busy.remove(managed); // move it to the end of the queue
-      busy.add(managed);
+      unfinished.remove(managed); // move it to the end of the queue
+      unfinished.add(managed);
     }
     dirtyStatuses.add(managed.key);
   }
 
   /** Marks the statuses of deleted intents for removal. */
-  private void markOrphans() {
+  private void markStatusesOfDeletedIntents() {
     Set<String> keys = intents.all().keySet();
     statuses.all().keySet().stream().filter(key -> !keys.contains(key)).forEach(dirtyStatuses::add);
   }
@@ -316,7 +332,7 @@ final class IntentReconciler {
    * Commits the current status of the marked intents, with a limited number of commits in flight.
    * If a commit fails, the next audit marks the intent again.
    */
-  private void publish() {
+  private void publishStatuses() {
     publishing.values().removeIf(CompletableFuture::isDone);
     for (String key : List.copyOf(dirtyStatuses)) {
       if (publishing.size() < MAX_PUBLISHING && !publishing.containsKey(key)) {
@@ -325,7 +341,9 @@ final class IntentReconciler {
             Optional.ofNullable(managedIntents.get(key)).map(ManagedIntent::status);
         if (!status.equals(statuses.get(key))) {
           CompletableFuture<Void> commit =
-              status.map(now -> statuses.put(key, now)).orElseGet(() -> statuses.remove(key));
+              status
+                  .map(current -> statuses.put(key, current))
+                  .orElseGet(() -> statuses.remove(key));
           publishing.put(key, commit);
           var unused = commit.whenComplete((done, error) -> onProgress.run());
         }
@@ -334,13 +352,13 @@ final class IntentReconciler {
   }
 
   private DesiredRules storedRules(ManagedIntent managed) {
-    return inventory().getOrDefault(managed.id(), DesiredRules.NOTHING);
+    return storedRulesByIntent().getOrDefault(managed.id(), DesiredRules.NOTHING);
   }
 
-  private Map<IntentId, DesiredRules> inventory() {
+  private Map<IntentId, DesiredRules> storedRulesByIntent() {
     Map<IntentId, DesiredRules> all =
-        inventory.orElseGet(() -> Installation.all(context.network()));
-    inventory = Optional.of(all);
+        storedRulesByIntent.orElseGet(() -> Installation.storedRulesByIntent(context.network()));
+    storedRulesByIntent = Optional.of(all);
     return all;
   }
 
@@ -350,29 +368,29 @@ final class IntentReconciler {
    */
   private void audit(long nowNanos) {
     dirtyStatuses.addAll(managedIntents.keySet());
-    markOrphans();
-    inventory = Optional.empty();
+    markStatusesOfDeletedIntents();
+    storedRulesByIntent = Optional.empty();
     for (ManagedIntent managed : managedIntents.values()) {
       boolean isStable =
           managed.needsRules()
-              && !busy.contains(managed)
-              && managed.isSettledSince(VIEW_DELAY, nowNanos);
+              && !unfinished.contains(managed)
+              && managed.hasBeenDoneFor(VIEW_DELAY, nowNanos);
       if (isStable && !managed.installation.matches(storedRules(managed))) {
         managed.resume(storedRules(managed), nowNanos);
-        busy.add(managed);
+        unfinished.add(managed);
       }
     }
-    Map<IntentId, DesiredRules> unknown = new HashMap<>(inventory());
+    Map<IntentId, DesiredRules> unknown = new HashMap<>(storedRulesByIntent());
     managedIntents.values().forEach(managed -> unknown.remove(managed.id()));
-    busy.forEach(managed -> unknown.remove(managed.id()));
+    unfinished.forEach(managed -> unknown.remove(managed.id()));
     if (!unknown.isEmpty() && intents.all().containsValue(Optional.<Intent>empty())) {
       return; // the rules may belong to an unreadable intent
     }
     // The view may show a rule before its intent, so a rule is deleted only if two audits in a row
     // find it.
     unknown.entrySet().stream()
-        .filter(entry -> orphans.contains(entry.getKey()))
+        .filter(entry -> unknownAtLastAudit.contains(entry.getKey()))
         .forEach(entry -> entry.getValue().remove(context));
-    orphans = Set.copyOf(unknown.keySet());
+    unknownAtLastAudit = Set.copyOf(unknown.keySet());
   }
 }

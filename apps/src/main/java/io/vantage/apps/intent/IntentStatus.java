@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The status of an intent, as the leader of the cluster reports it.
+ * The status of an intent, as the leader of the system partition reports it.
  *
  * @param reason why the intent has failed or is waiting, or an empty string
  * @param version the {@linkplain io.vantage.northbound.AppMap.Versioned version} of the stored
@@ -43,7 +43,7 @@ public record IntentStatus(State state, String reason, long version, List<Route>
    * @param unprotected why there is no backup although one was requested, or an empty string
    */
   public record Route(Path path, Optional<Path> backup, String unprotected) {
-    /** Returns where packets come in and leave. */
+    /** Returns the ingress port and the egress port. */
     List<ConnectPoint> endpoints() {
       return List.of(path.from(), path.to());
     }
@@ -57,7 +57,7 @@ public record IntentStatus(State state, String reason, long version, List<Route>
     }
   }
 
-  /** Returns the status of a version about which nothing has been reported yet. */
+  /** Returns the status to show until the app has reported on this version of the intent. */
   public static IntentStatus unknown(long version) {
     return new IntentStatus(State.INSTALLING, "", version, List.of());
   }

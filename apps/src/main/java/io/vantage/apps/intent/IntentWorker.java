@@ -12,19 +12,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the {@link Intents} app on one replica. While this replica leads the cluster, it runs an
- * {@link IntentReconciler} on the app's thread. Events that arrive during a run are handled
+ * Runs the {@link Intents} app on one replica. While this replica leads the system partition, it
+ * runs an {@link IntentReconciler} on the app's thread. Events that arrive during a run are handled
  * together in the next one.
  */
 final class IntentWorker {
 
-  /** How often this replica checks whether it has become the leader of the cluster. */
+  /** How often this replica checks whether it has become the leader of the system partition. */
   private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofMillis(50);
 
   /** The delay after an exception, so that a bug cannot keep the processor busy. */
   private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(5);
 
-  private final Set<String> changed = ConcurrentHashMap.newKeySet();
+  private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
   private final AppContext context;
   private final CoalescingTask reconcileTask;
   private final AppMap<Optional<Intent>> intents;
@@ -53,7 +53,7 @@ final class IntentWorker {
   void start() {
     intents.onChange(
         (key, intent) -> {
-          changed.add(key);
+          changedKeys.add(key);
           reconcileTask.request();
         });
     reconcileTask.runOn(event -> isRelevant(event) && context.leadsCluster());
@@ -75,7 +75,7 @@ final class IntentWorker {
   private void reconcile() {
     if (!context.leadsCluster()) {
       reconciler = Optional.empty();
-      changed.clear();
+      changedKeys.clear();
       return;
     }
     long now = context.nanoTime();
@@ -85,8 +85,8 @@ final class IntentWorker {
     Optional<IntentReconciler> before = reconciler;
     reconciler = Optional.empty();
     nextTryNanos = now + FAILURE_BACKOFF.toNanos(); // stays in effect if the code below throws
-    Set<String> keys = new HashSet<>(changed);
-    changed.removeAll(keys);
+    Set<String> keys = new HashSet<>(changedKeys);
+    changedKeys.removeAll(keys);
     IntentReconciler current =
         before.orElseGet(
             () -> new IntentReconciler(context, intents, statuses, reconcileTask::request, now));

@@ -5,8 +5,9 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 
 /**
- * Maintains intents. The replica that leads the cluster compiles them into rules, and compiles them
- * again whenever the network changes. The instances on other replicas only wait to become leader.
+ * Maintains intents, which describe traffic that the network should carry (see {@link Intent}). The
+ * replica that leads the system partition compiles them into rules, and compiles them again
+ * whenever the network changes. The instances on other replicas only wait to become leader.
  */
 @AutoService(App.class)
 public final class Intents implements App {
@@ -16,7 +17,10 @@ public final class Intents implements App {
   /** The name of the map that holds the {@link IntentStatus} of each intent. */
   public static final String STATUS_MAP = "status";
 
-  /** Name of the counter that provides the numbers of intents. */
+  /**
+   * The name of the counter that gives each new intent a unique {@linkplain IntentId serial
+   * number}.
+   */
   public static final String NUMBERS = "numbers";
 
   @Override

@@ -43,9 +43,9 @@ final class ManagedIntent {
   private State state = State.INSTALLING;
   private String reason = "";
   private Duration backoff = FIRST_BACKOFF;
-  private long dueNanos;
-  private boolean paused;
-  private long settledNanos;
+  private long retryAtNanos;
+  private boolean waitingForRetry;
+  private long doneAtNanos;
 
   ManagedIntent(String key, Versioned<Intent> entry, Installation installation) {
     this.key = key;
@@ -69,7 +69,7 @@ final class ManagedIntent {
     return compilation;
   }
 
-  /** Replaces the definition of the intent. Its number stays the same. */
+  /** Replaces the definition of the intent. Its serial number stays the same. */
   void redefine(Versioned<Intent> next) {
     entry = next;
     rulesAreOfThisVersion = false;
@@ -80,7 +80,7 @@ final class ManagedIntent {
    *
    * @param routes the routes of those rules, or an empty list if they are unknown
    */
-  void trustRules(List<Route> routes) {
+  void setInstalledRoutes(List<Route> routes) {
     rulesAreOfThisVersion = true;
     lastRoutes = routes;
   }
@@ -93,13 +93,15 @@ final class ManagedIntent {
    */
   boolean setCompilation(Compilation next, Topology topology, long nowNanos) {
     compilation = next;
-    paused = false;
+    waitingForRetry = false;
     backoff = FIRST_BACKOFF;
     if (next instanceof Failed failed) {
       state = State.FAILED;
       reason = failed.reason();
-      if (rulesAreOfThisVersion && areIntact(lastRoutes, topology) && servesMore(topology)) {
-        installation.halt();
+      if (rulesAreOfThisVersion
+          && areIntact(lastRoutes, topology)
+          && oldRulesMayReachMore(topology)) {
+        installation.cancelRemainingSteps();
         return false;
       }
     } else {
@@ -112,27 +114,31 @@ final class ManagedIntent {
     return true;
   }
 
-  /** Returns whether the existing rules may still serve more receivers than the new rules would. */
-  private boolean servesMore(Topology topology) {
-    List<List<ConnectPoint>> served = lastRoutes.stream().map(Route::endpoints).toList();
-    List<List<ConnectPoint>> desired = target().routes().stream().map(Route::endpoints).toList();
+  /** Returns whether the existing rules may still reach more receivers than the new rules would. */
+  private boolean oldRulesMayReachMore(Topology topology) {
+    List<List<ConnectPoint>> oldEndpoints = lastRoutes.stream().map(Route::endpoints).toList();
+    List<List<ConnectPoint>> newEndpoints =
+        target().routes().stream().map(Route::endpoints).toList();
     // After a change of leader, the routes of the existing rules may be unknown.
-    boolean isUnknown =
-        served.isEmpty() && !desired.isEmpty() && installation.covers(target().rules());
-    boolean mayServeMore =
-        desired.isEmpty()
-            || isUnknown
-            || (served.size() > desired.size() && served.containsAll(desired));
-    // One of several receivers may be unreachable while the rules still serve the others.
-    boolean hasSeveral = intent() instanceof Intent.MultiPoint tree && tree.egresses().size() > 1;
-    return mayServeMore
-        && ((hasSeveral && !isUnknown) || !installation.outputsToDownPort(topology));
+    boolean areOldRoutesUnknown =
+        oldEndpoints.isEmpty() && !newEndpoints.isEmpty() && installation.covers(target().rules());
+    boolean mayReachMore =
+        newEndpoints.isEmpty()
+            || areOldRoutesUnknown
+            || (oldEndpoints.size() > newEndpoints.size()
+                && oldEndpoints.containsAll(newEndpoints));
+    // One of several receivers may be unreachable while the rules still reach the others.
+    boolean hasSeveralReceivers =
+        intent() instanceof Intent.MultiPoint tree && tree.egresses().size() > 1;
+    return mayReachMore
+        && ((hasSeveralReceivers && !areOldRoutesUnknown)
+            || !installation.outputsToDownPort(topology));
   }
 
   /**
    * Returns whether each route still has all links of its path or of its backup. If a link is gone,
-   * the rules would only keep the packets from the paths of other apps. A switch that has merely
-   * lost its connection keeps its links in the topology.
+   * the rules are harmful: they send packets to the broken link, although another app could forward
+   * them. A switch that has merely lost its connection keeps its links in the topology.
    */
   private static boolean areIntact(List<Route> routes, Topology topology) {
     return routes.stream()
@@ -143,11 +149,12 @@ final class ManagedIntent {
   }
 
   /**
-   * Starts to delete everything that has been requested, including what the view does not show yet.
+   * Starts to delete all rules and groups of this intent, including those that the network view
+   * does not show yet.
    */
   void withdraw(long nowNanos) {
     compilation = Installed.NOTHING;
-    paused = false;
+    waitingForRetry = false;
     installation.setTarget(Installed.NOTHING, nowNanos);
   }
 
@@ -155,13 +162,16 @@ final class ManagedIntent {
     return compilation.desiredState();
   }
 
-  /** Returns whether there should be rules, even if they do not fulfil the intent. */
+  /**
+   * Returns whether the intent should have rules. A failed multi-point intent still has rules for
+   * the ports that can be reached.
+   */
   boolean needsRules() {
     return !target().layers().isEmpty();
   }
 
-  void markSettled(long nowNanos) {
-    settledNanos = nowNanos;
+  void markInstallationDone(long nowNanos) {
+    doneAtNanos = nowNanos;
     rulesAreOfThisVersion = needsRules();
     backoff = FIRST_BACKOFF;
     if (compilation instanceof Installed) {
@@ -172,8 +182,8 @@ final class ManagedIntent {
 
   /** Schedules a retry with exponential back-off. */
   void scheduleRetry(Installation.Progress.Stuck why, long nowNanos) {
-    paused = true;
-    dueNanos = nowNanos + backoff.toNanos();
+    waitingForRetry = true;
+    retryAtNanos = nowNanos + backoff.toNanos();
     Duration twice = backoff.multipliedBy(2);
     backoff = twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
     if (compilation instanceof Installed) {
@@ -182,23 +192,23 @@ final class ManagedIntent {
     }
   }
 
-  boolean isPaused() {
-    return paused;
+  boolean isWaitingForRetry() {
+    return waitingForRetry;
   }
 
   boolean isDue(long nowNanos) {
-    return !paused || nowNanos - dueNanos >= 0;
+    return !waitingForRetry || nowNanos - retryAtNanos >= 0;
   }
 
   /** Restarts the installation from the rules that the view shows. */
   void resume(DesiredRules stored, long nowNanos) {
-    paused = false;
+    waitingForRetry = false;
     installation.resetTo(stored);
     installation.setTarget(target(), nowNanos);
   }
 
-  boolean isSettledSince(Duration time, long nowNanos) {
-    return nowNanos - settledNanos >= time.toNanos();
+  boolean hasBeenDoneFor(Duration time, long nowNanos) {
+    return nowNanos - doneAtNanos >= time.toNanos();
   }
 
   Reservations reservations() {

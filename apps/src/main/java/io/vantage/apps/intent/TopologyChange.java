@@ -22,8 +22,8 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
 
   /**
    * Returns whether an intent must be compiled again. That is the case if the change invalidates
-   * its routes, or if the intent is incomplete and switches, ports or links have changed. A
-   * complete intent keeps its path even if there is a better one now.
+   * its routes, or if switches, ports or links have changed and the intent has failed or lacks a
+   * backup path. A fully satisfied intent keeps its path even if there is a better one now.
    *
    * @param compilation the result for the previous topology
    */
@@ -37,7 +37,7 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
    */
   boolean invalidates(Intent intent, Compilation compilation) {
     return (intent instanceof Intent.HostToHost pair && (hasMoved(pair.a()) || hasMoved(pair.b())))
-        || (!onlyHosts && compilation.desiredState().routes().stream().anyMatch(this::hasLost));
+        || (!onlyHosts && compilation.desiredState().routes().stream().anyMatch(this::isBroken));
   }
 
   private boolean hasMoved(HostKey host) {
@@ -45,18 +45,26 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
         && !IntentCompiler.locationOf(host, before).equals(IntentCompiler.locationOf(host, after));
   }
 
-  /** Returns whether a path or its backup has lost a link or uses a port that has become worse. */
-  private boolean hasLost(Route route) {
-    return route.endpoints().stream().anyMatch(this::isWorse)
+  /**
+   * Returns whether a path or its backup has lost a link or uses a port that is {@linkplain
+   * #isDegraded degraded}.
+   */
+  private boolean isBroken(Route route) {
+    return route.endpoints().stream().anyMatch(this::isDegraded)
         || route
             .links()
             .anyMatch(
                 link ->
-                    !after.links().contains(link) || isWorse(link.from()) || isWorse(link.to()));
+                    !after.links().contains(link)
+                        || isDegraded(link.from())
+                        || isDegraded(link.to()));
   }
 
-  /** Returns whether a port is slower, or its switch uses another version of OpenFlow. */
-  private boolean isWorse(ConnectPoint port) {
+  /**
+   * Returns whether a port is down or slower than before, or its switch now uses a different
+   * version of OpenFlow.
+   */
+  private boolean isDegraded(ConnectPoint port) {
     long previous = speedKbps(port, before);
     return previous == 0 // the port was unusable before, and its switch may be unknown
         || speedKbps(port, after) < previous

@@ -6,8 +6,8 @@ import io.vantage.northbound.AppContext;
 
 /**
  * Acts as a classic learning switch. It learns the port of each MAC address on each switch,
- * forwards to known addresses with ephemeral rules, and floods everything else along the spanning
- * tree. Each VLAN is learned separately.
+ * forwards to known addresses with ephemeral flow rules (which are not replicated), and floods
+ * everything else along the spanning tree. Each VLAN is learned separately.
  */
 @AutoService(App.class)
 public final class LearningSwitch implements App {

@@ -28,15 +28,15 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs the {@link LearningSwitch} app on one replica. It handles each packet on the event loop of
- * its switch, without a lock.
+ * Runs the {@link LearningSwitch} app on one replica. It handles each packet-in on the event loop
+ * of the switch that sent it, without a lock.
  */
 final class MacLearner {
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
   /**
    * The lifetime of a rule. If a host moves silently, traffic to it is flooded again after at most
-   * three times as long.
+   * three times this timeout.
    */
   private static final int HARD_TIMEOUT_SECONDS = 60;
 
@@ -46,8 +46,9 @@ final class MacLearner {
   private static final Duration FLUSH_DELAY = Duration.ofMillis(100);
 
   /**
-   * Marks the cookies of this app's rules. The rest of a cookie is the receiver's MAC address, in
-   * which this multicast bit is never set.
+   * The bit that marks the cookies of this app's rules. The other bits of a cookie hold the
+   * receiver's MAC address. This is the multicast bit of a MAC address, so it is never set in the
+   * address of a host.
    */
   private static final long COOKIE_BIT = 1L << 40;
 
@@ -61,7 +62,8 @@ final class MacLearner {
   private final CoalescingTask flushTask;
 
   /**
-   * The addresses learned on a switch during one mastership, while the links stay the same.
+   * The addresses learned on a switch. They are discarded when this replica becomes its master
+   * again, or the links change.
    *
    * @param generation the value of the field {@code generation} when the addresses were last aged
    * @param table the flow table for the rules, or empty until the network view contains the switch
@@ -88,18 +90,21 @@ final class MacLearner {
         });
     context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), generation::incrementAndGet);
     context.onPacketIn(this::handle);
-    flushTask
-        .request(); // the rules of an earlier instance may follow links that have changed since
+    // The rules of an earlier instance of the app may use links that have changed since.
+    flushTask.request();
   }
 
-  /** Deletes rules that follow the old links. Many changes of links are handled together. */
+  /**
+   * Deletes all rules of this app, because they may use links that have changed. One call covers
+   * many link changes.
+   */
   private void flushAllRules() {
-    long busy =
+    long failedSwitches =
         context.network().topology().switches().keySet().stream()
             .flatMap(dpid -> context.switchOf(dpid).stream())
             .filter(each -> !each.removeEphemeral(COOKIE_BIT, COOKIE_BIT))
             .count();
-    if (busy > 0) {
+    if (failedSwitches > 0) {
       flushTask.request();
     }
   }
@@ -111,18 +116,19 @@ final class MacLearner {
     if (EthernetHeader.isLinkLocal(dst)) {
       return true;
     }
-    long tag = (long) EthernetHeader.vlan(frame) << 48;
-    SwitchTable state = stateOf(from);
+    // The key in the MAC table is the VLAN ID, followed by the 48 bits of the MAC address.
+    long vlanKey = (long) EthernetHeader.vlan(frame) << 48;
+    SwitchTable state = switchTableOf(from);
     MacTable ports = state.ports;
-    int before = ports.get(tag | src);
+    int previousPort = ports.get(vlanKey | src);
     boolean mayInstall = true;
     if (!EthernetHeader.isMulticast(src)) {
-      if (before != packet.inPort() && !isOnSpanningTree(packet)) {
+      if (previousPort != packet.inPort() && !isOnSpanningTree(packet)) {
         return true;
       }
-      mayInstall = before == packet.inPort() || flushRulesTo(src, before, from);
+      mayInstall = previousPort == packet.inPort() || flushRulesTo(src, previousPort, from);
       if (mayInstall) {
-        ports.put(tag | src, packet.inPort());
+        ports.put(vlanKey | src, packet.inPort());
       }
     }
     if (EthernetHeader.isMulticast(dst)) {
@@ -144,8 +150,8 @@ final class MacLearner {
 
   /**
    * Returns the port that leads to a host. If the address has not been learned, the host's location
-   * in the topology is used, because the rules of other apps, such as segments, may keep its
-   * packets from ever reaching this app.
+   * in the topology is used, because the rules of other apps, such as segments, may forward all
+   * packets of the host, so that this app never sees one.
    */
   private int portTo(long host, PacketIn packet, MacTable ports) {
     int vlan = EthernetHeader.vlan(packet.data());
@@ -167,12 +173,12 @@ final class MacLearner {
    * listing all rules, which is too expensive for every new host.
    *
    * @return false if the deletion must be retried with the host's next packet. No rule may be
-   *     installed until then, because it would keep that packet from the controller
+   *     installed until then, because that packet would match the rule and not reach the controller
    */
   private static boolean flushRulesTo(long host, int port, Switch from) {
     boolean isNew = port == MacTable.UNKNOWN;
     return (isNew && from.version() == OpenFlowVersion.OF_1_0)
-        || from.removeEphemeral(COOKIE_BIT | host, -1)
+        || from.removeEphemeral(COOKIE_BIT | host, /* mask= */ -1)
         || isNew;
   }
 
@@ -185,23 +191,26 @@ final class MacLearner {
     return context.paths().isEdge(port) || context.paths().spanningTree().ports().contains(port);
   }
 
-  private SwitchTable stateOf(Switch from) {
-    int now = topologyVersion.get();
+  private SwitchTable switchTableOf(Switch from) {
+    int currentTopologyVersion = topologyVersion.get();
     int currentGeneration = generation.get();
     SwitchTable state = tables.get(from.id());
-    boolean isNew = state == null || state.sw != from || state.topologyVersion != now;
+    boolean isNew =
+        state == null || state.sw != from || state.topologyVersion != currentTopologyVersion;
     if (isNew || state.generation != currentGeneration || state.table.isEmpty()) {
       MacTable ports = isNew ? new MacTable(CAPACITY) : state.ports;
       if (!isNew && state.generation != currentGeneration) {
         ports.startGeneration();
       }
-      state = new SwitchTable(from, now, currentGeneration, ports, tableOn(from.id()));
+      state =
+          new SwitchTable(
+              from, currentTopologyVersion, currentGeneration, ports, forwardingTableOf(from.id()));
       tables.put(from.id(), state);
     }
     return state;
   }
 
-  private OptionalInt tableOn(DatapathId id) {
+  private OptionalInt forwardingTableOf(DatapathId id) {
     SwitchInfo sw = context.network().topology().switches().get(id);
     return sw == null ? OptionalInt.empty() : OptionalInt.of(sw.table(Stage.FORWARDING));
   }

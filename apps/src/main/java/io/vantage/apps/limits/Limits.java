@@ -36,15 +36,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Limits the rate of IP traffic, with one meter per limit. The first limit in the list that matches
- * a packet applies.
+ * Limits the rate of IP traffic, with one meter per limit. The settings have one line of text per
+ * limit, and the first limit that matches a packet applies.
  *
- * <p>The meter of a host is on the host's switch, and counts sent and received traffic together.
- * The meter for other traffic is on every switch with edge ports, and each switch enforces the
- * limit separately.
+ * <p>A limit with {@code host=} has its meter on that host's switch, and counts sent and received
+ * traffic together. Any other limit has a meter on every switch with edge ports, and each switch
+ * enforces the limit separately.
  *
- * <p>A limit keeps its meter when it moves in the list. A changed rate gets a new meter, so that it
- * takes effect together with the changes of the other lines.
+ * <p>A limit keeps its meter when it moves in the list. A limit whose rate changes gets a new
+ * meter. Modifying the old meter would take effect at once, whereas a new meter takes effect only
+ * when the flow rules are replaced, together with the changes to the other limits.
  */
 @AutoService(App.class)
 public final class Limits implements App {
@@ -68,7 +69,7 @@ public final class Limits implements App {
     }
 
     private static List<Limit> parse(List<String> limits) {
-      return SettingLine.each("limits", limits, MAX_LIMITS, Limit::parse);
+      return SettingLine.parseAll("limits", limits, MAX_LIMITS, Limit::parse);
     }
 
     @Override
@@ -93,7 +94,7 @@ public final class Limits implements App {
           });
       findings.checkSwitches(sw -> !sw.supportsPolicyTables(), "nothing is limited there");
       findings.checkBypasses(Stage.LIMITS);
-      return findings.withRejectedRulesOf(NAME);
+      return findings.finish(NAME);
     }
   }
 
@@ -106,15 +107,16 @@ public final class Limits implements App {
     /**
      * Parses a line such as {@code host=10.0.0.1 kbps=1000} or {@code dst=10.0.1.0/24 kbps=500}.
      *
-     * @throws IllegalArgumentException naming the invalid part
+     * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
      */
     static Limit parse(String text) {
       SettingLine line =
-          SettingLine.parse(text, TrafficSelector.keysAnd("kbps", "burst")).noWords();
+          SettingLine.parse(text, TrafficSelector.selectorKeysAnd("kbps", "burst"))
+              .requireOnlyKeyValuePairs();
       int kbps = line.number("kbps", 1, MAX_KBPS).orElseThrow(SettingLine.missing("kbps"));
       int burst = line.number("burst", 1, MAX_KBPS).orElse(0);
       checkArgument(
-          TrafficSelector.isIn(line),
+          TrafficSelector.hasSelectorKey(line),
           "must have at least one of %s",
           String.join(", ", TrafficSelector.KEYS));
       TrafficSelector traffic = TrafficSelector.of(line);
@@ -138,7 +140,7 @@ public final class Limits implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
@@ -147,49 +149,52 @@ public final class Limits implements App {
           hosts.track(limits.stream().map(Limit::traffic));
           reconciler.setDesired(
               (sw, topology) -> {
-                boolean edge = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
+                boolean isEdgeSwitch = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
                 Predicate<Limit> applies =
                     limit ->
                         limit
                             .traffic
                             .host()
                             .map(host -> hosts.switchesOf(host).contains(sw.id()))
-                            .orElse(edge);
-                return desired(
+                            .orElse(isEdgeSwitch);
+                return desiredRules(
                     context.network(), sw, limits.stream().filter(applies).toList(), hosts);
               });
         });
   }
 
-  private static DesiredRules desired(
+  private static DesiredRules desiredRules(
       NetworkView view, SwitchInfo sw, List<Limit> limits, NamedHosts hosts) {
     if (limits.isEmpty() || !sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
     DesiredRules before = DesiredRules.present(view, sw.id(), NAME);
-    Map<Long, Set<Integer>> used = new HashMap<>();
+    Map<Long, Set<Integer>> meterIdsByCookie = new HashMap<>();
     for (FlowRule rule : before.rules()) {
       rule.meter()
-          .ifPresent(id -> used.computeIfAbsent(rule.cookie(), any -> new TreeSet<>()).add(id));
+          .ifPresent(
+              id ->
+                  meterIdsByCookie.computeIfAbsent(rule.cookie(), any -> new TreeSet<>()).add(id));
     }
-    Set<Meter> present = new HashSet<>(before.meters());
-    Set<Integer> taken =
+    Set<Meter> ownMeters = new HashSet<>(before.meters());
+    Set<Integer> allMeterIds =
         view.meters(sw.id()).stream().map(entry -> entry.meter().id()).collect(Collectors.toSet());
-    PrimitiveIterator.OfInt free =
+    PrimitiveIterator.OfInt freeMeterIds =
         IntStream.iterate(TableLayout.LIMIT_METERS, id -> id + 1)
-            .filter(id -> !taken.contains(id))
+            .filter(id -> !allMeterIds.contains(id))
             .iterator();
     RuleList list = new RuleList(sw, Stage.LIMITS, NAME);
     list.dropDoubleTags();
     Map<Long, Meter> meters = new LinkedHashMap<>();
     for (Limit limit : limits) {
-      List<Match> matches = limit.traffic.matches(hosts, false);
+      List<Match> matches = limit.traffic.matches(hosts, /* strict= */ false);
       if (!matches.isEmpty() && !meters.containsKey(limit.cookie)) {
+        // Reuse the limit's meter if its rate and burst size have not changed.
         int id =
-            used.getOrDefault(limit.cookie, Set.of()).stream()
-                .filter(known -> present.contains(limit.meter(sw, known)))
+            meterIdsByCookie.getOrDefault(limit.cookie, Set.of()).stream()
+                .filter(known -> ownMeters.contains(limit.meter(sw, known)))
                 .findFirst()
-                .orElseGet(free::nextInt);
+                .orElseGet(freeMeterIds::nextInt);
         meters.put(limit.cookie, limit.meter(sw, id));
         list.add(
             limit.cookie, matches, rule -> rule.meter(id).gotoTable(sw.tableAfter(Stage.LIMITS)));

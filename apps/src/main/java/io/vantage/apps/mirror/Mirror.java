@@ -21,9 +21,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Makes switches send copies of selected packets to another port, in addition to forwarding them.
- * Only packets that have passed the access list and the limits are copied. The first line that
- * matches a packet applies. The packets of a host are copied on the host's own switch.
+ * Makes switches send copies of selected packets to the port of an analyser, in addition to
+ * forwarding them (port mirroring). Only packets that have passed the access list and the limits
+ * are copied. The settings have one line of text per mirror, and the first mirror that matches a
+ * packet applies. The packets of a host are copied on the host's own switch.
  */
 @AutoService(App.class)
 public final class Mirror implements App {
@@ -33,7 +34,7 @@ public final class Mirror implements App {
   /**
    * The settings of the app.
    *
-   * @param mirrors the lines in order, such as {@code switch=1 port=2 to=5} or {@code switch=1
+   * @param mirrors the mirrors in order, such as {@code switch=1 port=2 to=5} or {@code switch=1
    *     host=10.0.0.7 to=5}
    */
   public record Settings(List<String> mirrors) implements CheckedSettings {
@@ -44,8 +45,8 @@ public final class Mirror implements App {
       mirrors = List.copyOf(mirrors);
     }
 
-    private static List<MirrorLine> parse(List<String> mirrors) {
-      return SettingLine.each("mirrors", mirrors, MAX_MIRRORS, MirrorLine::parse);
+    private static List<MirrorSpec> parse(List<String> mirrors) {
+      return SettingLine.parseAll("mirrors", mirrors, MAX_MIRRORS, MirrorSpec::parse);
     }
 
     @Override
@@ -54,42 +55,44 @@ public final class Mirror implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "mirrors");
-      Set<ConnectPoint> remote = MirrorRules.numbers(parse(mirrors)).keySet();
-      findings.forEachLine(mirrors, MirrorLine::parse, line -> check(line, remote, findings));
+      Set<ConnectPoint> remoteAnalysers = MirrorRules.assignPcpValues(parse(mirrors)).keySet();
+      findings.forEachLine(
+          mirrors, MirrorSpec::parse, spec -> check(spec, remoteAnalysers, findings));
       findings.checkBypasses(Stage.MIRRORS);
-      return findings.withRejectedRulesOf(NAME);
+      return findings.finish(NAME);
     }
 
-    private static void check(MirrorLine line, Set<ConnectPoint> remote, Findings findings) {
-      ConnectPoint to = line.to();
-      line.port().ifPresent(port -> findings.hasPort(new ConnectPoint(to.dpid(), port)));
-      findings.hasPort(to);
+    private static void check(
+        MirrorSpec spec, Set<ConnectPoint> remoteAnalysers, Findings findings) {
+      ConnectPoint to = spec.to();
+      spec.port().ifPresent(port -> findings.checkPortExists(new ConnectPoint(to.dpid(), port)));
+      findings.checkPortExists(to);
       findings
-          .linkOf(to)
+          .peerPortOf(to)
           .ifPresent(
               peer ->
-                  findings.refuse(
+                  findings.error(
                       "port "
                           + to
                           + " has a link to "
                           + peer
                           + ", so receivers would get every packet twice; nothing is copied"));
-      line.traffic()
+      spec.traffic()
           .ifPresent(
               traffic ->
                   findings.checkHosts(
                       traffic, "only that address is copied, on the analyser's switch"));
-      if (line.mirrorsToItself(findings.topology())) {
-        findings.refuse(
+      if (spec.isAnalyserAMirroredHost(findings.topology())) {
+        findings.error(
             "the host itself is at port "
                 + to
                 + ", and would get every packet twice; nothing is copied");
       }
-      boolean follows = !line.followedHosts().isEmpty();
+      boolean mirrorsHost = !spec.mirroredHosts().isEmpty();
       findings.checkSwitches(
-          sw -> !sw.supportsPolicyTables() && (follows || sw.id().equals(to.dpid())),
-          follows ? "copies are neither made nor carried there" : "nothing is copied");
-      if (follows && !remote.contains(to)) {
+          sw -> !sw.supportsPolicyTables() && (mirrorsHost || sw.id().equals(to.dpid())),
+          mirrorsHost ? "copies are neither made nor carried there" : "nothing is copied");
+      if (mirrorsHost && !remoteAnalysers.contains(to)) {
         findings.warn(
             "only "
                 + MirrorRules.MAX_REMOTE
@@ -110,14 +113,14 @@ public final class Mirror implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::dependsOn);
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
     NamedHosts hosts = new NamedHosts(context);
     context.configure(
         Settings.DEFAULT,
         settings -> {
-          List<MirrorLine> mirrors = Settings.parse(settings.mirrors);
-          hosts.track(mirrors.stream().flatMap(line -> line.traffic().stream()));
-          // The rules of all switches follow from the same paths, so these are computed once per
+          List<MirrorSpec> mirrors = Settings.parse(settings.mirrors);
+          hosts.track(mirrors.stream().flatMap(spec -> spec.traffic().stream()));
+          // The rules of all switches depend on the same paths, so the paths are computed once per
           // topology.
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
           reconciler.setDesired(
@@ -125,7 +128,7 @@ public final class Mirror implements App {
                 if (cached.get() == null || !cached.get().isFor(topology)) {
                   cached.set(new MirrorRules(mirrors, hosts, topology));
                 }
-                return DesiredRules.of(cached.get().on(sw, context.network()));
+                return DesiredRules.of(cached.get().rulesFor(sw, context.network()));
               });
         });
     context.intercept(new PacketOutCopies(context));

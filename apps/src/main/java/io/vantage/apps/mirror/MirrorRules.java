@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 /**
  * Computes the rules of all mirrors for one topology.
  *
- * <p>A copy that is made on another switch than the analyser's travels with an extra VLAN tag, as
- * in RSPAN. The tag has VLAN 4095, which IEEE 802.1Q reserves, and its priority field identifies
- * the analyser. Tagged copies skip all other policies.
+ * <p>If the analyser is on a different switch, the copy gets an extra VLAN tag, as in RSPAN. The
+ * tag has VLAN 4095, which IEEE 802.1Q reserves, and its priority field (PCP) identifies the
+ * analyser. Tagged copies skip the access list, the rate limits and all other policies.
  */
 final class MirrorRules {
   /** Maximum number of remote analysers. The priority field of a tag has eight values. */
@@ -39,29 +39,29 @@ final class MirrorRules {
 
   private static final MatchField MIRROR_VLAN = Field.VLAN_VID.is(4095);
 
-  private final List<MirrorLine> mirrors;
+  private final List<MirrorSpec> mirrors;
   private final NamedHosts hosts;
   private final Topology topology;
   private final Paths paths;
-  private final Map<ConnectPoint, Integer> remote;
+  private final Map<ConnectPoint, Integer> pcpByRemoteAnalyser;
 
   /**
    * Prepares the rules.
    *
-   * @param all the lines of the settings. A line that mirrors to a port with a link, or to the host
-   *     itself, is left out, because the receiver would get every packet twice
+   * @param all all configured mirrors. A mirror is left out if its analyser port has a link, or is
+   *     the port of the mirrored host, because the receiver would get every packet twice
    */
-  MirrorRules(List<MirrorLine> all, NamedHosts hosts, Topology topology) {
+  MirrorRules(List<MirrorSpec> all, NamedHosts hosts, Topology topology) {
     Paths allPaths = new Paths(() -> topology);
     this.mirrors =
         all.stream()
-            .filter(line -> allPaths.isEdge(line.to()) && !line.mirrorsToItself(topology))
+            .filter(spec -> allPaths.isEdge(spec.to()) && !spec.isAnalyserAMirroredHost(topology))
             .toList();
 
     this.hosts = hosts;
     this.topology = topology;
     this.paths = transitPaths(topology);
-    this.remote = topology.links().isEmpty() ? Map.of() : numbers(mirrors);
+    this.pcpByRemoteAnalyser = topology.links().isEmpty() ? Map.of() : assignPcpValues(mirrors);
   }
 
   boolean isFor(Topology current) {
@@ -77,81 +77,92 @@ final class MirrorRules {
   }
 
   /**
-   * Assigns a number to each analyser of a line that follows a host. The numbers are derived from
-   * the ports, so that few of them change when the list changes.
+   * Assigns a VLAN priority (PCP) to each analyser port that may get copies from other switches.
+   * That applies to a mirror of a host, because the host can be on any switch. The values are
+   * derived from the ports, so that few of them change when the list of mirrors changes.
    */
-  static Map<ConnectPoint, Integer> numbers(List<MirrorLine> mirrors) {
-    Map<ConnectPoint, Integer> numbers = new TreeMap<>();
-    for (MirrorLine line : mirrors) {
-      ConnectPoint to = line.to();
-      if (!line.followedHosts().isEmpty()
-          && !numbers.containsKey(to)
-          && numbers.size() < MAX_REMOTE) {
-        int number = Math.floorMod(3 * to.dpid().value() + to.port(), MAX_REMOTE);
-        while (numbers.containsValue(number)) {
-          number = (number + 1) % MAX_REMOTE;
+  static Map<ConnectPoint, Integer> assignPcpValues(List<MirrorSpec> mirrors) {
+    Map<ConnectPoint, Integer> pcpValues = new TreeMap<>();
+    for (MirrorSpec spec : mirrors) {
+      ConnectPoint to = spec.to();
+      if (!spec.mirroredHosts().isEmpty()
+          && !pcpValues.containsKey(to)
+          && pcpValues.size() < MAX_REMOTE) {
+        int pcp = Math.floorMod(3 * to.dpid().value() + to.port(), MAX_REMOTE);
+        while (pcpValues.containsValue(pcp)) {
+          pcp = (pcp + 1) % MAX_REMOTE;
         }
-        numbers.put(to, number);
+        pcpValues.put(to, pcp);
       }
     }
-    return numbers;
+    return pcpValues;
   }
 
-  List<FlowRule> on(SwitchInfo sw, NetworkView view) {
+  /**
+   * Returns the mirror rules of a switch. A switch that keeps all rules in one table gets none,
+   * because it cannot both copy a packet and pass it on to the forwarding rules.
+   */
+  List<FlowRule> rulesFor(SwitchInfo sw, NetworkView view) {
     if (!sw.supportsPolicyTables()) {
       return List.of();
     }
     RuleList list = new RuleList(sw, Stage.MIRRORS, Mirror.NAME);
-    for (MirrorLine line : mirrors) {
-      if (sources(line).contains(sw.id())) {
-        add(line, sw, list);
+    for (MirrorSpec spec : mirrors) {
+      if (copyingSwitches(spec).contains(sw.id())) {
+        add(spec, sw, list);
       }
     }
     List<FlowRule> rules = new ArrayList<>(list.rules(view));
-    if (!remote.isEmpty()) {
+    if (!pcpByRemoteAnalyser.isEmpty()) {
       addTransitRules(sw, rules);
     }
     return rules;
   }
 
   /** Returns the switches that make the copies. */
-  private Set<DatapathId> sources(MirrorLine line) {
-    return line.followedHosts().stream()
+  private Set<DatapathId> copyingSwitches(MirrorSpec spec) {
+    return spec.mirroredHosts().stream()
         .map(hosts::switchesOf)
-        .filter(switches -> !switches.isEmpty() && remote.containsKey(line.to()))
+        .filter(switches -> !switches.isEmpty() && pcpByRemoteAnalyser.containsKey(spec.to()))
         .findFirst()
-        .orElse(Set.of(line.to().dpid()));
+        .orElse(Set.of(spec.to().dpid()));
   }
 
-  private void add(MirrorLine line, SwitchInfo sw, RuleList list) {
-    List<Match> matches = line.matches(hosts);
+  private void add(MirrorSpec spec, SwitchInfo sw, RuleList list) {
+    List<Match> matches = spec.matches(hosts);
     int nextTable = sw.tableAfter(Stage.MIRRORS);
-    if (sw.id().equals(line.to().dpid())) {
-      list.add(line.cookie(), matches, rule -> rule.output(line.to().port()).gotoTable(nextTable));
+    if (sw.id().equals(spec.to().dpid())) {
+      list.add(spec.cookie(), matches, rule -> rule.output(spec.to().port()).gotoTable(nextTable));
       return;
     }
-    nextHop(sw.id(), line.to())
+    nextHop(sw.id(), spec.to())
         .ifPresent(
             port -> {
-              // A switch sends a frame out of its ingress port only with the special port IN_PORT.
-              List<Match> back =
+              // A packet may arrive on the port that leads to the analyser. A switch sends a frame
+              // out of its ingress port only with the special port IN_PORT, so these packets need
+              // rules of their own. RuleList identifies a list entry by its cookie, so flip one bit
+              // to get a second entry with a higher priority.
+              List<Match> fromNextHop =
                   matches.stream().map(match -> match.and(Field.IN_PORT.is(port))).toList();
+              long inPortCookie = spec.cookie() ^ 1;
               list.add(
-                  line.cookie() ^ 1,
-                  back,
-                  rule -> rule.actions(tagged(line, PortNumbers.IN_PORT)).gotoTable(nextTable));
+                  inPortCookie,
+                  fromNextHop,
+                  rule ->
+                      rule.actions(outputWithMirrorTag(spec, PortNumbers.IN_PORT))
+                          .gotoTable(nextTable));
               list.add(
-                  line.cookie(),
+                  spec.cookie(),
                   matches,
-                  rule -> rule.actions(tagged(line, port)).gotoTable(nextTable));
+                  rule -> rule.actions(outputWithMirrorTag(spec, port)).gotoTable(nextTable));
             });
   }
 
-  private List<Action> tagged(MirrorLine line, int port) {
+  private List<Action> outputWithMirrorTag(MirrorSpec spec, int port) {
     return List.of(
         new Action.PushVlan(0x8100),
         new Action.SetField(MIRROR_VLAN),
-        new Action.SetField(Field.VLAN_PCP.is(remote.get(line.to()))),
+        new Action.SetField(Field.VLAN_PCP.is(pcpByRemoteAnalyser.get(spec.to()))),
         new Action.Output(port),
         new Action.PopVlan());
   }
@@ -163,7 +174,8 @@ final class MirrorRules {
   }
 
   /**
-   * Adds the rules that forward tagged copies from links, and drop those that a host has spoofed.
+   * Adds the rules that forward tagged copies that arrive over links, and drop frames with the
+   * mirror tag that a host has sent.
    */
   private void addTransitRules(SwitchInfo sw, List<FlowRule> rules) {
     for (Link link : topology.links()) {
@@ -177,14 +189,14 @@ final class MirrorRules {
     }
     rules.add(
         rule(sw, Stage.ACCESS, TableLayout.REMOTE_MIRROR_PRIORITY, Match.of(MIRROR_VLAN)).build());
-    remote.forEach(
-        (to, number) -> {
+    pcpByRemoteAnalyser.forEach(
+        (to, pcp) -> {
           FlowRule.Builder rule =
               rule(
                   sw,
                   Stage.MIRRORS,
                   TableLayout.REMOTE_MIRROR_PRIORITY + 3,
-                  Match.of(MIRROR_VLAN, Field.VLAN_PCP.is(number)));
+                  Match.of(MIRROR_VLAN, Field.VLAN_PCP.is(pcp)));
           if (to.dpid().equals(sw.id())) {
             rules.add(rule.actions(new Action.PopVlan(), new Action.Output(to.port())).build());
           } else {

@@ -31,16 +31,17 @@ final class PacketOutCopies implements PacketInterceptor {
   private static final Duration SEEN_LIFETIME = Duration.ofSeconds(4);
 
   private final NetworkView view;
-  private final ExpiringSet<SeenFrame> seen;
+  private final ExpiringSet<SeenFrame> recentPacketIns;
 
   /** Caches the mirror rules of each switch, sorted by descending priority. */
   private final Map<DatapathId, List<FlowRule>> rules = new ConcurrentHashMap<>();
 
+  /** A frame that came from a switch as a packet-in, so that switch has already mirrored it. */
   private record SeenFrame(DatapathId dpid, int frameHash) {}
 
   PacketOutCopies(AppContext context) {
     this.view = context.network();
-    this.seen = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
+    this.recentPacketIns = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed
@@ -54,7 +55,7 @@ final class PacketOutCopies implements PacketInterceptor {
   }
 
   private static boolean isMirror(FlowRule rule) {
-    return RuleList.isOfLine(rule) && rule.owner().equals(Mirror.NAME);
+    return RuleList.isPolicyRule(rule) && rule.owner().equals(Mirror.NAME);
   }
 
   private List<FlowRule> rulesOn(DatapathId dpid) {
@@ -66,8 +67,8 @@ final class PacketOutCopies implements PacketInterceptor {
   public boolean onPacketIn(PacketIn packet, Switch from) {
     if (!rulesOn(from.id()).isEmpty()) {
       SeenFrame frame = new SeenFrame(from.id(), Arrays.hashCode(packet.data()));
-      seen.remove(frame); // restarts its lifetime
-      seen.add(frame);
+      recentPacketIns.remove(frame); // restarts its lifetime
+      recentPacketIns.add(frame);
     }
     return false;
   }
@@ -75,7 +76,8 @@ final class PacketOutCopies implements PacketInterceptor {
   @Override
   public List<Action> copies(DatapathId dpid, byte[] frame) {
     List<FlowRule> mirrors = rulesOn(dpid);
-    if (mirrors.isEmpty() || seen.contains(new SeenFrame(dpid, Arrays.hashCode(frame)))) {
+    if (mirrors.isEmpty()
+        || recentPacketIns.contains(new SeenFrame(dpid, Arrays.hashCode(frame)))) {
       return List.of();
     }
     PacketFields packet = new PacketFields(PortNumbers.CONTROLLER, 0, frame);

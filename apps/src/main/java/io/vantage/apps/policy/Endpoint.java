@@ -19,12 +19,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The source or the destination of the traffic that a policy line selects: any address, an IP
- * prefix, or a host.
+ * The source or the destination of the traffic that a {@link TrafficSelector} selects: any address,
+ * an IP prefix, or a host.
  *
  * @param prefix the IP prefix, or the IP address that names the host
  * @param mac the MAC address that names the host
- * @param isHost whether the line applies to all addresses of the host
+ * @param isHost whether this endpoint stands for a host with all its addresses, and not only for
+ *     the given prefix
  */
 public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, boolean isHost) {
   public static final Endpoint ANY = new Endpoint(Optional.empty(), Optional.empty(), false);
@@ -65,8 +66,8 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
 
   /**
    * Returns the name of a host in Mininet, such as h5, if the host seems to be one of Mininet's.
-   * That is the case if its address is in 10.0.0.0/24, or if its MAC address is its number, as with
-   * {@code mn --mac}.
+   * That is the case if its address is in 10.0.0.0/24, or if its MAC address equals the host
+   * number, as with {@code mn --mac}.
    */
   public static Optional<String> nameOf(Host host) {
     return host.addresses().stream()
@@ -79,7 +80,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
         .findFirst();
   }
 
-  /** Returns the IP address by which a host is named. */
+  /** Returns the IP address that names the host, or empty if this is a prefix or a MAC address. */
   public Optional<InetAddress> hostAddress() {
     return prefix.filter(address -> isHost).map(IpPrefix::address);
   }
@@ -97,7 +98,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
   /**
    * Returns whether this endpoint can match IPv4 packets, or IPv6 packets if the argument is false.
    */
-  boolean admits(boolean v4) {
+  boolean allowsFamily(boolean v4) {
     return isHost || prefix.map(some -> some.isV4() == v4).orElse(true);
   }
 
@@ -112,7 +113,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
    *     needs this, because the host may be a router, or another host may claim its address
    */
   List<List<MatchField>> conditions(
-      boolean v4, Field eth, Field ip, NamedHosts named, boolean strict) {
+      boolean v4, Field eth, Field ip, NamedHosts namedHosts, boolean strict) {
     if (prefix.isEmpty()) {
       return List.of(mac.map(eth::is).stream().toList());
     }
@@ -120,9 +121,9 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
     if (prefix.get().isV4() == v4) {
       alternatives.add(List.of(ip.is(prefix.get())));
     }
-    List<Host> hosts = hosts(named.topology());
+    List<Host> hosts = hosts(namedHosts.topology());
     if (isHost && !strict) {
-      named.macs(this).forEach(each -> alternatives.add(List.of(eth.is(each))));
+      namedHosts.macs(this).forEach(each -> alternatives.add(List.of(eth.is(each))));
     } else if (hosts.stream().map(Host::mac).distinct().count() == 1) {
       hosts.stream()
           .flatMap(host -> host.addresses().stream())

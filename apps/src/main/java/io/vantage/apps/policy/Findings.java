@@ -35,11 +35,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Collects the problems that keep the lines of one setting from having their intended effect.
- * Create a new instance for each check.
+ * Collects warnings and errors about a setting that is a list of policy entries, such as the rate
+ * limits. Each entry is one line of text, for example {@code host=10.0.0.1 kbps=1000}. Create a new
+ * instance for each check.
  */
 public final class Findings {
-  /** The number of switches that a finding lists by ID. Further ones are only counted. */
+  /** The number of switches that a finding lists by ID. Further switches are only counted. */
   private static final int MAX_NAMED_SWITCHES = 3;
 
   /**
@@ -56,15 +57,15 @@ public final class Findings {
   private final Paths paths;
   private final String setting;
   private final Set<Finding> found = new LinkedHashSet<>();
-  private final Set<Endpoint> unknown = new HashSet<>();
-  private String context;
+  private final Set<Endpoint> reportedUnknownHosts = new HashSet<>();
+  private String messagePrefix;
 
   public Findings(NetworkView network, String setting) {
     this.network = network;
     this.topology = network.topology();
     this.paths = new Paths(() -> topology);
     this.setting = setting;
-    this.context = setting;
+    this.messagePrefix = setting;
   }
 
   public Topology topology() {
@@ -75,17 +76,17 @@ public final class Findings {
     return network;
   }
 
-  /** Runs a check on each line. Its findings quote the line. */
+  /** Parses and checks each line of the setting. The findings of a line quote that line. */
   public <T> void forEachLine(List<String> lines, Function<String, T> parser, Consumer<T> check) {
     for (String line : lines) {
-      context = setting + " '" + Ascii.truncate(line, MAX_QUOTED_LENGTH, "...") + "'";
+      messagePrefix = setting + " '" + Ascii.truncate(line, MAX_QUOTED_LENGTH, "...") + "'";
       check.accept(parser.apply(line));
       checkPrefixes(line);
     }
-    context = setting;
+    messagePrefix = setting;
   }
 
-  /** Warns of a prefix such as 10.0.0.1/24, whose host bits are ignored. */
+  /** Warns about a prefix such as 10.0.0.1/24, whose host bits are ignored. */
   private void checkPrefixes(String line) {
     for (Matcher found = PREFIX.matcher(line); found.find(); ) {
       IpPrefix prefix = IpPrefix.parse(found.group(1));
@@ -97,12 +98,14 @@ public final class Findings {
 
   /** Records a warning. */
   public void warn(String text) {
-    found.add(new Finding(context + ": " + text, false));
+    found.add(new Finding(messagePrefix + ": " + text, false));
   }
 
-  /** Records a harmful finding, for which a change of the settings is refused. */
-  public void refuse(String text) {
-    found.add(new Finding(context + ": " + text, true));
+  /**
+   * Records an error. Unlike a warning, an error causes the change of the settings to be refused.
+   */
+  public void error(String text) {
+    found.add(new Finding(messagePrefix + ": " + text, true));
   }
 
   /** Returns a switch, and records a warning if it does not exist. */
@@ -115,7 +118,7 @@ public final class Findings {
   }
 
   /** Returns whether a port exists, and records a warning if it does not. */
-  public boolean hasPort(ConnectPoint port) {
+  public boolean checkPortExists(ConnectPoint port) {
     boolean exists = topology.ports().containsKey(port);
     if (findSwitch(port.dpid()).isPresent() && !exists) {
       warn("switch " + port.dpid() + " has no port " + port.port());
@@ -124,42 +127,51 @@ public final class Findings {
   }
 
   /** Returns the port at the other end of a port's link, if it has one. */
-  public Optional<ConnectPoint> linkOf(ConnectPoint port) {
+  public Optional<ConnectPoint> peerPortOf(ConnectPoint port) {
     return paths.portsOnSameLan(port).stream().filter(other -> !other.equals(port)).findFirst();
   }
 
-  /** Warns once of each host in a selector that is not known. */
+  /**
+   * Warns about each unknown host in the selector, once per host.
+   *
+   * @param consequence what happens while the host is unknown, as the end of the warning
+   */
   public void checkHosts(TrafficSelector traffic, String consequence) {
     for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
-      if (end.isHost() && end.hosts(topology).isEmpty() && unknown.add(end)) {
+      if (end.isHost() && end.hosts(topology).isEmpty() && reportedUnknownHosts.add(end)) {
         warn("host " + end + " is not known; until it is, " + consequence);
       }
     }
   }
 
   /**
-   * Warns of the switches that lack a feature.
+   * Warns about the switches that lack a feature.
    *
    * @param consequence what that means for those switches
    */
-  public void checkSwitches(Predicate<SwitchInfo> lacks, String consequence) {
+  public void checkSwitches(Predicate<SwitchInfo> lacksFeature, String consequence) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
     topology.switches().values().stream()
-        .filter(lacks)
-        .forEach(sw -> byReason.computeIfAbsent(reason(sw), any -> new ArrayList<>()).add(sw.id()));
-    byReason.forEach((reason, ids) -> warn(switches(ids) + " (" + reason + "): " + consequence));
+        .filter(lacksFeature)
+        .forEach(
+            sw ->
+                byReason.computeIfAbsent(limitationOf(sw), any -> new ArrayList<>()).add(sw.id()));
+    byReason.forEach(
+        (reason, ids) -> warn(describeSwitches(ids) + " (" + reason + "): " + consequence));
   }
 
-  private static String reason(SwitchInfo sw) {
+  private static String limitationOf(SwitchInfo sw) {
     if (sw.version() == OpenFlowVersion.OF_1_0) {
       return "OpenFlow 1.0";
     }
+    // If the switch has enough tables, the only other feature that it can lack is resubmitting
+    // packets, which needs Open vSwitch.
     return sw.tables() > Stage.values().length
         ? "not Open vSwitch"
         : "only " + sw.tables() + (sw.tables() == 1 ? " table" : " tables");
   }
 
-  private static String switches(List<DatapathId> ids) {
+  private static String describeSwitches(List<DatapathId> ids) {
     String names =
         ids.stream()
             .limit(MAX_NAMED_SWITCHES)
@@ -172,7 +184,12 @@ public final class Findings {
     return (ids.size() == 1 ? "switch " : "switches ") + names + more;
   }
 
-  /** Warns of rules that forward packets before they reach the policy of a stage. */
+  /**
+   * Warns about flow rules that forward packets before the packets reach the flow table of this
+   * policy.
+   *
+   * @param stage identifies the flow table of the policy
+   */
   public void checkBypasses(Stage stage) {
     Map<String, List<DatapathId>> byOwner = new TreeMap<>();
     for (SwitchInfo sw : topology.switches().values()) {
@@ -195,8 +212,8 @@ public final class Findings {
                 "rules of "
                     + owner
                     + " on "
-                    + switches(ids)
-                    + " forward packets before this applies; put them into table "
+                    + describeSwitches(ids)
+                    + " forward packets before this setting is applied to them; put them into table "
                     + Stage.FORWARDING.ordinal()));
   }
 
@@ -212,10 +229,10 @@ public final class Findings {
   }
 
   /**
-   * Returns all findings, and adds one for each reason for which switches have rejected rules of
-   * the app.
+   * Completes the check and returns all findings. If switches have rejected rules of the app, it
+   * first adds one warning per reason.
    */
-  public List<Finding> withRejectedRulesOf(String owner) {
+  public List<Finding> finish(String owner) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
     for (DatapathId dpid : topology.switches().keySet()) {
       DesiredRules.entries(network, dpid, owner)
@@ -228,7 +245,7 @@ public final class Findings {
         (reason, ids) ->
             warn(
                 "not fully in force: "
-                    + switches(ids)
+                    + describeSwitches(ids)
                     + " refused rules ("
                     + reason
                     + "); see 'vantage flow list --state FAILED'"));

@@ -23,30 +23,32 @@ import java.util.stream.Collectors;
 
 /**
  * Creates the extra rules that make a switch apply other rules to IP fragments too. They are needed
- * because a switch sees port 0 in every fragment, and a different protocol in IPv6 fragments after
- * the first.
+ * because a switch sees TCP or UDP port 0 in every fragment, and a different protocol in IPv6
+ * fragments after the first.
  *
- * <p>Open vSwitch accepts metadata from the controller. On it, the fragments that a rule may apply
- * to go to the controller, come back with a {@link FragmentLabel}, and match a <em>fragment
- * rule</em>: a copy of the rule that matches the label. On other switches, denying a port drops all
- * fragments of its protocol.
+ * <p>Open vSwitch accepts metadata from the controller. On Open vSwitch, the fragments that a rule
+ * might match go to the controller, come back with a {@link FragmentLabel}, and match a
+ * <em>fragment rule</em>: a copy of the rule that matches the label. On other switches, denying a
+ * TCP or UDP port drops all fragments of its protocol.
  *
- * @param stage gives the owner's rules that send fragments to the controller a priority of their
- *     own
+ * @param stage the part of the pipeline that the owner uses. It determines the priority of the
+ *     rules that send fragments to the controller, so that the rules of two owners do not overwrite
+ *     each other
  */
 public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   /** The fields that a switch sees in TCP fragments. */
-  private static final List<MatchField> TCP =
+  private static final List<MatchField> TCP_FRAGMENT =
       List.of(MatchField.TCP, Field.TCP_SRC.is(0), Field.TCP_DST.is(0));
 
-  private static final List<MatchField> UDP =
+  private static final List<MatchField> UDP_FRAGMENT =
       List.of(MatchField.UDP, Field.UDP_SRC.is(0), Field.UDP_DST.is(0));
 
   /** The fields that a switch sees in IPv6 fragments after the first. */
-  private static final List<MatchField> LATER_IPV6 = List.of(Field.IP_PROTO.is(Fragment.HEADER));
+  private static final List<MatchField> LATER_IPV6_FRAGMENT =
+      List.of(Field.IP_PROTO.is(Fragment.HEADER));
 
-  private static final Set<Field> PORTS =
+  private static final Set<Field> TRANSPORT_PORT_FIELDS =
       Set.of(Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
   private static final Set<Field> ADDRESS_FIELDS =
       Set.of(
@@ -54,7 +56,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   /**
    * A rule that matches one of these fields gets no fragment rule. The label does not contain the
-   * ICMP fields, and it occupies the metadata.
+   * ICMP fields, and the metadata field is already used for the label.
    */
   private static final Set<Field> UNSUPPORTED_FIELDS =
       Set.of(
@@ -68,11 +70,12 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    * Returns whether a match can apply to a whole packet but not to the fragments of that packet.
    */
   public static boolean ignoresFragments(Match match) {
-    boolean onProtocol = has(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
-    return (onProtocol || has(match, PORTS)) && !has(match, UNSUPPORTED_FIELDS);
+    boolean onProtocol = hasAnyField(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
+    return (onProtocol || hasAnyField(match, TRANSPORT_PORT_FIELDS))
+        && !hasAnyField(match, UNSUPPORTED_FIELDS);
   }
 
-  private static boolean has(Match match, Set<Field> fields) {
+  private static boolean hasAnyField(Match match, Set<Field> fields) {
     return match.fields().stream().anyMatch(field -> fields.contains(field.field()));
   }
 
@@ -81,27 +84,28 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   /** Returns the extra rules that the given rules need. */
-  public List<FlowRule> forRules(List<FlowRule> others) {
+  public List<FlowRule> forRules(List<FlowRule> originalRules) {
     Set<Match> dropped = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
-    for (FlowRule rule : others) {
+    for (FlowRule rule : originalRules) {
       if (!sw.canResubmit()) {
         dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
       } else if (ignoresFragments(rule.match())) {
-        rules.addAll(labelled(rule));
+        rules.addAll(rulesForLabelledFragments(rule));
         fragmentsOf(rule.match()).forEach(each -> rules.add(toController(rule.match(), each)));
       }
     }
-    Set<FlowKey> taken = others.stream().map(FlowRule::key).collect(Collectors.toSet());
+    Set<FlowKey> taken = originalRules.stream().map(FlowRule::key).collect(Collectors.toSet());
     return rules.stream().filter(rule -> !taken.contains(rule.key())).toList();
   }
 
   /**
    * Returns the rules that treat labelled fragments as a rule treats whole packets. A switch lets a
-   * rule rewrite a port only if it matches the protocol (OpenFlow 1.3, section 7.2.3.6). Later
-   * fragments of IPv6 have another protocol, but no port to rewrite either.
+   * rule rewrite a port only if it matches the protocol (OpenFlow 1.3, section 7.2.3.6). IPv6
+   * fragments after the first have a different protocol number and no ports, so their rule leaves
+   * out such actions.
    */
-  private List<FlowRule> labelled(FlowRule rule) {
+  private List<FlowRule> rulesForLabelledFragments(FlowRule rule) {
     MatchField label = FragmentLabel.matching(rule.match());
     List<Action> laterActions =
         rule.actions().stream().filter(action -> !needsProtocol(action)).toList();
@@ -112,20 +116,21 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
         fragmentRule(rule, List.of(label, rule.match().get(Field.IP_PROTO).orElseThrow()));
     FlowRule later =
         fragmentRule(
-            rule.toBuilder().actions(laterActions).build(), List.of(label, LATER_IPV6.get(0)));
+            rule.toBuilder().actions(laterActions).build(),
+            List.of(label, LATER_IPV6_FRAGMENT.get(0)));
     return isIpv6(rule.match()) ? List.of(first, later) : List.of(first);
   }
 
   private static boolean needsProtocol(Action action) {
     return action instanceof Action.SetField set
         && set.field().field() != Field.METADATA
-        && (PORTS.contains(set.field().field())
+        && (TRANSPORT_PORT_FIELDS.contains(set.field().field())
             || UNSUPPORTED_FIELDS.contains(set.field().field()));
   }
 
   /**
-   * Returns a rule that drops all fragments to which a drop rule may apply, or empty if none is
-   * needed.
+   * Returns a rule that drops all fragments that the given drop rule might match, or empty if none
+   * is needed.
    */
   private Optional<FlowRule> dropFragments(FlowRule denial) {
     boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
@@ -138,23 +143,26 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   private FlowRule fragmentRule(FlowRule rule, List<MatchField> replacement) {
     List<MatchField> fields = new ArrayList<>(replacement);
     rule.match().fields().stream()
-        .filter(field -> field.field() != Field.IP_PROTO && !PORTS.contains(field.field()))
+        .filter(
+            field ->
+                field.field() != Field.IP_PROTO && !TRANSPORT_PORT_FIELDS.contains(field.field()))
         .forEach(fields::add);
     FlowRule.Builder builder = rule.toBuilder().match(new Match(fields)).owner(owner);
     return builder
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
-        .cookie(RuleList.isOfLine(rule) ? rule.cookie() : 0)
+        .cookie(RuleList.isPolicyRule(rule) ? rule.cookie() : 0)
         .build();
   }
 
   /**
-   * Returns the fields that a switch sees in the fragments of packets to which a match may apply.
+   * Returns the fields that a switch sees in a fragment, if the whole packet might satisfy the
+   * given match.
    */
   private static List<List<MatchField>> fragmentsOf(Match match) {
     return isIpv6(match)
-        ? List.of(LATER_IPV6, TCP, UDP)
-        : List.of(match.fields().contains(MatchField.TCP) ? TCP : UDP);
+        ? List.of(LATER_IPV6_FRAGMENT, TCP_FRAGMENT, UDP_FRAGMENT)
+        : List.of(match.fields().contains(MatchField.TCP) ? TCP_FRAGMENT : UDP_FRAGMENT);
   }
 
   private FlowRule toController(Match match, List<MatchField> fragments) {
@@ -168,7 +176,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     int priority =
         TableLayout.FRAGMENT_PRIORITY
             - 2 * stage.ordinal()
-            - (fragments.equals(LATER_IPV6) ? 1 : 0);
+            - (fragments.equals(LATER_IPV6_FRAGMENT) ? 1 : 0);
     return DesiredRules.rule(sw, Stage.ACCESS, priority, new Match(fields), owner)
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)

@@ -19,23 +19,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Resolves the hosts that an app's settings name by an IP address. It searches once for hosts that
- * have not been seen. It also stores the MAC addresses of the others, so that a host cannot escape
- * its policy by staying silent until it is forgotten. Used by the leader of the cluster, on the
- * app's thread.
+ * Finds the MAC addresses and switches of the hosts that an app's settings name by IP address. If a
+ * host is unknown, one ARP request or neighbour solicitation is broadcast for it. The MAC addresses
+ * of known hosts are stored in the replicated state, so that a host cannot escape its policy by
+ * staying silent until it is removed from the topology. Used by the leader of the system partition,
+ * on the app's thread.
  */
 public final class NamedHosts {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_SEARCHES = 100;
 
   private final AppContext context;
-  private final AppMap<List<MacAddress>> remembered;
+  private final AppMap<List<MacAddress>> storedMacs;
   private final Set<InetAddress> searched = new HashSet<>();
-  private volatile Map<String, InetAddress> named = Map.of();
+  private volatile Map<String, InetAddress> addressesInSettings = Map.of();
 
   public NamedHosts(AppContext context) {
     this.context = context;
-    this.remembered =
+    this.storedMacs =
         context.map(
             "hosts",
             macs -> macs.stream().map(MacAddress::toString).collect(Collectors.joining(",")),
@@ -45,12 +46,12 @@ public final class NamedHosts {
 
   /** Sets the selectors whose hosts are tracked from now on. May be called on any thread. */
   public void track(Stream<TrafficSelector> selected) {
-    Map<String, InetAddress> now = new TreeMap<>();
+    Map<String, InetAddress> current = new TreeMap<>();
     selected
         .flatMap(traffic -> Stream.of(traffic.src(), traffic.dst()))
         .flatMap(end -> end.hostAddress().stream())
-        .forEach(address -> now.put(address.getHostAddress(), address));
-    named = now;
+        .forEach(address -> current.put(address.getHostAddress(), address));
+    addressesInSettings = current;
     context.schedule(Duration.ZERO, this::cleanUpAndSearch);
   }
 
@@ -58,15 +59,18 @@ public final class NamedHosts {
     return context.network().topology();
   }
 
-  /** Returns the MAC addresses of the hosts that have an address, or had it last. */
+  /**
+   * Returns the MAC addresses of the hosts that have the endpoint's IP address. If no host has it
+   * now, returns the last known ones.
+   */
   List<MacAddress> macs(Endpoint host) {
     String key = host.hostAddress().orElseThrow().getHostAddress();
-    List<MacAddress> before = remembered.get(key).orElse(List.of());
-    List<MacAddress> now = host.hosts(topology()).stream().map(Host::mac).distinct().toList();
-    if (!now.isEmpty() && !now.equals(before)) {
-      remembered.put(key, now);
+    List<MacAddress> stored = storedMacs.get(key).orElse(List.of());
+    List<MacAddress> current = host.hosts(topology()).stream().map(Host::mac).distinct().toList();
+    if (!current.isEmpty() && !current.equals(stored)) {
+      storedMacs.put(key, current);
     }
-    return now.isEmpty() ? before : now;
+    return current.isEmpty() ? stored : current;
   }
 
   /**
@@ -89,12 +93,12 @@ public final class NamedHosts {
     if (!context.leadsCluster()) {
       return;
     }
-    remembered.all().keySet().stream()
-        .filter(key -> !named.containsKey(key))
-        .forEach(remembered::remove);
-    searched.retainAll(new HashSet<>(named.values()));
+    storedMacs.all().keySet().stream()
+        .filter(key -> !addressesInSettings.containsKey(key))
+        .forEach(storedMacs::remove);
+    searched.retainAll(new HashSet<>(addressesInSettings.values()));
     List<InetAddress> unseen =
-        named.values().stream()
+        addressesInSettings.values().stream()
             .filter(
                 address -> topology().hostsWith(address).isEmpty() && !searched.contains(address))
             .limit(MAX_SEARCHES)

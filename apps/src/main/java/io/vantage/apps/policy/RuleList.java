@@ -23,22 +23,26 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Turns an ordered list of policy lines, in which the first match applies, into the rules of one
- * table.
+ * Turns an ordered list of policy lines into the flow rules of one table. A line is one entry in
+ * the settings of an app, such as {@code deny src=10.0.0.1}. The first line that matches a packet
+ * applies.
  *
  * <p>A line is identified by its content and not by its position. Its rules carry a hash of the
  * content as their cookie, and keep their priority as long as the order allows. So a change of the
- * list touches only the lines that differ, and {@link RuleChanges} can apply it in a safe order.
+ * list touches only the lines that differ, and {@link RuleChanges} can apply the change in a safe
+ * order.
  */
 public final class RuleList {
 
   /** The priority of the first line of a new list. It leaves room to insert lines before it. */
-  private static final int START = 29_000;
+  private static final int FIRST_PRIORITY = 29_000;
 
   /** The distance between the priorities of adjacent lines, if there is enough room. */
-  private static final int STEP = 8;
+  private static final int PRIORITY_GAP = 8;
 
+  /** Marks the cookies of policy rules. The 40 bits below the tag hold the hash of the line. */
   private static final long COOKIE_TAG = 0x70;
+
   private static final int COOKIE_TAG_SHIFT = 40;
 
   private final SwitchInfo sw;
@@ -48,7 +52,7 @@ public final class RuleList {
   /** The rules of each line, by cookie. A repeated line is left out, because it can never apply. */
   private final Map<Long, List<FlowRule>> lines = new LinkedHashMap<>();
 
-  private final List<FlowRule> guards = new ArrayList<>();
+  private final List<FlowRule> doubleTagDrops = new ArrayList<>();
 
   public RuleList(SwitchInfo sw, Stage stage, String owner) {
     this.sw = sw;
@@ -64,12 +68,12 @@ public final class RuleList {
   }
 
   /** Returns whether a rule belongs to a policy line. This includes the line's fragment rules. */
-  public static boolean isOfLine(FlowRule rule) {
+  public static boolean isPolicyRule(FlowRule rule) {
     return rule.cookie() >>> COOKIE_TAG_SHIFT == COOKIE_TAG;
   }
 
   /** Returns whether an event may change the rules of a policy. */
-  public static boolean dependsOn(NetworkEvent event) {
+  public static boolean isAffectedBy(NetworkEvent event) {
     return CoalescingTask.isTopologyChange(event) || SecondPass.isAffectedBy(event);
   }
 
@@ -96,7 +100,7 @@ public final class RuleList {
    */
   public void dropDoubleTags() {
     for (int type : List.of(0x8100, 0x88a8)) {
-      guards.add(
+      doubleTagDrops.add(
           DesiredRules.rule(
                   sw,
                   stage,
@@ -115,7 +119,7 @@ public final class RuleList {
     if (lines.isEmpty()) {
       return List.of();
     }
-    Map<Long, Integer> present = new HashMap<>();
+    Map<Long, Integer> priorityByCookie = new HashMap<>();
     DesiredRules.rulesOn(
             view,
             sw.id(),
@@ -123,10 +127,12 @@ public final class RuleList {
                 rule.owner().equals(owner)
                     && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
                     && rule.priority() <= TableLayout.POLICY_TOP_PRIORITY)
-        .forEach(rule -> present.put(rule.cookie(), rule.priority()));
+        .forEach(rule -> priorityByCookie.put(rule.cookie(), rule.priority()));
     int[] priorities =
         priorities(
-            lines.keySet().stream().mapToInt(line -> present.getOrDefault(line, 0)).toArray());
+            lines.keySet().stream()
+                .mapToInt(line -> priorityByCookie.getOrDefault(line, 0))
+                .toArray());
     List<FlowRule> rules = new ArrayList<>();
     int position = 0;
     for (List<FlowRule> line : lines.values()) {
@@ -136,7 +142,7 @@ public final class RuleList {
     List<FlowRule> secondPass = SecondPass.forRules(rules, view, sw, stage);
     rules.addAll(new FragmentRules(sw, stage, owner).forRules(rules));
     rules.addAll(secondPass);
-    rules.addAll(guards);
+    rules.addAll(doubleTagDrops);
     return rules;
   }
 
@@ -151,22 +157,24 @@ public final class RuleList {
       if (after[first] != 0) {
         continue;
       }
+      // The lines from "first" up to "end" need new priorities between "high" and "low". The range
+      // grows until there is enough room for them.
       int high = first == 0 ? TableLayout.POLICY_TOP_PRIORITY + 1 : after[first - 1];
       int end = first;
-      int needed = 1;
+      int minGap = 1;
       while (end < after.length
-          && (after[end] == 0 || high - after[end] < needed * (end - first + 1))) {
+          && (after[end] == 0 || high - after[end] < minGap * (end - first + 1))) {
         if (after[end] != 0) {
-          needed = STEP / 2; // if a line must move anyway, leave gaps for later insertions
+          minGap = PRIORITY_GAP / 2; // if a line must move anyway, leave gaps for later insertions
         }
         end++;
       }
       int low = end == after.length ? TableLayout.POLICY_FLOOR_PRIORITY : after[end];
       if (first == 0 && end == after.length) {
-        high = START + STEP;
+        high = FIRST_PRIORITY + PRIORITY_GAP;
       }
-      int step = Math.min(STEP, (high - low) / (end - first + 1));
-      if (step < needed) {
+      int step = Math.min(PRIORITY_GAP, (high - low) / (end - first + 1));
+      if (step < minGap) {
         return priorities(new int[before.length]);
       }
       high = first == 0 && end < after.length ? low + step * (end + 1) : high;
@@ -179,9 +187,9 @@ public final class RuleList {
 
   /** Returns a longest strictly descending subsequence, with 0 in place of all other values. */
   private static int[] longestDecreasing(int[] values) {
-    TreeMap<Integer, Integer> ends =
-        new TreeMap<>(); // the index of the last element of the best subsequence of each length, by
-    // its value
+    // Has one entry for the best subsequence of each length. It maps the last value of that
+    // subsequence to the index of the value.
+    TreeMap<Integer, Integer> ends = new TreeMap<>();
     int[] previous = new int[values.length];
     for (int index = 0; index < values.length; index++) {
       if (values[index] != 0) {

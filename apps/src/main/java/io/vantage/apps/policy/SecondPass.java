@@ -20,8 +20,9 @@ import java.util.List;
  * resubmits a packet after it has rewritten the destination, so that a virtual address cannot be
  * used to bypass a policy for the real address.
  *
- * <p>The access list applies in full. Limits and mirrors have already seen the packet, so only
- * their rules for the real destination apply, which could not match in the first pass.
+ * <p>In the second pass, the whole access list applies again. Rate limits and mirrors were already
+ * applied in the first pass. So only their rules that match the real destination apply now, because
+ * those rules could not match the virtual address.
  */
 public final class SecondPass {
   private static final MatchField MARKED =
@@ -40,10 +41,10 @@ public final class SecondPass {
 
   /** Returns the rules that a switch needs before the first packet takes a second pass. */
   public static List<FlowRule> rules(SwitchInfo sw, String owner) {
-    return List.of(skip(sw, Stage.LIMITS, owner), skip(sw, Stage.MIRRORS, owner));
+    return List.of(skipTableRule(sw, Stage.LIMITS, owner), skipTableRule(sw, Stage.MIRRORS, owner));
   }
 
-  private static FlowRule skip(SwitchInfo sw, Stage stage, String owner) {
+  private static FlowRule skipTableRule(SwitchInfo sw, Stage stage, String owner) {
     return DesiredRules.rule(sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), owner)
         .gotoTable(sw.tableAfter(stage))
         .build();
@@ -64,14 +65,14 @@ public final class SecondPass {
   }
 
   /**
-   * Returns the copies of a policy's rules for the second pass. There are none unless the second
-   * pass skips the policy's stage.
+   * Returns the copies of a policy's rules for the second pass. There are copies only for rate
+   * limits and mirrors, whose ordinary rules the second pass skips.
    *
    * @param rules sorted by descending priority
    */
   static List<FlowRule> forRules(
       List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
-    if (view.flow(skip(sw, stage, "").key()).isEmpty()) {
+    if (view.flow(skipTableRule(sw, stage, "").key()).isEmpty()) {
       return List.of();
     }
     List<Match> services =
@@ -79,7 +80,7 @@ public final class SecondPass {
             .map(rule -> Match.of(MatchField.IPV4, rule.match().get(Field.IP_DST).orElseThrow()))
             .toList();
     List<FlowRule> copies = new ArrayList<>();
-    int needed = 0;
+    int neededCopies = 0;
     for (FlowRule rule : rules) {
       Match match = rule.match();
       if (match.fields().contains(MatchField.IPV6)) {
@@ -90,8 +91,10 @@ public final class SecondPass {
           match.get(Field.IP_DST).isPresent() && services.stream().noneMatch(match::overlaps);
       if (isForOtherAddress || match.get(Field.ETH_DST).isPresent()) {
         copies.add(rule.toBuilder().match(match.and(MARKED)).priority(priority).build());
-        needed = copies.size();
-      } else { // the rule has applied in the first pass, so its copy only hides the lines below
+        neededCopies = copies.size();
+      } else {
+        // The rule was already applied in the first pass. Its copy only passes the packet on, so
+        // that no rule with a lower priority applies.
 
         copies.add(
             DesiredRules.rule(sw, stage, priority, match.and(MARKED), rule.owner())
@@ -100,6 +103,6 @@ public final class SecondPass {
                 .build());
       }
     }
-    return copies.subList(0, needed);
+    return copies.subList(0, neededCopies);
   }
 }

@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Selects IP traffic by its source, destination, protocol and ports. Empty fields match anything.
- * It covers both IPv4 and IPv6, unless a prefix or the protocol restricts it to one family.
+ * Selects IP traffic by its source, destination, protocol and TCP or UDP ports. Empty fields match
+ * anything. It covers both IPv4 and IPv6, unless a prefix or the protocol restricts it to one
+ * family.
  *
  * @param bothWays whether source and destination may be swapped. The ports are never swapped
  * @param protocol the condition on the IP protocol
@@ -34,7 +35,7 @@ public record TrafficSelector(
     Optional<Integer> dstPort) {
 
   /** The keys of a {@link SettingLine} that select traffic, in alphabetical order. */
-  public static final Set<String> KEYS = keysAnd();
+  public static final Set<String> KEYS = selectorKeysAnd();
 
   private static final Optional<MatchField> TCP = Optional.of(MatchField.TCP);
   private static final Map<String, MatchField> PROTOCOLS =
@@ -50,7 +51,7 @@ public record TrafficSelector(
 
   public TrafficSelector {
     checkArgument(
-        Stream.of(true, false).anyMatch(v4 -> src.admits(v4) && dst.admits(v4)),
+        Stream.of(true, false).anyMatch(v4 -> src.allowsFamily(v4) && dst.allowsFamily(v4)),
         "src and dst must both be IPv4 or both IPv6");
     boolean ports = srcPort.isPresent() || dstPort.isPresent();
     if (ports && !protocol.equals(TCP) && !protocol.equals(Optional.of(MatchField.UDP))) {
@@ -62,22 +63,22 @@ public record TrafficSelector(
   }
 
   /** Returns the keys that select traffic together with the given keys. */
-  public static SortedSet<String> keysAnd(String... others) {
+  public static SortedSet<String> selectorKeysAnd(String... others) {
     SortedSet<String> keys =
         new TreeSet<>(List.of("host", "ip", "src", "dst", "proto", "sport", "dport"));
     keys.addAll(List.of(others));
     return Collections.unmodifiableSortedSet(keys);
   }
 
-  /** Returns whether a line selects traffic. */
-  public static boolean isIn(SettingLine line) {
+  /** Returns whether a line of the settings has at least one of the {@link #KEYS}. */
+  public static boolean hasSelectorKey(SettingLine line) {
     return line.values().keySet().stream().anyMatch(KEYS::contains);
   }
 
   /**
-   * Returns the selector in a line.
+   * Parses the selector from a line of the settings.
    *
-   * @throws IllegalArgumentException naming the key and the rule that it breaks
+   * @throws IllegalArgumentException if a value is invalid. The message names its key
    */
   public static TrafficSelector of(SettingLine line) {
     Optional<Endpoint> host = line.value("host", Endpoint::parse);
@@ -102,16 +103,16 @@ public record TrafficSelector(
   /**
    * Parses the name or number of an IP protocol.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the value is neither
    */
   public static MatchField protocol(String value) {
-    String rule =
+    String errorMessage =
         "proto must be tcp, udp, icmp, icmpv6 or a number from 0 to 255, not "
             + value
             + SettingLine.hint(value, PROTOCOLS.keySet());
     return PROTOCOLS.containsKey(value)
         ? PROTOCOLS.get(value)
-        : Field.IP_PROTO.is(SettingLine.number(value, 0, 255, rule));
+        : Field.IP_PROTO.is(SettingLine.number(value, 0, 255, errorMessage));
   }
 
   /**
@@ -120,7 +121,7 @@ public record TrafficSelector(
    */
   private static List<Boolean> families(Endpoint src, Endpoint dst, Optional<MatchField> protocol) {
     return Stream.of(true, false)
-        .filter(v4 -> src.admits(v4) && dst.admits(v4))
+        .filter(v4 -> src.allowsFamily(v4) && dst.allowsFamily(v4))
         .filter(v4 -> !protocol.equals(Optional.of(v4 ? MatchField.ICMPV6 : MatchField.ICMP)))
         .toList();
   }
@@ -139,7 +140,8 @@ public record TrafficSelector(
   /**
    * Returns the matches for this traffic, based on the hosts as they are known now.
    *
-   * @param strict whether to match too little rather than too much, as an allow rule must
+   * @param strict whether to match only the confirmed addresses of a host, as an allow rule must.
+   *     If false, everything with the host's MAC address matches too
    */
   public List<Match> matches(NamedHosts hosts, boolean strict) {
     Set<Match> matches = new LinkedHashSet<>();

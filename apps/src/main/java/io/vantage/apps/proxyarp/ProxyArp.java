@@ -15,11 +15,11 @@ import io.vantage.northbound.Switch;
 import java.util.Optional;
 
 /**
- * Answers ARP requests and IPv6 neighbour solicitations for known hosts that are present, at the
- * port by which the request came in. Learns hosts from what they announce there, and leaves all
- * other packets, including requests for unknown hosts, to the next app.
+ * Answers ARP requests and IPv6 neighbour solicitations on behalf of known hosts, so that the
+ * requests need not be flooded. It learns hosts from their ARP and neighbour discovery packets, and
+ * leaves all other packets, including requests for unknown hosts, to the next app.
  *
- * <p>Handles each packet on the event loop of its switch, without a lock.
+ * <p>Handles each packet-in on the event loop of the switch that sent it, without a lock.
  */
 @AutoService(App.class)
 public final class ProxyArp implements App {

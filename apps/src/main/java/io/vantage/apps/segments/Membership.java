@@ -17,8 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Assigns ports and hosts to the VLANs of their segments. Everything else is in VLAN 0. It is not
- * modified after it has been built.
+ * Says which ports and hosts belong to which {@link Segment} (virtual layer-2 network), by mapping
+ * them to the VLAN of that segment. All other ports and hosts are in VLAN 0, which means untagged.
+ * An instance is not modified after it has been built.
  *
  * @param ports the VLAN of the untagged frames at each port
  * @param hosts the VLAN of the untagged frames of each host, at any port
@@ -44,13 +45,13 @@ record Membership(
   /**
    * Parses all lines of the setting.
    *
-   * @throws IllegalArgumentException naming the line and the rule that it breaks
+   * @throws IllegalArgumentException if a line is invalid. The message quotes the line
    */
   static Membership parse(List<String> lines) {
     Map<Object, String> owners = new HashMap<>();
     Membership all = empty();
     for (Segment segment :
-        SettingLine.each(
+        SettingLine.parseAll(
             "segments", lines, MAX_SEGMENTS, line -> claim(Segment.parse(line), owners))) {
       int vlan = segment.vlan() == 0 ? freeVlan(segment.name(), owners) : segment.vlan();
       segment.ports().forEach(port -> all.ports.put(port, vlan));
@@ -60,6 +61,10 @@ record Membership(
     return all;
   }
 
+  /**
+   * Checks that no other segment uses the name, ports, hosts or VLAN of this segment, and records
+   * them in {@code owners}.
+   */
   private static Segment claim(Segment segment, Map<Object, String> owners) {
     claim("name", segment.name(), segment, owners);
     segment.ports().forEach(port -> claim("port", port, segment, owners));
@@ -95,7 +100,10 @@ record Membership(
     return vlans;
   }
 
-  /** Returns the VLAN that untagged frames get at a port, unless their sender has its own. */
+  /**
+   * Returns the VLAN that untagged frames get at a port, unless their sender is a member of a
+   * segment by its MAC address.
+   */
   int vlanOf(ConnectPoint port) {
     return ports.getOrDefault(port, 0);
   }
@@ -135,9 +143,9 @@ record Membership(
       int vlan = Integer.parseInt(word.substring(1, word.indexOf('=')));
       String member = word.substring(word.indexOf('=') + 1);
       switch (word.charAt(0)) {
-        case 'p' -> all.ports.put(Segment.port(member), vlan);
+        case 'p' -> all.ports.put(Segment.parsePort(member), vlan);
         case 'h' -> all.hosts.put(MacAddress.parse(member), vlan);
-        default -> all.trunks.add(new Trunk(Segment.port(member), vlan));
+        default -> all.trunks.add(new Trunk(Segment.parsePort(member), vlan));
       }
     }
     return all;

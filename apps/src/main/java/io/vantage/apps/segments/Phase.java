@@ -9,19 +9,21 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The configuration of all switches during one step of a {@link Rollout}.
+ * The VLAN configuration of all switches during one step of a {@link Rollout}, which changes the
+ * members of the {@linkplain Segment segments}.
  *
  * @param sending decides which VLAN a frame gets when it enters the network
- * @param other a second membership, whose VLANs the members also receive
- * @param reserved the VLANs that only members may use
+ * @param other the membership of the previous or next step. Ports and hosts also receive the frames
+ *     of their VLAN in this membership
+ * @param reserved the VLANs that belong to segments, so that other hosts may not use them
  */
 record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) {
-  /** Returns the phase in which nothing changes. */
+  /** Returns the phase for the time when no rollout is in progress. */
   static Phase steady(Membership members) {
     return new Phase(members, members, members.vlans());
   }
 
-  /** Returns the VLANs whose frames a host gets without their tag, at a port. */
+  /** Returns the VLANs that a host receives at a port. Their frames are delivered without a tag. */
   SortedSet<Integer> vlansOf(MacAddress host, ConnectPoint port) {
     return new TreeSet<>(List.of(sending.vlanOf(host, port), other.vlanOf(host, port)));
   }
@@ -47,7 +49,7 @@ record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) 
    * Returns whether the segments determine a host's VLAN. They do not if the host is on a trunk, or
    * in a VLAN that no segment uses.
    */
-  boolean assigns(Host host) {
+  boolean determinesVlanOf(Host host) {
     return host.vlan() == 0
         || (reserved.contains(host.vlan()) && !isTrunk(host.location(), host.vlan()));
   }

@@ -19,17 +19,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Plans a change of segments in phases. At every moment, hosts that share a segment both before and
- * after the change reach each other, and hosts that are apart both before and after do not. A phase
- * begins when all switches have confirmed the previous one and its frames have drained.
+ * Plans a change of the {@linkplain Segment segments} (virtual layer-2 networks) in phases. Two
+ * hosts that share a segment both before and after the change can always reach each other during
+ * it. Two hosts that are isolated both before and after the change stay isolated during it. A phase
+ * begins when all switches have confirmed the previous phase, and the frames sent in that phase
+ * have left the network.
  *
- * <p>A member moves as in a two-phase update (Reitblatt et al., SIGCOMM 2012). First it also
- * receives its new VLAN, then it sends in the new VLAN, and finally it stops receiving the old one.
- * This is unsafe if a VLAN gains and loses members at once, for example when two segments swap
- * their IDs. So members that would join such a VLAN first move to a spare VLAN, and wait there
- * until the others have left.
+ * <p>A port or host moves to its new VLAN as in a two-phase update (Reitblatt et al., SIGCOMM
+ * 2012). First it also receives its new VLAN, then it sends in the new VLAN, and finally it stops
+ * receiving the old one. This is unsafe if a VLAN gains and loses members at once, for example when
+ * two segments swap their IDs. So members that would join such a VLAN first move to a spare VLAN,
+ * and wait there until the others have left.
  *
- * @param via the membership between the two moves
+ * @param via the intermediate membership, in which those members are in their spare VLANs
  */
 record Rollout(Membership from, Membership via, Membership to) {
   private record Move(int from, int to) {}
@@ -53,45 +55,49 @@ record Rollout(Membership from, Membership via, Membership to) {
               hosts.put(host, new Move(from.vlanOf(host, location), to.vlanOf(host, location)));
             });
 
-    Set<Integer> losing = new HashSet<>();
+    Set<Integer> vlansLosingMembers = new HashSet<>();
     Stream.concat(ports.values().stream(), hosts.values().stream())
         .filter(move -> move.from != move.to)
-        .forEach(move -> losing.add(move.from));
+        .forEach(move -> vlansLosingMembers.add(move.from));
     from.trunks().stream()
         .filter(trunk -> !to.trunks().contains(trunk))
-        .forEach(trunk -> losing.add(trunk.vlan()));
+        .forEach(trunk -> vlansLosingMembers.add(trunk.vlan()));
 
     Set<Integer> used = new HashSet<>(from.vlans());
     used.addAll(to.vlans());
     topology.hosts().forEach(host -> used.add(host.vlan()));
-    Iterator<Integer> spare =
+    Iterator<Integer> spareVlans =
         IntStream.iterate(Segment.MAX_VLAN, vlan -> vlan > 0, vlan -> vlan - 1)
             .filter(vlan -> !used.contains(vlan))
             .iterator();
     Map<Move, Integer> viaVlans = new HashMap<>();
     Function<Move, Integer> viaVlan =
         move ->
-            move.from != move.to && losing.contains(move.to) && spare.hasNext()
-                ? spare.next()
+            move.from != move.to && vlansLosingMembers.contains(move.to) && spareVlans.hasNext()
+                ? spareVlans.next()
                 : move.to;
 
     Membership via = Membership.empty();
     ports.forEach((port, move) -> via.ports().put(port, viaVlans.computeIfAbsent(move, viaVlan)));
     hosts.forEach((host, move) -> via.hosts().put(host, viaVlans.computeIfAbsent(move, viaVlan)));
     via.ports().values().removeIf(vlan -> vlan == 0);
+    // A host that is no longer listed by its MAC address gets the VLAN of its port.
     via.hosts()
         .entrySet()
-        .removeIf( // from now on, these hosts get the VLAN of their port
+        .removeIf(
             host ->
                 !to.hosts().containsKey(host.getKey())
                     && host.getValue() == via.vlanOf(locationOf.apply(host.getKey())));
     to.trunks().stream()
-        .filter(trunk -> from.trunks().contains(trunk) || !losing.contains(trunk.vlan()))
+        .filter(
+            trunk -> from.trunks().contains(trunk) || !vlansLosingMembers.contains(trunk.vlan()))
         .forEach(via.trunks()::add);
     return new Rollout(from, via, to);
   }
 
-  /** Returns the phases, from the steady one before to the steady one after. */
+  /**
+   * Returns the phases, in order, including the unchanged state at the start and the final state.
+   */
   List<Phase> phases() {
     SortedSet<Integer> reserved = from.vlans();
     reserved.addAll(via.vlans());
@@ -117,6 +123,10 @@ record Rollout(Membership from, Membership via, Membership to) {
     return phases;
   }
 
+  /**
+   * Returns the trunks of {@code trunked} that also work under {@code other}, because there neither
+   * the port nor the VLAN belongs to a segment.
+   */
   private static Stream<Trunk> implicitTrunks(Membership trunked, Membership other) {
     Set<Integer> owned = other.vlans();
     return trunked.trunks().stream()

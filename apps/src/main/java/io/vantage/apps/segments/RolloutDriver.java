@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the {@link Segments} app on one replica. Every replica follows the stored {@link Rollout},
- * and the leader of the cluster starts and advances it.
+ * Runs the {@link Segments} app on one replica. A change of the segments is applied in the phases
+ * of a {@link Rollout}. Every replica applies the current phase, and the leader of the system
+ * partition starts the rollout and advances it to the next phase.
  */
 final class RolloutDriver {
 
@@ -68,40 +69,44 @@ final class RolloutDriver {
     if (stored.isEmpty() && store.exists()) {
       return;
     }
-    Membership settled = stored.map(last -> last.rollout().to()).orElse(Membership.NONE);
+    Membership lastTarget = stored.map(last -> last.rollout().to()).orElse(Membership.NONE);
     if (stored.map(Progress::isDone).orElse(true)
-        && (!settled.equals(target) || wasCleared(settled))) {
+        && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
       reconciler.setDesired(reconciler::present);
       if (context.leadsCluster() && pendingStart.isDone()) {
-        pendingStart = store.begin(plan(settled));
+        pendingStart = store.begin(plan(lastTarget));
       }
       return;
     }
     hasApplied = true;
+    // The version is -1 if no rollout is stored. An applied version of 0 matches no rollout.
     long version = stored.map(Progress::version).orElse(-1L);
     if (version != appliedVersion) {
       appliedVersion = version;
-      Phase now = stored.map(Progress::phase).orElse(guard.phase());
+      Phase currentPhase = stored.map(Progress::phase).orElse(guard.phase());
       boolean isEnabled =
-          stored.filter(last -> !last.isDone() || !settled.equals(Membership.NONE)).isPresent();
-      guard.enter(now);
+          stored.filter(last -> !last.isDone() || !lastTarget.equals(Membership.NONE)).isPresent();
+      guard.enter(currentPhase);
       reconciler.setDesired(
-          (sw, topology) -> desired(sw, topology, now, isEnabled),
+          (sw, topology) -> desiredRules(sw, topology, currentPhase, isEnabled),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
     }
     Phase phase = guard.phase();
     if (context.leadsCluster() && !phase.reserved().isEmpty()) {
       Topology topology = context.network().topology();
       topology.hosts().stream()
-          .filter(phase::assigns)
+          .filter(phase::determinesVlanOf)
           .forEach(host -> moveToVlans(host, phase, topology));
     }
   }
 
   /** Returns whether the rules were deleted while the app was stopped. */
-  private boolean wasCleared(Membership settled) {
-    return !hasApplied && context.leadsCluster() && !settled.equals(Membership.NONE) && !hasRules();
+  private boolean wereRulesDeleted(Membership lastTarget) {
+    return !hasApplied
+        && context.leadsCluster()
+        && !lastTarget.equals(Membership.NONE)
+        && !hasRules();
   }
 
   private boolean hasRules() {
@@ -110,10 +115,13 @@ final class RolloutDriver {
         .anyMatch(sw -> !reconciler.present(sw, topology).rules().isEmpty());
   }
 
-  /** Plans the rollout of the desired membership. Without rules, nobody is in a segment yet. */
-  private Rollout plan(Membership settled) {
+  /**
+   * Plans the rollout of the desired membership. If no switch has rules of this app, the rollout
+   * starts from an empty membership.
+   */
+  private Rollout plan(Membership lastTarget) {
     return Rollout.plan(
-        hasRules() ? settled : Membership.NONE, target, context.network().topology());
+        hasRules() ? lastTarget : Membership.NONE, target, context.network().topology());
   }
 
   private void advance(Progress confirmed) {
@@ -124,10 +132,11 @@ final class RolloutDriver {
    * Returns the desired rules of a switch. When segments are turned off, the egress groups are
    * deleted before the rules that they lead to.
    */
-  private DesiredRules desired(SwitchInfo sw, Topology topology, Phase now, boolean isEnabled) {
+  private DesiredRules desiredRules(
+      SwitchInfo sw, Topology topology, Phase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, now).all(view, topology, context.paths());
+      return new SegmentRules(sw, currentPhase).desiredRules(view, topology, context.paths());
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))
@@ -136,8 +145,8 @@ final class RolloutDriver {
   }
 
   /**
-   * Records a host, with its addresses, in each VLAN that it receives. Only after that is it
-   * removed from a VLAN that it has left.
+   * Records a host, with its addresses, in each VLAN that it receives. The host is removed from a
+   * VLAN that it has left only after that.
    */
   private void moveToVlans(Host host, Phase phase, Topology topology) {
     Set<Integer> vlans = phase.vlansOf(host.mac(), host.location());

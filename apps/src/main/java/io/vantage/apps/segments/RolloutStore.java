@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Stores the latest rollout and its current phase in the replicated state, so that a new leader can
- * continue it. A rollout may be too large for one entry, so its parts are written first, and then a
- * header that names them. Must be used only on the app's thread.
+ * Stores the latest {@link Rollout} and its current phase in the replicated state, so that a new
+ * leader can continue it. A rollout may be too large for one entry, so its parts are written first,
+ * and then a header that names them. Must be used only on the app's thread.
  */
 final class RolloutStore {
   private static final String MAP = "rollout";
@@ -28,7 +28,7 @@ final class RolloutStore {
   private static final int PART_LENGTH = 40_000;
 
   /**
-   * A rollout and how far it has come.
+   * A rollout and its current phase.
    *
    * @param version the version of the stored header
    */
@@ -63,7 +63,7 @@ final class RolloutStore {
   }
 
   private final AppMap<String> map;
-  private Optional<Progress> known = Optional.empty();
+  private Optional<Progress> lastRead = Optional.empty();
 
   RolloutStore(AppContext context) {
     this.map = context.map(MAP, Function.identity(), Function.identity());
@@ -91,18 +91,18 @@ final class RolloutStore {
    * Returns the latest rollout, or empty if there is none, or this replica lacks parts of it yet.
    */
   Optional<Progress> read() {
-    known =
+    lastRead =
         map.versioned(PROGRESS)
             .flatMap(stored -> read(Header.parse(stored.value()), stored.version()));
-    return known;
+    return lastRead;
   }
 
   private Optional<Progress> read(Header header, long version) {
     String name = header.name;
     int parts = header.parts;
     int phaseIndex = header.phaseIndex;
-    if (known.isPresent() && known.get().name.equals(name)) {
-      return known.map(
+    if (lastRead.isPresent() && lastRead.get().name.equals(name)) {
+      return lastRead.map(
           same -> new Progress(name, parts, same.rollout, same.phases, phaseIndex, version));
     }
     List<String> texts =
@@ -120,8 +120,8 @@ final class RolloutStore {
   CompletableFuture<?> begin(Rollout rollout) {
     String text = rollout.text();
     String name = Long.toHexString(RuleList.cookie(text));
-    String before = known.map(Progress::name).orElse(name);
-    long version = known.map(Progress::version).orElse(0L);
+    String before = lastRead.map(Progress::name).orElse(name);
+    long version = lastRead.map(Progress::version).orElse(0L);
     List<CompletableFuture<?>> puts = new ArrayList<>();
     for (String part : Splitter.fixedLength(PART_LENGTH).split(text)) {
       puts.add(map.put(name + "/" + puts.size(), part));

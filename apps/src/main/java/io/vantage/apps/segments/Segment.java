@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A group of hosts that reach each other and no others.
+ * A virtual layer-2 network. Its hosts can reach each other, but no host outside the segment.
  *
  * @param vlan VLAN ID of its frames inside the network and on trunks, or 0 for any free one
  * @param ports ports whose untagged frames belong to it
@@ -46,7 +46,7 @@ record Segment(
   /**
    * Parses a line such as {@code sales ports=1/1,2/1 trunks=3/4 vlan=10}.
    *
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   static Segment parse(String text) {
     SettingLine line = SettingLine.parse(text, KEYS);
@@ -56,19 +56,19 @@ record Segment(
     return new Segment(
         line.words().get(0),
         line.number("vlan", 1, MAX_VLAN).orElse(0),
-        list(line, "ports", Segment::port),
-        list(line, "trunks", Segment::port),
-        list(line, "hosts", Segment::host));
+        parseList(line, "ports", Segment::parsePort),
+        parseList(line, "trunks", Segment::parsePort),
+        parseList(line, "hosts", Segment::parseHost));
   }
 
-  private static <T> Set<T> list(SettingLine line, String key, Function<String, T> parser) {
+  private static <T> Set<T> parseList(SettingLine line, String key, Function<String, T> parser) {
     Function<String, Set<T>> all =
         value ->
             Arrays.stream(value.split(",", -1)).map(parser).collect(Collectors.toUnmodifiableSet());
     return line.value(key, all).orElse(Set.of());
   }
 
-  static ConnectPoint port(String text) {
+  static ConnectPoint parsePort(String text) {
     int slash = text.indexOf('/');
     String number = text.substring(slash + 1);
     checkArgument(
@@ -79,7 +79,7 @@ record Segment(
     return new ConnectPoint(DatapathId.parse(text.substring(0, slash)), Integer.parseInt(number));
   }
 
-  private static MacAddress host(String text) {
+  private static MacAddress parseHost(String text) {
     MacAddress host = MacAddress.parse(text);
     checkArgument(!host.isMulticast(), "%s is a multicast address, not that of a host", text);
     return host;
@@ -91,9 +91,9 @@ record Segment(
     for (ConnectPoint port :
         new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
       switches.add(port.dpid());
-      findings.hasPort(port);
+      findings.checkPortExists(port);
       findings
-          .linkOf(port)
+          .peerPortOf(port)
           .ifPresent(
               peer ->
                   findings.warn(

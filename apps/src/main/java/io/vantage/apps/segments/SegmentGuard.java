@@ -21,9 +21,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Enforces the segments in the controller, for the cases in which a switch does not: it has just
- * connected, a port is new, or it cannot have an egress table. Runs on the event loops of the
- * switches.
+ * Isolates the {@linkplain Segment segments} (virtual layer-2 networks) in the controller, by
+ * filtering packet-ins and packet-outs. This is needed while a switch does not isolate them itself:
+ * the switch has just connected, a port is new, or the switch does not support the egress table
+ * that filters outgoing frames. Runs on the event loops of the switches.
  */
 final class SegmentGuard implements PacketInterceptor {
   /** An upper bound for the time that a frame waits in the controller. */
@@ -61,15 +62,17 @@ final class SegmentGuard implements PacketInterceptor {
   public boolean onPacketIn(PacketIn packet, Switch from) {
     Phase current = phase;
     ConnectPoint port = packet.receivedAt();
+    // A packet-in with the interceptor cookie, such as a fragment, has not reached the table that
+    // adds the segment's tag, so it cannot be checked yet.
     if (packet.cookie() == COOKIE
         || current.reserved().isEmpty()
         || !context.paths().isEdge(port)) {
-      return false; // packets for interceptors only, such as fragments, are not tagged yet
+      return false;
     }
     Optional<Host> sender =
         EthernetFrame.parse(packet.data())
             .map(frame -> Neighbours.sender(frame, port))
-            .filter(current::assigns);
+            .filter(current::determinesVlanOf);
     if (sender.isEmpty()) {
       return false;
     }
@@ -88,10 +91,10 @@ final class SegmentGuard implements PacketInterceptor {
     SwitchInfo sw = topology.switches().get(from.id());
     List<Host> known = topology.hostsAt(host.location());
     boolean isNew = known.stream().noneMatch(each -> each.mac().equals(host.mac()));
-    boolean differs =
+    boolean needsHostRule =
         current.isMember(host.mac())
             || known.stream().anyMatch(each -> current.isMember(each.mac()));
-    if (isNew && differs && sw != null && sw.canResubmit()) {
+    if (isNew && needsHostRule && sw != null && sw.canResubmit()) {
       from.installEphemeral(
           new SegmentRules(sw, current)
               .temporaryRuleTo(host)
@@ -112,7 +115,8 @@ final class SegmentGuard implements PacketInterceptor {
     if (current.reserved().isEmpty() || isResubmitted || !EthernetHeader.isComplete(frame)) {
       return actions;
     }
-    if (context.nanoTime() - changedNanos < MAX_HOLD_TIME.toNanos() && isOutdated(frame, current)) {
+    if (context.nanoTime() - changedNanos < MAX_HOLD_TIME.toNanos()
+        && hasSenderLeftVlan(frame, current)) {
       return List.of();
     }
     boolean isOfSegment = current.reserved().contains(EthernetHeader.vlan(frame));
@@ -133,7 +137,7 @@ final class SegmentGuard implements PacketInterceptor {
    * Returns whether the sender has left the frame's VLAN while the frame waited. Other hosts may
    * have joined that VLAN since.
    */
-  private boolean isOutdated(byte[] frame, Phase current) {
+  private boolean hasSenderLeftVlan(byte[] frame, Phase current) {
     int vlan = EthernetHeader.vlan(frame);
     List<Host> sender =
         context.network().topology().hostsWith(new MacAddress(EthernetHeader.src(frame)));

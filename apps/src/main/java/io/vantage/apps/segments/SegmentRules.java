@@ -27,32 +27,34 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Computes the rules of all segments on one switch.
+ * Computes the flow rules of all {@linkplain Segment segments} (virtual layer-2 networks) on one
+ * switch.
  *
  * <p>In the segments table, a frame from an edge port gets the VLAN of its segment, and a frame
  * with the VLAN of another segment is dropped. The {@link Egress} table lets a frame out only at
  * the ports of its VLAN, and removes the tag there. A switch that cannot have an egress table drops
- * all frames of members, and all frames with the VLAN of a segment.
+ * all frames of the ports and hosts that belong to a segment, and all frames with the VLAN of a
+ * segment.
  */
 final class SegmentRules {
   // Priorities in the segments table, as offsets from the base in TableLayout.
-  private static final int UNCLAIMED = 0;
-  private static final int FOREIGN_TAG = 1;
-  private static final int CLOSED_PORT = 2;
+  private static final int NO_SEGMENT = 0;
+  private static final int DROP_FOREIGN_TAG = 1;
+  private static final int DROP_FROM_PORT = 2;
   private static final int MEMBER_PORT = 3;
   private static final int MEMBER_HOST = 4;
   private static final int FROM_LINK = 5;
 
   // Priorities in the egress table.
-  private static final int OUTSIDE = 1;
-  private static final int RESERVED = 2;
+  private static final int TO_PORT_WITHOUT_SEGMENT = 1;
+  private static final int DROP_SEGMENT_VLAN = 2;
   private static final int TO_PORT = 3;
-  private static final int OTHERS_TO_HOST = 4;
+  private static final int DROP_OTHER_VLANS_TO_HOST = 4;
   private static final int TO_HOST = 5;
-  private static final int UNCHANGED = 6;
+  private static final int KEEP_TAG = 6;
   private static final int TEMPORARY_TO_HOST = 7;
 
-  private static final int TAG = 0x8100;
+  private static final int VLAN_ETHERTYPE = 0x8100;
 
   private final SwitchInfo sw;
   private final Phase phase;
@@ -68,9 +70,9 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, members are blocked.
    */
-  DesiredRules all(NetworkView view, Topology topology, Paths paths) {
+  DesiredRules desiredRules(NetworkView view, Topology topology, Paths paths) {
     List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
-    phase.reserved().forEach(vlan -> add(ingress(FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
+    phase.reserved().forEach(vlan -> add(ingressRule(DROP_FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
     if (Egress.of(view, sw.id()).ports().isEmpty()) {
       blockMembers(paths);
     } else {
@@ -87,7 +89,7 @@ final class SegmentRules {
       if (paths.isEdge(port)) {
         addEgressRules(port, topology.hostsAt(port));
       } else {
-        add(egress(UNCHANGED, port).output(port.port()));
+        add(egressRule(KEEP_TAG, port).output(port.port()));
       }
     }
     boolean hasEgressEntry =
@@ -104,28 +106,30 @@ final class SegmentRules {
 
   private void blockMembers(Paths paths) {
     for (MacAddress host : phase.sending().hosts().keySet()) {
-      add(ingress(MEMBER_HOST, Field.ETH_SRC.is(host)));
-      add(ingress(MEMBER_HOST, Field.ETH_DST.is(host)));
+      add(ingressRule(MEMBER_HOST, Field.ETH_SRC.is(host)));
+      add(ingressRule(MEMBER_HOST, Field.ETH_DST.is(host)));
     }
     phase.sending().ports().keySet().stream()
-        .filter(port -> isHere(port) && paths.isEdge(port))
-        .forEach(port -> add(ingress(CLOSED_PORT, Field.IN_PORT.is(port.port()))));
+        .filter(port -> isOnThisSwitch(port) && paths.isEdge(port))
+        .forEach(port -> add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port()))));
   }
 
   private void addIngressRules() {
     Membership members = phase.sending();
-    members.hosts().forEach((host, vlan) -> tag(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
+    members
+        .hosts()
+        .forEach((host, vlan) -> addTaggingRules(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));
     members
         .ports()
         .forEach(
             (port, vlan) -> {
-              if (isHere(port)) {
-                tag(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
-                add(ingress(CLOSED_PORT, Field.IN_PORT.is(port.port())));
+              if (isOnThisSwitch(port)) {
+                addTaggingRules(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
+                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())));
               }
             });
     members.trunks().stream()
-        .filter(trunk -> isHere(trunk.port()))
+        .filter(trunk -> isOnThisSwitch(trunk.port()))
         .forEach(
             trunk ->
                 addGoto(
@@ -135,16 +139,17 @@ final class SegmentRules {
                     Field.VLAN_VID.is(trunk.vlan())));
   }
 
-  private void tag(int priority, MatchField member, int vlan) {
+  private void addTaggingRules(int priority, MatchField member, int vlan) {
     Action set = new Action.SetField(Field.VLAN_VID.is(vlan));
-    addGoto(priority, List.of(new Action.PushVlan(TAG), set), member, MatchField.UNTAGGED);
+    addGoto(
+        priority, List.of(new Action.PushVlan(VLAN_ETHERTYPE), set), member, MatchField.UNTAGGED);
     addGoto(priority, List.of(set), member, MatchField.PRIORITY_TAGGED);
   }
 
   /**
-   * Adds the rules that lead outgoing frames to the egress table. Such a frame passes the segments
-   * table again, because a rule in an earlier table may have sent it out before it was checked. If
-   * it already has a tag, that must be a VLAN that its sender may use.
+   * Adds the rules that lead outgoing frames to the egress table. An outgoing frame passes the
+   * segments table again, because a rule in an earlier table may have output the frame before it
+   * was checked. If the frame already has a tag, the tag must be a VLAN that the sender may use.
    */
   private void addEgressEntry() {
     int table = Egress.tableOf(sw);
@@ -163,16 +168,18 @@ final class SegmentRules {
         Egress.LEAVING,
         Field.IN_PORT.is(PortNumbers.CONTROLLER),
         MatchField.TAGGED);
-    addGoto(UNCLAIMED, List.of(), Egress.LEAVING);
+    addGoto(NO_SEGMENT, List.of(), Egress.LEAVING);
     add(rule(Stage.SERVICES, top, Egress.LEAVING).gotoTable(table));
     phase
         .reserved()
-        .forEach(vlan -> add(rule(Stage.ACCESS, RESERVED, Field.VLAN_VID.is(vlan)).table(table)));
+        .forEach(
+            vlan ->
+                add(rule(Stage.ACCESS, DROP_SEGMENT_VLAN, Field.VLAN_VID.is(vlan)).table(table)));
     add(rule(Stage.ACCESS, 0).table(table));
   }
 
   private void allowEgress(ConnectPoint from, int vlan) {
-    if (isHere(from)) {
+    if (isOnThisSwitch(from)) {
       allowEgress(MEMBER_PORT, Field.IN_PORT.is(from.port()), vlan);
     }
   }
@@ -182,52 +189,55 @@ final class SegmentRules {
   }
 
   /**
-   * Adds the egress rules of an edge port. It receives the VLANs of the hosts that are known there,
-   * or its own VLAN if there are none.
+   * Adds the egress rules of an edge port. The port gets the frames of the VLANs of its known
+   * hosts. If no host is known there, it gets the frames of its own VLAN.
    */
   private void addEgressRules(ConnectPoint port, List<Host> known) {
     SortedSet<Integer> vlans = known.isEmpty() ? phase.vlansOf(port) : new TreeSet<>();
     for (MacAddress host : known.stream().map(Host::mac).distinct().toList()) {
       vlans.addAll(phase.vlansOf(host, port));
       if (phase.isMember(host)) {
-        phase.vlansOf(host, port).forEach(vlan -> add(toHost(TO_HOST, host, port, vlan)));
-        add(egress(OTHERS_TO_HOST, port, Field.ETH_DST.is(host)));
+        phase.vlansOf(host, port).forEach(vlan -> add(ruleToHost(TO_HOST, host, port, vlan)));
+        add(egressRule(DROP_OTHER_VLANS_TO_HOST, port, Field.ETH_DST.is(host)));
       }
     }
     for (int vlan : vlans) {
       add(
-          (vlan == 0 ? egress(OUTSIDE, port) : egress(TO_PORT, port, Field.VLAN_VID.is(vlan)))
-              .actions(untagged(port, vlan)));
+          (vlan == 0
+                  ? egressRule(TO_PORT_WITHOUT_SEGMENT, port)
+                  : egressRule(TO_PORT, port, Field.VLAN_VID.is(vlan)))
+              .actions(untagAndOutput(port, vlan)));
     }
     phase.reserved().stream()
         .filter(vlan -> phase.isTrunk(port, vlan))
-        .forEach(vlan -> add(egress(UNCHANGED, port, Field.VLAN_VID.is(vlan)).output(port.port())));
+        .forEach(
+            vlan -> add(egressRule(KEEP_TAG, port, Field.VLAN_VID.is(vlan)).output(port.port())));
   }
 
   /** Returns a rule that delivers frames to a new host until its permanent rules are installed. */
   FlowRule.Builder temporaryRuleTo(Host host) {
-    return toHost(TEMPORARY_TO_HOST, host.mac(), host.location(), host.vlan());
+    return ruleToHost(TEMPORARY_TO_HOST, host.mac(), host.location(), host.vlan());
   }
 
-  private FlowRule.Builder toHost(int priority, MacAddress host, ConnectPoint port, int vlan) {
-    return egress(priority, port, Field.ETH_DST.is(host), Field.VLAN_VID.is(vlan))
-        .actions(untagged(port, vlan));
+  private FlowRule.Builder ruleToHost(int priority, MacAddress host, ConnectPoint port, int vlan) {
+    return egressRule(priority, port, Field.ETH_DST.is(host), Field.VLAN_VID.is(vlan))
+        .actions(untagAndOutput(port, vlan));
   }
 
-  private static List<Action> untagged(ConnectPoint port, int vlan) {
+  private static List<Action> untagAndOutput(ConnectPoint port, int vlan) {
     Action output = new Action.Output(port.port());
     return vlan == 0 ? List.of(output) : List.of(new Action.PopVlan(), output);
   }
 
-  private boolean isHere(ConnectPoint port) {
+  private boolean isOnThisSwitch(ConnectPoint port) {
     return port.dpid().equals(sw.id());
   }
 
   private void addGoto(int priority, List<Action> actions, MatchField... match) {
-    add(ingress(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
+    add(ingressRule(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
   }
 
-  private FlowRule.Builder ingress(int priority, MatchField... match) {
+  private FlowRule.Builder ingressRule(int priority, MatchField... match) {
     return rule(
         Stage.SEGMENTS,
         (sw.supportsPolicyTables()
@@ -237,7 +247,7 @@ final class SegmentRules {
         match);
   }
 
-  private FlowRule.Builder egress(int priority, ConnectPoint port, MatchField... more) {
+  private FlowRule.Builder egressRule(int priority, ConnectPoint port, MatchField... more) {
     return FlowRule.on(sw.id())
         .table(Egress.tableOf(sw))
         .priority(priority)

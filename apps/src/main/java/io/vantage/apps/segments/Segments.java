@@ -12,10 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Isolates the hosts of different segments from each other. A switch tags each incoming frame with
- * the VLAN of its segment, and its {@link Egress} table removes the tag when the frame leaves. So
- * all other apps simply see one VLAN per segment. The leader of the cluster applies a change of the
- * settings in the phases of a {@link Rollout}.
+ * Divides the network into segments, which are virtual layer-2 networks whose hosts cannot reach
+ * the hosts of other segments. A switch tags each incoming frame with the VLAN of its segment, and
+ * its {@link Egress} table removes the tag when the frame leaves. So all other apps simply see one
+ * VLAN per segment. The leader of the system partition applies a change of the settings in the
+ * phases of a {@link Rollout}.
  */
 @AutoService(App.class)
 public final class Segments implements App {
@@ -42,7 +43,7 @@ public final class Segments implements App {
       Findings findings = new Findings(network, "segments");
       findings.forEachLine(segments, Segment::parse, segment -> segment.check(findings));
       findings.checkSwitches(sw -> !sw.canResubmit(), "segments do not pass there");
-      return findings.withRejectedRulesOf(NAME);
+      return findings.finish(NAME);
     }
   }
 

@@ -13,7 +13,10 @@ import java.util.Optional;
  * @param what a description for users
  */
 public record Alarm(long sinceMillis, String what) {
-  /** The kinds of problems. */
+  /**
+   * What an alarm is about: high utilisation, errors and drops, or a port that flaps (goes up and
+   * down often).
+   */
   public enum Kind {
     UTILISATION,
     ERRORS,

@@ -18,13 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Statistics} app on one replica. It compares the rates and flaps of ports with the
- * thresholds.
+ * Runs the {@link Statistics} app on one replica. It raises an alarm if a port exceeds a threshold
+ * for utilisation, errors or flaps (changes between up and down).
  */
 final class PortMonitor {
 
   private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
+
+  /**
+   * The time given to port events that are replayed from the log at start-up, so that they do not
+   * count as recent flaps.
+   */
   private static final long BEFORE_ANY_WINDOW = 0;
+
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(10);
 
   private final FlapCounter flaps = new FlapCounter();
@@ -38,10 +44,10 @@ final class PortMonitor {
   }
 
   void start() {
-    context.configure(StatisticsSettings.DEFAULT, now -> settings = now);
+    context.configure(StatisticsSettings.DEFAULT, changed -> settings = changed);
     context.onEvent((partition, index, event) -> onEvent(event));
     PortPoller.start(context, () -> settings.pollSeconds(), this::check);
-    context.every(CLEANUP_INTERVAL, this::clearOrphanedAlarms);
+    context.every(CLEANUP_INTERVAL, this::clearAlarmsOfRemovedSwitches);
   }
 
   private void onEvent(NetworkEvent event) {
@@ -67,39 +73,39 @@ final class PortMonitor {
   }
 
   private void check(ConnectPoint point, long speedKbps, Optional<PortRates> rates) {
-    StatisticsSettings limits = settings;
+    StatisticsSettings thresholds = settings;
     rates.ifPresent(
         rate -> {
           double percent = rate.utilisationPercent(speedKbps);
           String load = "%.0f %% of %d Mbit/s".formatted(percent, speedKbps / 1000);
-          updateAlarm(point, Kind.UTILISATION, percent, limits.utilisationPercent(), load);
+          updateAlarm(point, Kind.UTILISATION, percent, thresholds.utilisationPercent(), load);
           double errors = rate.errorsPerMinute();
           String errorText = "%.0f errors and drops per minute".formatted(errors);
-          updateAlarm(point, Kind.ERRORS, errors, limits.errorsPerMinute(), errorText);
+          updateAlarm(point, Kind.ERRORS, errors, thresholds.errorsPerMinute(), errorText);
         });
-    long window = limits.flapSeconds() * 1000L;
+    long window = thresholds.flapSeconds() * 1000L;
     int changes = flaps.since(point, context.clock().millis() - window);
-    String changed = "%d changes within %d s".formatted(changes, limits.flapSeconds());
-    updateAlarm(point, Kind.FLAPS, changes, limits.flaps(), changed);
+    String changed = "%d changes within %d s".formatted(changes, thresholds.flapSeconds());
+    updateAlarm(point, Kind.FLAPS, changes, thresholds.flaps(), changed);
   }
 
-  /** Raises or clears an alarm. A limit of 0 disables it. */
+  /** Raises or clears an alarm. A threshold of 0 disables it. */
   private void updateAlarm(
-      ConnectPoint port, Kind kind, double value, int limit, String description) {
+      ConnectPoint port, Kind kind, double value, int threshold, String description) {
     String key = Alarm.key(port, kind);
-    boolean isExceeded = limit > 0 && value >= limit;
-    boolean known = alarms.get(key).isPresent();
-    if (isExceeded && !known) {
+    boolean isExceeded = threshold > 0 && value >= threshold;
+    boolean isRaised = alarms.get(key).isPresent();
+    if (isExceeded && !isRaised) {
       LOG.warn("alarm {}: {}", key, description);
-      alarms.putIf(key, new Alarm(context.clock().millis(), description), 0);
-    } else if (known && !isExceeded) {
+      alarms.putIf(key, new Alarm(context.clock().millis(), description), /* version= */ 0);
+    } else if (isRaised && !isExceeded) {
       LOG.info("alarm {} cleared: {}", key, description);
       alarms.remove(key);
     }
   }
 
   /** Clears the alarms of switches that have been removed. */
-  private void clearOrphanedAlarms() {
+  private void clearAlarmsOfRemovedSwitches() {
     if (context.leadsCluster()) {
       Set<DatapathId> switches = context.network().topology().switches().keySet();
       alarms.all().keySet().stream()

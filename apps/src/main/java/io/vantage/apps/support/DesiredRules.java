@@ -52,7 +52,10 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
     return FlowRule.on(sw.id()).table(sw.table(stage)).priority(priority).match(match).owner(owner);
   }
 
-  /** Returns what an app has requested on a switch so far. */
+  /**
+   * Returns the rules, meters and groups that an app has on a switch in the replicated state,
+   * except those that are being removed.
+   */
   public static DesiredRules present(NetworkView view, DatapathId dpid, String owner) {
     return new DesiredRules(
         rulesOn(view, dpid, rule -> rule.owner().equals(owner)).toList(),

@@ -33,7 +33,8 @@ public final class Neighbours {
   private final ExpiringSet<ProbeKey> recentProbes;
 
   /**
-   * Limits probes to one address per family and host at a time, because a router sends packets from
+   * The key for rate-limiting probes, which are ARP requests or neighbour solicitations. A host is
+   * probed for only one IPv4 and one IPv6 address at a time, because a router sends packets from
    * many addresses.
    */
   private record ProbeKey(MacAddress mac, boolean isV4) {}
@@ -63,7 +64,7 @@ public final class Neighbours {
     if (sender.addresses().isEmpty()
         && frame.payload() instanceof Ip ip
         && isUnicast(ip.src())
-        && !knows(sender, ip.src())
+        && !isAddressKnown(sender, ip.src())
         && recentProbes.add(new ProbeKey(sender.mac(), ip.src() instanceof Inet4Address))) {
       var unused = context.confirm(sender, ip.src());
     }
@@ -75,14 +76,14 @@ public final class Neighbours {
         && !address.isLoopbackAddress();
   }
 
-  private boolean knows(Host host, InetAddress address) {
+  private boolean isAddressKnown(Host host, InetAddress address) {
     Optional<Host> known = context.network().topology().host(host.mac(), host.vlan());
     return known.isPresent() && known.get().addresses().contains(address);
   }
 
   /**
-   * Answers a request for the address of a known host. The host is probed first, and the request is
-   * flooded if the host does not answer.
+   * Answers an ARP request or neighbour solicitation for the address of a known host. The host is
+   * probed first, and the request is flooded if the host does not answer.
    *
    * @return false if the packet is not such a request, or if no known host in its broadcast domain
    *     has the address
@@ -94,7 +95,7 @@ public final class Neighbours {
     Optional<InetAddress> requestedAddress =
         requestedAddress(frame).filter(any -> context.paths().isEdge(requester));
     Optional<Host> owner =
-        requestedAddress.flatMap(address -> owner(address, frame.vlan(), requester));
+        requestedAddress.flatMap(address -> findAddressOwner(address, frame.vlan(), requester));
     owner.ifPresent(
         host ->
             context
@@ -111,10 +112,11 @@ public final class Neighbours {
   }
 
   /**
-   * Sends an address request for the receiver of a packet, on behalf of its sender. This refreshes
-   * the sender's cache, which may hold a MAC address that no host has any more.
+   * Floods an ARP request or neighbour solicitation for the receiver of a packet, on behalf of its
+   * sender. This refreshes the sender's cache, which may hold a MAC address that no host has any
+   * more.
    */
-  public void resolveAgain(EthernetFrame frame, PacketIn packet, Switch from) {
+  public void requestReceiverAddress(EthernetFrame frame, PacketIn packet, Switch from) {
     if (frame.payload() instanceof Ip ip
         && isUnicast(ip.src())
         && isUnicast(ip.dst())
@@ -160,7 +162,7 @@ public final class Neighbours {
    * because they receive the request directly. If several hosts have the address, the result is
    * empty, so that the request reaches all of them.
    */
-  private Optional<Host> owner(InetAddress address, int vlan, ConnectPoint requester) {
+  private Optional<Host> findAddressOwner(InetAddress address, int vlan, ConnectPoint requester) {
     Topology topology = context.network().topology();
     List<Host> owners =
         topology.hostsWith(address).stream()
@@ -179,7 +181,8 @@ public final class Neighbours {
 
   /**
    * Returns whether a host can be reached at its known location. That is not the case if the port
-   * is down, or if a link has since been found on it.
+   * is down, or if a link has since been found on the port and another port of that LAN now stands
+   * for its hosts.
    */
   public static boolean isReachable(Host host, Topology topology, Paths paths) {
     return topology.isUp(host.location())

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the port counters of the switches that this replica leads, and reports their rates. Each
- * switch has at most one request in flight. Rates are known from the second reply on. They are not
- * replicated, so a new leader starts over.
+ * switch has at most one request in flight. A rate needs two replies, so the first reply gives
+ * none. They are not replicated, so a new leader starts over.
  */
 public final class PortPoller {
   private static final Logger LOG = LoggerFactory.getLogger(PortPoller.class);
@@ -73,14 +73,14 @@ public final class PortPoller {
       return;
     }
     polledNanos = now;
-    Set<DatapathId> led = new HashSet<>();
+    Set<DatapathId> ledSwitches = new HashSet<>();
     for (SwitchInfo sw : context.network().topology().switches().values()) {
       if (sw.connected() && context.leads(sw.id())) {
-        led.add(sw.id());
+        ledSwitches.add(sw.id());
         request(sw.id());
       }
     }
-    samples.keySet().retainAll(led);
+    samples.keySet().retainAll(ledSwitches);
   }
 
   private void request(DatapathId dpid) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /**
  * The port counters of a switch at one moment.
  *
- * @param counters by port number, in unsigned order
+ * @param counters the counters by port number, in unsigned order
  * @param nanos the moment, on a monotonic clock
  */
 public record PortSample(SortedMap<Integer, PortCounters> counters, long nanos) {

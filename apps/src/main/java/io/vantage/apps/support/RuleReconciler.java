@@ -25,8 +25,8 @@ import java.util.function.Predicate;
  * <p>Shortly after each relevant event, the reconciler computes the desired rules again. Every five
  * seconds it also compares them with the replicated state, which retries anything that has failed.
  *
- * <p>Each switch gets one change at a time, and must confirm it before it gets the next, because
- * the safe order of {@link RuleChanges} holds only within one change. Runs on the app's thread.
+ * <p>A switch gets its next change only after it has confirmed the previous change, because the
+ * safe order of {@link RuleChanges} holds only within one change. Runs on the app's thread.
  */
 public final class RuleReconciler {
   private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(100);
@@ -63,10 +63,11 @@ public final class RuleReconciler {
     this.context = context;
     this.owner = owner;
     this.reconcileTask =
-        new CoalescingTask(context, DEBOUNCE_DELAY, () -> scheduleReconcile(false));
+        new CoalescingTask(
+            context, DEBOUNCE_DELAY, () -> scheduleReconcile(/* fullCheck= */ false));
     this.goal = new Goal(this::present, () -> {});
     reconcileTask.runOn(event -> isRelevant.test(event) || (awaitsConfirmation && isOurs(event)));
-    context.every(FULL_CHECK_INTERVAL, () -> scheduleReconcile(true));
+    context.every(FULL_CHECK_INTERVAL, () -> scheduleReconcile(/* fullCheck= */ true));
     context.every(LEADERSHIP_CHECK_INTERVAL, this::checkLeadership);
   }
 
@@ -77,7 +78,7 @@ public final class RuleReconciler {
         || event instanceof NetworkEvent.MeterChanged;
   }
 
-  /** Returns what the app has requested on a switch so far. */
+  /** Returns the rules, meters and groups that the app has on a switch in the replicated state. */
   public DesiredRules present(SwitchInfo sw, Topology topology) {
     return DesiredRules.present(context.network(), sw.id(), owner);
   }
@@ -100,7 +101,7 @@ public final class RuleReconciler {
    */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
     goal = new Goal(rules, reached);
-    scheduleReconcile(false);
+    scheduleReconcile(/* fullCheck= */ false);
   }
 
   /**
@@ -110,7 +111,7 @@ public final class RuleReconciler {
   private void checkLeadership() {
     boolean leads = context.leadsCluster();
     if (leads && (!wasLeader || awaitsConfirmation)) {
-      scheduleReconcile(false);
+      scheduleReconcile(/* fullCheck= */ false);
     }
     if (!leads) {
       confirmed.clear();
@@ -151,7 +152,7 @@ public final class RuleReconciler {
   /** Reconciles one switch, and returns whether it already has the desired rules. */
   private boolean reconcile(SwitchInfo sw, Topology topology, Goal current, boolean fullCheck) {
     DatapathId id = sw.id();
-    if (!confirmed.containsKey(id) && isBusy(sw, topology)) {
+    if (!confirmed.containsKey(id) && hasUnconfirmedChange(sw, topology)) {
       return false;
     }
     inFlight.remove(id);
@@ -174,7 +175,7 @@ public final class RuleReconciler {
    * Returns whether the switch's last change, which another replica may have made, is still
    * unconfirmed.
    */
-  private boolean isBusy(SwitchInfo sw, Topology topology) {
+  private boolean hasUnconfirmedChange(SwitchInfo sw, Topology topology) {
     DesiredRules present = present(sw, topology);
     Request last =
         inFlight.computeIfAbsent(

@@ -16,8 +16,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A parsed line of an app's settings. It consists of words and key-value pairs, as in {@code deny
- * src=10.0.0.1 proto=tcp}.
+ * A parsed line of an app's settings. Settings such as the access list are lists of strings, and
+ * each string is called a line. A line consists of key-value pairs and plain words. For example,
+ * {@code deny src=10.0.0.1 proto=tcp} has the word {@code deny} and two pairs.
  */
 public record SettingLine(List<String> words, Map<String, String> values) {
   public SettingLine {
@@ -29,7 +30,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    * Parses a line.
    *
    * @param keys allowed keys, each at most once
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   public static SettingLine parse(String text, Set<String> keys) {
     List<String> words = new ArrayList<>();
@@ -56,9 +57,10 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    *
    * @param setting name of the setting, for errors
    * @param max maximum number of lines
-   * @throws IllegalArgumentException naming the setting, the line and the rule that it breaks
+   * @throws IllegalArgumentException if a line is invalid. The message names the setting and quotes
+   *     the line
    */
-  public static <T> List<T> each(
+  public static <T> List<T> parseAll(
       String setting, List<String> lines, int max, Function<String, T> parser) {
     checkArgument(lines != null, "%s: must be a list of strings", setting);
     checkArgument(lines.size() <= max, "%s: at most %s lines, not %s", setting, max, lines.size());
@@ -82,7 +84,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
   /**
    * Returns the parsed value of a key, if the line has the key.
    *
-   * @throws IllegalArgumentException naming the key if the parser throws one
+   * @throws IllegalArgumentException if the parser rejects the value. The message names the key
    */
   public <T> Optional<T> value(String key, Function<String, T> parser) {
     try {
@@ -98,38 +100,38 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    * @throws IllegalArgumentException if the value is not a whole number or out of range
    */
   public Optional<Integer> number(String key, int min, int max) {
-    String rule = key + " must be a whole number from " + min + " to " + max + ", not ";
-    return value(key).map(value -> number(value, min, max, rule + value));
+    String errorMessage = key + " must be a whole number from " + min + " to " + max + ", not ";
+    return value(key).map(value -> number(value, min, max, errorMessage + value));
   }
 
   /**
    * Parses a whole number.
    *
-   * @throws IllegalArgumentException with the rule if the value is not a whole number or out of
-   *     range
+   * @throws IllegalArgumentException with the given message if the value is not a whole number or
+   *     out of range
    */
-  public static int number(String value, int min, int max, String rule) {
+  public static int number(String value, int min, int max, String errorMessage) {
     return SettingLine.<Integer>parse(
-        value, Integer::valueOf, number -> number >= min && number <= max, rule);
+        value, Integer::valueOf, number -> number >= min && number <= max, errorMessage);
   }
 
   /**
    * Parses a value.
    *
-   * @throws IllegalArgumentException with the rule if the parser throws one or the value is not
-   *     allowed
+   * @throws IllegalArgumentException with the given message if the parser rejects the value, or the
+   *     value is not allowed
    */
   public static <T> T parse(
-      String value, Function<String, T> parser, Predicate<T> isAllowed, String rule) {
+      String value, Function<String, T> parser, Predicate<T> isAllowed, String errorMessage) {
     try {
       T parsed = parser.apply(value);
       if (isAllowed.test(parsed)) {
         return parsed;
       }
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(rule, e);
+      throw new IllegalArgumentException(errorMessage, e);
     }
-    throw new IllegalArgumentException(rule);
+    throw new IllegalArgumentException(errorMessage);
   }
 
   /** Rejects a number that is out of range. */
@@ -152,7 +154,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
   }
 
   /** Checks that the line has only key-value pairs and no words, and returns it. */
-  public SettingLine noWords() {
+  public SettingLine requireOnlyKeyValuePairs() {
     if (!words.isEmpty()) {
       throw new IllegalArgumentException(
           "'" + words.get(0) + "' is not KEY=VALUE, the only form allowed here");

@@ -5,7 +5,7 @@ import io.vantage.apps.forwarding.HostPair;
 import io.vantage.apps.forwarding.Rerouting;
 import io.vantage.apps.support.PortPoller;
 import io.vantage.apps.support.PortRates;
-import io.vantage.apps.traffic.LinkLoad.Share;
+import io.vantage.apps.traffic.LinkLoad.PairLoad;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
@@ -42,14 +42,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link Traffic} app on one replica. It measures link loads, and moves pairs of hosts
- * while this replica leads the cluster.
+ * Runs the {@link Traffic} app on one replica. It measures the load of links. While this replica
+ * leads the system partition, it also reroutes the traffic between two hosts (a host pair) from a
+ * congested link to another path.
  */
 final class CongestionRelief {
   private static final Logger LOG = LoggerFactory.getLogger(Traffic.class);
 
   private static final int MIN_REPORTED_PERCENT = 10;
-  private static final int MAX_SHARES = 20;
+  private static final int MAX_PAIR_LOADS = 20;
 
   /** Number of polls after a move until the loads of all switches reflect it. */
   private static final int POLLS_AFTER_MOVE = 3;
@@ -64,7 +65,10 @@ final class CongestionRelief {
   /** The number of polls between the last decision and the next. */
   private volatile int pollsToWait = 1;
 
-  /** The byte counters of a switch's rules at one time of {@link AppContext#nanoTime}. */
+  /**
+   * The byte counters of a switch's rules at one moment. The time is from {@link
+   * AppContext#nanoTime}.
+   */
   private record Sample(Map<FlowKey, Long> bytes, long nanos) {}
 
   CongestionRelief(AppContext context) {
@@ -75,37 +79,39 @@ final class CongestionRelief {
   }
 
   void start() {
-    context.configure(TrafficSettings.DEFAULT, now -> settings = now);
+    context.configure(TrafficSettings.DEFAULT, changed -> settings = changed);
     PortPoller.start(context, () -> settings.pollSeconds(), this::measure);
-    context.every(Duration.ofSeconds(1), this::relieve);
+    context.every(Duration.ofSeconds(1), this::moveOnePairIfDue);
   }
 
   private void measure(DatapathId dpid, Map<Port, Optional<PortRates>> rates) {
     if (rates.values().stream().allMatch(Optional::isEmpty)) {
-      samples.remove(
-          dpid); // This replica may have just become leader, so an earlier sample is outdated.
-      return; // the load that the previous leader reported stays valid
+      // This replica may have just become the switch's master, so an earlier sample is outdated.
+      // The load that the previous master reported stays valid.
+      samples.remove(dpid);
+      return;
     }
-    Map<Integer, Long> sent = new TreeMap<>();
+    Map<Integer, Long> sentKbpsByPort = new TreeMap<>();
     boolean congested = false;
     for (Map.Entry<Port, Optional<PortRates>> each : rates.entrySet()) {
       Port port = each.getKey();
       long kbps = each.getValue().map(rate -> (long) rate.sentBitsPerSecond() / 1000).orElse(0L);
       double percent = settings.percent(kbps, port.speedKbps());
       if (percent >= MIN_REPORTED_PERCENT && !context.paths().isEdge(port.connectPoint())) {
-        sent.put(port.number(), kbps);
+        sentKbpsByPort.put(port.number(), kbps);
         congested |= percent >= settings.congestedPercent();
       }
     }
     if (congested) {
-      context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sent, rules));
+      context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sentKbpsByPort, rules));
     } else {
       samples.remove(dpid);
-      publish(dpid, new LinkLoad(sent, List.of()));
+      publish(dpid, new LinkLoad(sentKbpsByPort, List.of()));
     }
   }
 
-  private void measureRules(DatapathId dpid, Map<Integer, Long> sent, List<FlowCounters> counters) {
+  private void measureRules(
+      DatapathId dpid, Map<Integer, Long> sentKbpsByPort, List<FlowCounters> counters) {
     Map<FlowKey, Long> bytes = new HashMap<>();
     counters.forEach(each -> bytes.put(each.rule().key(), each.bytes()));
     Sample now = new Sample(bytes, context.nanoTime());
@@ -113,7 +119,7 @@ final class CongestionRelief {
     if (before == null) {
       return; // rates need two samples, so a brief congestion is ignored
     }
-    List<Share> shares = new ArrayList<>();
+    List<PairLoad> pairLoads = new ArrayList<>();
     long millis = Math.max(1, (now.nanos() - before.nanos()) / 1_000_000);
     for (FlowCounters ruleCounters : counters) {
       FlowKey key = ruleCounters.rule().key();
@@ -124,17 +130,17 @@ final class CongestionRelief {
           .flow(key)
           .map(FlowEntry::rule)
           .filter(rule -> kbps > 0 && Set.of(Traffic.NAME, Forwarding.NAME).contains(rule.owner()))
-          .flatMap(rule -> share(rule, kbps))
-          .filter(share -> sent.containsKey(share.port()))
-          .ifPresent(shares::add);
+          .flatMap(rule -> pairLoad(rule, kbps))
+          .filter(pairLoad -> sentKbpsByPort.containsKey(pairLoad.port()))
+          .ifPresent(pairLoads::add);
     }
-    shares.sort(Comparator.comparingLong(Share::kbps).reversed());
-    publish(dpid, new LinkLoad(sent, shares.stream().limit(MAX_SHARES).toList()));
+    pairLoads.sort(Comparator.comparingLong(PairLoad::kbps).reversed());
+    publish(dpid, new LinkLoad(sentKbpsByPort, pairLoads.stream().limit(MAX_PAIR_LOADS).toList()));
   }
 
-  private static Optional<Share> share(FlowRule rule, long kbps) {
+  private static Optional<PairLoad> pairLoad(FlowRule rule, long kbps) {
     return HostPair.of(rule)
-        .flatMap(pair -> HostPair.output(rule).map(out -> new Share(out.port(), pair, kbps)));
+        .flatMap(pair -> HostPair.output(rule).map(out -> new PairLoad(out.port(), pair, kbps)));
   }
 
   private void publish(DatapathId dpid, LinkLoad load) {
@@ -143,7 +149,7 @@ final class CongestionRelief {
     }
   }
 
-  private void relieve() {
+  private void moveOnePairIfDue() {
     long now = context.nanoTime();
     if (now - lastDecisionNanos
         < TimeUnit.SECONDS.toNanos((long) pollsToWait * settings.pollSeconds())) {
@@ -152,8 +158,8 @@ final class CongestionRelief {
     lastDecisionNanos = now;
     pollsToWait = 1;
     if (context.leadsCluster()) {
-      Selection selection = new Selection(context.network().topology());
-      selection.next().ifPresent(move -> apply(move, selection.percent(move.congested(), 0)));
+      MoveSelector selector = new MoveSelector(context.network().topology());
+      selector.next().ifPresent(move -> apply(move, selector.percent(move.congested(), 0)));
     }
   }
 
@@ -174,25 +180,26 @@ final class CongestionRelief {
   private record Move(HostPair pair, long kbps, ConnectPoint congested, Path path) {}
 
   /**
-   * Selects the next pair of hosts to move. It takes the most congested link, and on it the
-   * heaviest pair that has a better path. A path is better if all its links, with the pair's
-   * traffic added, are clearly less loaded than the congested link is now. So the next move never
-   * undoes this one, and a pair that fills a link by itself stays.
+   * Selects the next pair of hosts to move. It takes the most congested link. Of the pairs on that
+   * link that have a better path, it takes the one that sends the most. A path is better if all its
+   * links, with the pair's traffic added, are clearly less loaded than the congested link is now.
+   * So the next move never undoes this one, and a pair that fills a link by itself stays.
    *
-   * <p>A path must enter an unmanaged switch only where it {@linkplain
-   * io.vantage.path.Paths#mayEnter may}, because {@link Rerouting} would otherwise undo the move.
+   * <p>A path may enter an unmanaged switch only at the port that is {@linkplain
+   * io.vantage.path.Paths#mayEnter nearest to the sender}, because {@link Rerouting} would
+   * otherwise undo the move.
    */
-  private final class Selection {
+  private final class MoveSelector {
     private final Topology topology;
-    private final Map<DatapathId, LinkLoad> known = new TreeMap<>();
+    private final Map<DatapathId, LinkLoad> loadBySwitch = new TreeMap<>();
 
     /** Reads the loads of the connected switches, and deletes those of all others. */
-    Selection(Topology topology) {
+    MoveSelector(Topology topology) {
       this.topology = topology;
       for (Map.Entry<String, LinkLoad> each : loads.all().entrySet()) {
         DatapathId dpid = DatapathId.parse(each.getKey());
         if (topology.connected().contains(dpid)) {
-          known.put(dpid, each.getValue());
+          loadBySwitch.put(dpid, each.getValue());
         } else {
           loads.remove(each.getKey());
         }
@@ -200,7 +207,7 @@ final class CongestionRelief {
     }
 
     Optional<Move> next() {
-      return known.entrySet().stream()
+      return loadBySwitch.entrySet().stream()
           .flatMap(
               each ->
                   each.getValue().ports().keySet().stream()
@@ -209,35 +216,39 @@ final class CongestionRelief {
           .sorted(Comparator.comparingDouble(port -> -percent(port, 0)))
           .flatMap(
               port ->
-                  known.get(port.dpid()).shares().stream()
-                      .filter(share -> share.port() == port.port())
-                      .flatMap(share -> move(share, port).stream()))
+                  loadBySwitch.get(port.dpid()).pairLoads().stream()
+                      .filter(pairLoad -> pairLoad.port() == port.port())
+                      .flatMap(pairLoad -> move(pairLoad, port).stream()))
           .findFirst();
     }
 
-    private Optional<Move> move(Share share, ConnectPoint congested) {
-      HostPair pair = share.pair();
+    private Optional<Move> move(PairLoad pairLoad, ConnectPoint congested) {
+      HostPair pair = pairLoad.pair();
       double maxPercent = percent(congested, 0) - settings.gainPercent();
-      Set<ConnectPoint> present =
-          outputs(pair); // the load of these ports already includes the pair
+      // The measured load of these ports already includes the pair's traffic.
+      Set<ConnectPoint> currentOutputs = outputs(pair);
       Optional<ConnectPoint> from = topology.host(pair.src(), pair.vlan()).map(Host::location);
       Optional<ConnectPoint> to = topology.host(pair.dst(), pair.vlan()).map(Host::location);
       Predicate<Link> hasCapacity =
           link ->
-              percent(link.from(), present.contains(link.from()) ? 0 : share.kbps()) <= maxPercent
+              percent(link.from(), currentOutputs.contains(link.from()) ? 0 : pairLoad.kbps())
+                      <= maxPercent
                   && from.filter(it -> context.paths().mayEnter(it, link.from())).isPresent();
       ConstrainedPaths paths = new ConstrainedPaths(topology, Reservations.NONE, hasCapacity);
       try {
         return from.flatMap(a -> to.map(b -> paths.shortest(a, b, Constraints.NONE)))
-            .map(path -> new Move(pair, share.kbps(), congested, path));
+            .map(path -> new Move(pair, pairLoad.kbps(), congested, path));
       } catch (NoPathException e) {
         return Optional.empty();
       }
     }
 
-    /** Returns the utilisation of a link with additional traffic, by the port where it starts. */
+    /**
+     * Returns the utilisation that the link from a port would have with {@code moreKbps} of
+     * additional traffic.
+     */
     double percent(ConnectPoint start, long moreKbps) {
-      LinkLoad load = known.getOrDefault(start.dpid(), LinkLoad.NONE);
+      LinkLoad load = loadBySwitch.getOrDefault(start.dpid(), LinkLoad.NONE);
       long speed = Optional.ofNullable(topology.ports().get(start)).map(Port::speedKbps).orElse(0L);
       return settings.percent(load.ports().getOrDefault(start.port(), 0L) + moreKbps, speed);
     }

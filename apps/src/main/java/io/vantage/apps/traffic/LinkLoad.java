@@ -13,33 +13,33 @@ import java.util.stream.Stream;
  * The traffic that a switch sends over its links.
  *
  * @param ports kbit/s by port, for ports with significant load
- * @param shares contributions of pairs of hosts at congested ports, heaviest first
+ * @param pairLoads the traffic of each host pair at the congested ports, highest rate first
  */
-record LinkLoad(Map<Integer, Long> ports, List<Share> shares) {
+record LinkLoad(Map<Integer, Long> ports, List<PairLoad> pairLoads) {
   /** The load of a switch without significant traffic. */
   static final LinkLoad NONE = new LinkLoad(Map.of(), List.of());
 
   /** The traffic that one pair of hosts sends out of a port. */
-  record Share(int port, HostPair pair, long kbps) {}
+  record PairLoad(int port, HostPair pair, long kbps) {}
 
   /** Returns a text such as {@code 2=950000 2/00:00:00:00:00:01/00:00:00:00:00:02/0=480000}. */
   String text() {
     return Stream.concat(
             ports.entrySet().stream().map(port -> port.getKey() + "=" + port.getValue()),
-            shares.stream().map(LinkLoad::text))
+            pairLoads.stream().map(LinkLoad::text))
         .collect(Collectors.joining(" "));
   }
 
-  private static String text(Share share) {
-    HostPair pair = share.pair();
+  private static String text(PairLoad pairLoad) {
+    HostPair pair = pairLoad.pair();
     return "%d/%s/%s/%d=%d"
-        .formatted(share.port(), pair.src(), pair.dst(), pair.vlan(), share.kbps());
+        .formatted(pairLoad.port(), pair.src(), pair.dst(), pair.vlan(), pairLoad.kbps());
   }
 
   /** Parses the output of {@link #text}. */
   static LinkLoad parse(String text) {
     Map<Integer, Long> ports = new TreeMap<>();
-    List<Share> shares = new ArrayList<>();
+    List<PairLoad> pairLoads = new ArrayList<>();
     for (String word : text.isEmpty() ? new String[0] : text.split(" ")) {
       String[] parts = word.split("[/=]");
       int port = Integer.parseInt(parts[0]);
@@ -49,9 +49,9 @@ record LinkLoad(Map<Integer, Long> ports, List<Share> shares) {
       } else {
         MacAddress src = MacAddress.parse(parts[1]);
         MacAddress dst = MacAddress.parse(parts[2]);
-        shares.add(new Share(port, new HostPair(src, dst, Integer.parseInt(parts[3])), kbps));
+        pairLoads.add(new PairLoad(port, new HostPair(src, dst, Integer.parseInt(parts[3])), kbps));
       }
     }
-    return new LinkLoad(ports, shares);
+    return new LinkLoad(ports, pairLoads);
   }
 }

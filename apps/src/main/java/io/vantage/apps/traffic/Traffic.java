@@ -6,9 +6,9 @@ import io.vantage.northbound.AppContext;
 import java.util.Optional;
 
 /**
- * Moves pairs of hosts from congested links to paths with spare capacity. Every replica measures
- * the switches that it leads, and commits significant loads. The leader of the cluster then decides
- * on one move at a time.
+ * Relieves congested links, by moving the traffic between two hosts to a path with spare capacity.
+ * Every replica measures the switches that it leads, and commits significant loads. The leader of
+ * the system partition then decides on one move at a time.
  *
  * <p>A move only installs rules. They take precedence over those of the forwarding app, are
  * repaired in the same way, and expire when the pair is idle.

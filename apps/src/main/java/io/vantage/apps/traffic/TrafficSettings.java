@@ -3,12 +3,12 @@ package io.vantage.apps.traffic;
 import io.vantage.apps.support.SettingLine;
 
 /**
- * The settings that decide when a pair of hosts is moved.
+ * The settings that decide when the traffic between two hosts is moved to another path.
  *
  * @param pollSeconds the interval between requests to a switch
  * @param congestedPercent the utilisation from which a link counts as congested
- * @param gainPercent by how many percentage points each link of the new path, including the pair's
- *     traffic, must be less loaded than the congested link
+ * @param gainPercent the minimum improvement for a move, in percentage points. Each link of the new
+ *     path, with the moved traffic added, must be this much less loaded than the congested link
  * @param linkMbps the capacity of each link in each direction, or 0 to use the speed of its port
  */
 public record TrafficSettings(

@@ -1,2 +1,4 @@
-/** Moves pairs of hosts from congested links to paths with spare capacity. */
+/**
+ * Relieves congested links, by moving the traffic between two hosts to a path with spare capacity.
+ */
 package io.vantage.apps.traffic;

@@ -18,7 +18,7 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
   /**
    * Parses {@code FROM to TO [PROTOCOL[/PORT]]: allowed|denied}.
    *
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   public static Expectation parse(String text) {
     Matcher line = LINE.matcher(text.strip());
@@ -37,8 +37,9 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
 
   /**
    * Traces the traffic. Returns the first trace with an unexpected outcome, or the first trace if
-   * all are as expected. A denial is also tested with link-local addresses. An allow is not,
-   * because hosts that have other addresses do not need them.
+   * all are as expected. Traffic that should be denied is also tested with link-local addresses.
+   * Traffic that should be allowed is not, because hosts with other addresses do not depend on
+   * their link-local ones.
    */
   public Trace test(PacketTracer tracer) {
     return Trace.firstUnlike(outcome, traffic.follow(tracer, outcome == Outcome.DENIED));

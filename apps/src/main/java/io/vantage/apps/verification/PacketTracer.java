@@ -55,7 +55,10 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 public final class PacketTracer {
-  /** Maximum number of hops. It ends a loop that changes the frame each time. */
+  /**
+   * Maximum number of hops. It ends the trace of a loop in which the frame changes on each round,
+   * so that no repetition is detected.
+   */
   private static final int MAX_HOPS = 1000;
 
   private static final int MAX_TRACES = 512;
@@ -63,16 +66,18 @@ public final class PacketTracer {
   final Topology topology;
   private final NetworkView view;
   private final Paths paths;
-  private final boolean forwards;
+  private final boolean hasForwardingApp;
   private final BiFunction<DatapathId, Egress, Stream<FlowRule>> rules;
   private final Map<DatapathId, RuleTables> switches = new HashMap<>();
 
   private PacketTracer(
-      NetworkView view, boolean forwards, BiFunction<DatapathId, Egress, Stream<FlowRule>> rules) {
+      NetworkView view,
+      boolean hasForwardingApp,
+      BiFunction<DatapathId, Egress, Stream<FlowRule>> rules) {
     this.view = view;
     this.topology = view.topology();
     this.paths = new Paths(() -> topology);
-    this.forwards = forwards;
+    this.hasForwardingApp = hasForwardingApp;
     this.rules = rules;
   }
 
@@ -83,23 +88,23 @@ public final class PacketTracer {
   public static PacketTracer ofPolicies(NetworkView view) {
     return new PacketTracer(
         view,
-        true,
+        /* hasForwardingApp= */ true,
         (dpid, egress) -> desired(view, dpid, egress).filter(rule -> !rule.hasTimeout()));
   }
 
   /**
    * Returns a tracer for all desired rules.
    *
-   * @param forwards whether an app forwards what reaches the controller
+   * @param hasForwardingApp whether an app forwards the packets that reach the controller
    */
-  public static PacketTracer ofDesiredRules(NetworkView view, boolean forwards) {
-    return new PacketTracer(view, forwards, (dpid, egress) -> desired(view, dpid, egress));
+  public static PacketTracer ofDesiredRules(NetworkView view, boolean hasForwardingApp) {
+    return new PacketTracer(view, hasForwardingApp, (dpid, egress) -> desired(view, dpid, egress));
   }
 
   /** Returns a tracer for the rules that were read from the switches, with the desired groups. */
   public static PacketTracer ofSwitches(
-      NetworkView view, boolean forwards, Function<DatapathId, Stream<FlowRule>> found) {
-    return new PacketTracer(view, forwards, (dpid, egress) -> found.apply(dpid));
+      NetworkView view, boolean hasForwardingApp, Function<DatapathId, Stream<FlowRule>> found) {
+    return new PacketTracer(view, hasForwardingApp, (dpid, egress) -> found.apply(dpid));
   }
 
   private static Stream<FlowRule> desired(NetworkView view, DatapathId dpid, Egress egress) {
@@ -114,9 +119,10 @@ public final class PacketTracer {
   }
 
   /**
-   * Follows an untagged frame from a host, once for each combination of choices in select groups.
+   * Follows an untagged frame from a host, once for each combination of buckets that the select
+   * groups on its way can choose.
    *
-   * @param sender the entries of the host, of which some may be out of date
+   * @param sender the host's entries in the topology, one per VLAN. Some may be out of date
    */
   List<Trace> send(List<Host> sender, byte[] untagged) {
     Host latest = Collections.max(sender, Comparator.comparingLong(Host::sinceMillis));
@@ -124,7 +130,9 @@ public final class PacketTracer {
       return List.of(Trace.unknown("the sender's port " + latest.location() + " is down"));
     }
     byte[] frame =
-        sender.stream().anyMatch(host -> host.vlan() == 0) ? untagged : asSent(latest, untagged);
+        sender.stream().anyMatch(host -> host.vlan() == 0)
+            ? untagged
+            : frameAsSentBy(latest, untagged);
     List<Trace> traces = new ArrayList<>();
     Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
     while (!untried.isEmpty() && traces.size() < MAX_TRACES) {
@@ -135,8 +143,11 @@ public final class PacketTracer {
     return traces;
   }
 
-  /** Returns the frame with the host's tag, unless it is the switch that tags its frames. */
-  private byte[] asSent(Host host, byte[] untagged) {
+  /**
+   * Returns the frame as the host sends it. It has the host's VLAN tag, unless the host sends
+   * untagged frames and its switch adds the tag.
+   */
+  private byte[] frameAsSentBy(Host host, byte[] untagged) {
     int port = host.location().port();
     PacketFields packet = new PacketFields(port, 0, untagged);
     byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan()));
@@ -208,7 +219,8 @@ public final class PacketTracer {
         pending.remove().run();
       }
       String end = arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals);
-      String tieNote = steps.stream().flatMap(step -> step.tie().stream()).findFirst().orElse("");
+      String tieNote =
+          steps.stream().flatMap(step -> step.priorityTieNote().stream()).findFirst().orElse("");
       return new Trace(
           arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + tieNote, List.copyOf(hops), steps);
     }
@@ -280,10 +292,10 @@ public final class PacketTracer {
       FlowRule rule = matched.get();
       tables.step(in, rule, packet).ifPresent(traversal.steps::add);
       if (rule.gotoTable().isEmpty()) {
-        traversal.end(Outcome.DENIED, tables.whyDropped(rule));
-        sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.asWritten(rule));
+        traversal.end(Outcome.DENIED, tables.dropReason(rule));
+        sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.originalRule(rule));
       }
-      boolean isMirror = tables.asWritten(rule).owner().equals(Egress.MIRROR);
+      boolean isMirror = tables.originalRule(rule).owner().equals(Egress.MIRROR);
       return Optional.of(isMirror ? rule.toBuilder().actions().build() : rule);
     }
 
@@ -302,10 +314,10 @@ public final class PacketTracer {
                 + Integer.toUnsignedString(number)
                 + ", which is not, or no longer, desired");
       }
-      return group.stream().flatMap(known -> chosen(tables.egress.apply(known))).toList();
+      return group.stream().flatMap(known -> chosenBuckets(tables.egress.apply(known))).toList();
     }
 
-    private Stream<Group.Bucket> chosen(Group group) {
+    private Stream<Group.Bucket> chosenBuckets(Group group) {
       IntPredicate isLive = port -> topology.isUp(new ConnectPoint(id, port));
       if (group.type() != Group.Type.SELECT) {
         return group.bucketsFor(0, isLive).stream();
@@ -364,7 +376,7 @@ public final class PacketTracer {
             "no policy drops it, but no host or service is known to have that address");
       } else if (paths.portsOnSameLan(receiver.get().location()).contains(in)) {
         traversal.arrivals.add("the same port, without passing the switch");
-      } else if (!forwards) {
+      } else if (!hasForwardingApp) {
         traversal.end(
             Outcome.UNKNOWN, "it reaches the controller, where no app forwards; start forwarding");
       } else {

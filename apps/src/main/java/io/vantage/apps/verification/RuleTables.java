@@ -63,15 +63,18 @@ final class RuleTables {
         .filter(rule -> packet.meets(rule.match()));
   }
 
-  /** Returns a rule as its owner wrote it, if it is a desired one. */
-  FlowRule asWritten(FlowRule rule) {
+  /**
+   * Returns a rule as its app requested it, before the controller adapted it to the switch. If no
+   * app has requested the rule, it is returned without an owner.
+   */
+  FlowRule originalRule(FlowRule rule) {
     return view.flow(rule.key())
         .map(FlowEntry::rule)
-        .filter(desired -> doesTheSame(egress.apply(desired), rule))
+        .filter(desired -> hasSameInstructions(egress.apply(desired), rule))
         .orElseGet(rule::withoutOwner);
   }
 
-  private static boolean doesTheSame(FlowRule one, FlowRule other) {
+  private static boolean hasSameInstructions(FlowRule one, FlowRule other) {
     return one.actions().equals(other.actions())
         && one.gotoTable().equals(other.gotoTable())
         && one.meter().equals(other.meter());
@@ -82,7 +85,7 @@ final class RuleTables {
    * that only passes the packet to the next table.
    */
   Optional<Step> step(ConnectPoint at, FlowRule matched, PacketFields packet) {
-    FlowRule rule = asWritten(matched);
+    FlowRule rule = originalRule(matched);
     List<FlowEntry> rejectedEarlier =
         refused.stream()
             .filter(
@@ -100,8 +103,8 @@ final class RuleTables {
     }
     List<FlowRule> shadowed =
         matching(matched.table(), packet)
-            .filter(other -> !isLeaving && !doesTheSame(other, matched))
-            .map(this::asWritten)
+            .filter(other -> !isLeaving && !hasSameInstructions(other, matched))
+            .map(this::originalRule)
             .filter(other -> !isInfrastructure(other))
             .limit(MAX_SHADOWED)
             .toList();
@@ -112,7 +115,10 @@ final class RuleTables {
     return rule.owner().equals(CORE) || rule.owner().equals(Segments.NAME);
   }
 
-  /** Returns whether a packet is for the address of a service, whatever its port. */
+  /**
+   * Returns whether a packet is for a virtual address of the load balancer, whatever its TCP or UDP
+   * port.
+   */
   boolean isForService(PacketFields packet) {
     return tables.getOrDefault(Stage.SERVICES.ordinal(), List.of()).stream()
         .flatMap(rule -> rule.match().get(Field.IP_DST).stream())
@@ -120,8 +126,8 @@ final class RuleTables {
   }
 
   /** Explains why a packet goes no further than this rule. */
-  String whyDropped(FlowRule matched) {
-    FlowRule rule = asWritten(matched);
+  String dropReason(FlowRule matched) {
+    FlowRule rule = originalRule(matched);
     if (rule.table() == Stage.SERVICES.ordinal()
         && rule.actions().stream().anyMatch(Action.ToGroup.class::isInstance)) {
       return "no backend of the service answers its checks";

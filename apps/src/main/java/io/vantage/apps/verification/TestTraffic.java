@@ -23,7 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Describes the packets to trace, from one host to another host or to a service.
+ * Describes the packets to trace, from one host to another host or to a service of the load
+ * balancer.
  *
  * @param from the sender. If it is a host, all its addresses are tested
  * @param protocol the IP protocol. ICMP also stands for ICMPv6
@@ -31,15 +32,15 @@ import java.util.Set;
  */
 public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort) {
   private static final int SOURCE_PORT = 49_152;
-  private static final int PAYLOAD = 20;
-  private static final int ECHO = 8;
-  private static final int ECHO_V6 = 128;
+  private static final int PAYLOAD_BYTES = 20;
+  private static final int ICMP_ECHO_REQUEST = 8;
+  private static final int ICMPV6_ECHO_REQUEST = 128;
 
   /**
    * Parses two hosts and a kind of traffic.
    *
    * @param kind {@code tcp/80} or {@code tcp,80}, the same for UDP, {@code ping} or {@code ip/47}
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   public static TestTraffic parse(String from, String to, String kind) {
     String[] parts = kind.split("[/,]", 2);
@@ -62,8 +63,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
   }
 
   private static Endpoint host(String text) {
-    String rule = "'" + text + "' is not a host; write h1, or an IP or MAC address of one";
-    Endpoint host = SettingLine.parse(text, Endpoint::parse, Endpoint::isHost, rule);
+    String errorMessage = "'" + text + "' is not a host; write h1, or an IP or MAC address of one";
+    Endpoint host = SettingLine.parse(text, Endpoint::parse, Endpoint::isHost, errorMessage);
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }
 
@@ -74,7 +75,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
   }
 
   /**
-   * Follows a packet for each pair of addresses, and each backend of a service.
+   * Traces one packet for each pair of source and destination address. For a service, it traces one
+   * packet to each backend.
    *
    * @param linkLocal whether to use link-local addresses even if the hosts have others
    * @return at least one trace
@@ -84,14 +86,15 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     List<Host> receivers = hosts(to, tracer.topology);
     boolean mayBeService = to.prefix().isPresent() && receivers.isEmpty();
     Optional<Trace> unknown =
-        unknown(from, senders).or(() -> unknown(to, receivers).filter(any -> !mayBeService));
+        traceIfUnknown(from, senders)
+            .or(() -> traceIfUnknown(to, receivers).filter(any -> !mayBeService));
     if (unknown.isPresent()) {
       return List.of(unknown.get());
     }
     MacAddress mac = mayBeService ? MacAddress.ZERO : receivers.get(0).mac();
     List<Trace> traces = new ArrayList<>();
     for (List<InetAddress> addresses :
-        pairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
+        addressPairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
       String prefix = IpPrefix.of(addresses.get(0)) + " to " + IpPrefix.of(addresses.get(1)) + ": ";
       tracer
           .send(senders, frame(senders.get(0).mac(), mac, addresses.get(0), addresses.get(1)))
@@ -113,7 +116,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
         .orElseGet(() -> endpoint.hosts(topology));
   }
 
-  private static Optional<Trace> unknown(Endpoint endpoint, List<Host> hosts) {
+  private static Optional<Trace> traceIfUnknown(Endpoint endpoint, List<Host> hosts) {
     long macs = hosts.stream().map(Host::mac).distinct().count();
     String reason =
         macs == 0
@@ -141,8 +144,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     return List.copyOf(all);
   }
 
-  private List<List<InetAddress>> pairs(
-      List<InetAddress> sources, List<InetAddress> targets, boolean all) {
+  private List<List<InetAddress>> addressPairs(
+      List<InetAddress> sources, List<InetAddress> targets, boolean linkLocal) {
     List<List<InetAddress>> pairs = new ArrayList<>();
     for (InetAddress target : targets) {
       boolean v4 = target instanceof Inet4Address;
@@ -157,7 +160,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
         pairs.stream()
             .filter(addresses -> addresses.stream().noneMatch(InetAddress::isLinkLocalAddress))
             .toList();
-    return all || routable.isEmpty() ? pairs : routable;
+    return linkLocal || routable.isEmpty() ? pairs : routable;
   }
 
   /** Returns a frame of this traffic with these addresses. */
@@ -166,9 +169,10 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     boolean v4 = target instanceof Inet4Address;
     boolean isPing = protocol == MatchField.ICMP.number() || protocol == MatchField.ICMPV6.number();
     ByteBuffer packet =
-        Frames.ip(isPing && !v4 ? MatchField.ICMPV6.number() : protocol, source, target, PAYLOAD);
+        Frames.ip(
+            isPing && !v4 ? MatchField.ICMPV6.number() : protocol, source, target, PAYLOAD_BYTES);
     if (isPing) {
-      packet.put((byte) (v4 ? ECHO : ECHO_V6));
+      packet.put((byte) (v4 ? ICMP_ECHO_REQUEST : ICMPV6_ECHO_REQUEST));
     } else {
       packet.putShort((short) srcPort).putShort((short) dstPort);
     }

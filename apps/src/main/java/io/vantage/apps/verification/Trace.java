@@ -27,8 +27,8 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
    * A rule that the packet matches.
    *
    * @param at the port at which the packet has entered the switch
-   * @param rule the rule as its owner wrote it. It has no owner if it is not among the desired
-   *     rules
+   * @param rule the rule as its app requested it. It has no owner if it was found on the switch but
+   *     no app has requested it
    * @param shadowed rules of the same or a lower priority that also match, and would do something
    *     else
    * @param refused rules that would have matched first if the switch had not rejected them
@@ -39,7 +39,7 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
      * Returns a note for the user if a rule of the same priority also matches, because the switch
      * may then choose either (OpenFlow 1.3, section 5.3).
      */
-    Optional<String> tie() {
+    Optional<String> priorityTieNote() {
       return shadowed.stream()
           .filter(other -> other.priority() == rule.priority())
           .findFirst()
@@ -55,8 +55,8 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
   }
 
   /**
-   * Returns the first trace whose outcome is not the expected one, or the first trace if there is
-   * none.
+   * Returns the first trace whose outcome is not the expected one, or the first trace if all are as
+   * expected.
    */
   public static Trace firstUnlike(Outcome expected, List<Trace> traces) {
     return traces.stream()

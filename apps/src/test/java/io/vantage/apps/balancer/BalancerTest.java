@@ -329,10 +329,10 @@ class BalancerTest {
         "dst=10.0.0.100                           | to is missing",
         "dst=10.0.0.100 to=10.0.0.1*0             | a weight must be from 1 to 64, not '0'",
         "dst=10.0.0.100 to=10.0.0.1*40,10.0.0.2*40 | the weights must add up to at most 64",
-        "dst=10.0.0.100 to=10.0.0.1,10.0.0.1*2    | to names a host twice",
-        "dst=10.0.0.100 to=::1                    | to must have IPv4 addresses, not ::1",
+        "dst=10.0.0.100 to=10.0.0.1,10.0.0.1*2    | : 'to=' lists a host twice",
+        "dst=10.0.0.100 to=::1                    | : 'to=' must list IPv4 addresses, not ::1",
         "dst=10.0.0.100 dport=80 to=10.0.0.1      | dport need proto=tcp or proto=udp",
-        "dst=10.0.0.100 to=10.0.0.100             | to must not contain a virtual address"
+        "dst=10.0.0.100 to=10.0.0.100             | : 'to=' must not contain a virtual address"
       })
   void shouldRefuseSettingsThatItCannotRead(String line, String reason) {
     assertThatThrownBy(() -> new Balancer.Settings(List.of(line), 1000, 3))

@@ -154,7 +154,7 @@ class MirrorTest {
         "port=1 to=3               | mirrors[0] 'port=1 to=3': switch is missing",
         "switch=1 port=1           | to is missing",
         "switch=1 to=3             | must have port or at least one of dport, dst, host",
-        "switch=1 port=3 to=3      | port and to must differ",
+        "switch=1 port=3 to=3      | : 'port=' and 'to=' must differ",
         "switch=one port=1 to=3    | 'one' is not a datapath id",
         "switch=1 port=0 to=3      | port must be a whole number from 1 to 65535, not 0",
         "copy switch=1 port=1 to=3 | 'copy' is not KEY=VALUE"

@@ -150,11 +150,12 @@ class TrafficSelectorTest {
     Function<String, TrafficSelector> reader = TrafficSelectorTest::traffic;
 
     assertThatThrownBy(
-            () -> SettingLine.each("rules", List.of("src=10.0.0.1", "dport=1"), 5, reader))
+            () -> SettingLine.parseAll("rules", List.of("src=10.0.0.1", "dport=1"), 5, reader))
         .hasMessageStartingWith("rules[1] 'dport=1': sport and dport need");
-    assertThatThrownBy(() -> SettingLine.each("rules", List.of("", "", ""), 2, reader))
+    assertThatThrownBy(() -> SettingLine.parseAll("rules", List.of("", "", ""), 2, reader))
         .hasMessage("rules: at most 2 lines, not 3");
-    assertThatThrownBy(() -> SettingLine.each("rules", Arrays.asList("src=::1", null), 2, reader))
+    assertThatThrownBy(
+            () -> SettingLine.parseAll("rules", Arrays.asList("src=::1", null), 2, reader))
         .hasMessage("rules[1]: must be a string");
   }
 }

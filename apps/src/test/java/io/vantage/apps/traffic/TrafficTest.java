@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.forwarding.HostPair;
-import io.vantage.apps.traffic.LinkLoad.Share;
+import io.vantage.apps.traffic.LinkLoad.PairLoad;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.Fabric;
@@ -175,7 +175,7 @@ class TrafficTest {
             .states("traffic", StateKey.ofMap("loads"))
             .get(at(1, 1).dpid().toString())
             .value();
-    return LinkLoad.parse(text).shares().get(0).pair().src();
+    return LinkLoad.parse(text).pairLoads().get(0).pair().src();
   }
 
   @Test
@@ -209,7 +209,7 @@ class TrafficTest {
   void shouldReadTheLoadThatItWrites() {
     HostPair pair = new HostPair(new MacAddress(1), new MacAddress(2), 7);
     LinkLoad load =
-        new LinkLoad(Map.of(2, 950_000L, 3, 80_000L), List.of(new Share(2, pair, 480_000)));
+        new LinkLoad(Map.of(2, 950_000L, 3, 80_000L), List.of(new PairLoad(2, pair, 480_000)));
 
     assertThat(LinkLoad.parse(load.text())).isEqualTo(load);
     assertThat(LinkLoad.parse(LinkLoad.NONE.text())).isEqualTo(LinkLoad.NONE);

@@ -10,31 +10,31 @@ final class Failures {
   private static final Logger LOG = LoggerFactory.getLogger("io.vantage.seer");
 
   private final LongAdder count = new LongAdder();
-  private volatile String newest = "";
+  private volatile String latestFailure = "";
   private final RateLimiter logs = RateLimiter.create(0.1); // per second
 
   /** Wraps a task so that it never throws. */
-  Runnable guarded(String what, Runnable task) {
+  Runnable guarded(String activity, Runnable task) {
     return () -> {
       try {
         task.run();
       } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
-        caught(what, e);
+        caught(activity, e);
       }
     };
   }
 
-  void caught(String what, Throwable failure) {
+  void caught(String activity, Throwable failure) {
     count.increment();
-    newest = what + ": " + failure;
+    latestFailure = activity + ": " + failure;
     if (logs.tryAcquire()) {
-      LOG.warn("SEER: {} failed ({} failures so far)", what, count.sum(), failure);
+      LOG.warn("SEER: {} failed ({} failures so far)", activity, count.sum(), failure);
     }
   }
 
   /** Returns the latest failure, or an empty string if there is none. */
-  String newest() {
-    return newest;
+  String latestFailure() {
+    return latestFailure;
   }
 
   long count() {

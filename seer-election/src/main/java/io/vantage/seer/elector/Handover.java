@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prepares the other replicas to take over as elector or leader. Every few seconds, the elector
- * sends each replica its track record, and the preferred successors of every leader. The last
- * update may be lost.
+ * Prepares the other replicas to take over as the leader of a partition, or as the elector (the
+ * replica that chooses the leaders). Every few seconds, the elector sends each replica its {@link
+ * TrackRecord}, and a ranking of the preferred successors of every leader. The last update may be
+ * lost.
  *
- * <p>A leader receives the ranking for the case that it keeps running, as when it is drained. The
- * other replicas receive the ranking for the case that the leader has died.
+ * <p>The ranking that a leader receives assumes that the leader keeps running, as it does when it
+ * is drained for maintenance. The ranking that the other replicas receive assumes that the leader
+ * has crashed.
  */
 final class Handover {
   static final String SUBJECT = "seer/record";
@@ -41,7 +43,7 @@ final class Handover {
    * The state sent by an elector.
    *
    * @param term the elector's term
-   * @param successors by partition, best first
+   * @param successors the preferred next leaders of each partition, best first
    */
   record ElectorState(
       long term, TrackRecord record, Map<PartitionId, List<ReplicaId>> successors) {}
@@ -60,16 +62,19 @@ final class Handover {
       ElectorState latest = Seer.CODEC.decode(message, ElectorState.class);
       if (latest.term >= newest.state.term) {
         newest = new Received(latest, Seer.nowMillis());
-        prefer(latest.successors());
+        setPreferredSuccessors(latest.successors());
       }
     } catch (RuntimeException e) {
-      failures.caught("a record of " + from, e);
+      failures.caught("reading the elector state from " + from, e);
     }
     return CompletableFuture.completedFuture(new byte[0]);
   }
 
-  /** Makes the placement continue the track record that a more recent elector has sent. */
-  void follow() {
+  /**
+   * Passes the received track record to the {@link Placement}, if another replica has been the
+   * elector more recently than this one.
+   */
+  void adoptTrackRecord() {
     Received latest = newest;
     if (latest.state.term > lastTerm) {
       placement.continueRecord(latest.state.record(), latest.atMillis);
@@ -77,7 +82,7 @@ final class Handover {
   }
 
   /** Sets the preferred successors for all partitions. Partitions that are not listed get none. */
-  void prefer(Map<PartitionId, List<ReplicaId>> successors) {
+  void setPreferredSuccessors(Map<PartitionId, List<ReplicaId>> successors) {
     cluster
         .partitions()
         .forEach((id, log) -> log.preferSuccessors(successors.getOrDefault(id, List.of())));
@@ -95,7 +100,7 @@ final class Handover {
     for (Replica replica : cluster.members()) {
       Map<PartitionId, List<ReplicaId>> successors = placement.successors(replica.id());
       if (replica.id().equals(cluster.local())) {
-        prefer(successors);
+        setPreferredSuccessors(successors);
       } else {
         ElectorState state = new ElectorState(term, record, successors);
         cluster.messaging().request(replica.id(), SUBJECT, Seer.CODEC.encode(state), DEADLINE);

@@ -14,11 +14,12 @@ import java.util.regex.Pattern;
 
 /**
  * Tracks the leaders that a user has chosen, which SEER leaves in place for a while. The cluster's
- * configuration records the leader's term, so that every elector knows the choice, and any later
- * change of leader ends it. Not thread-safe.
+ * configuration records the Raft term of the chosen leader. So the choice is known to every replica
+ * that may run SEER's decisions, and it ends with the next change of leader. Not thread-safe.
  *
- * <p>Clocks differ, so each replica measures the time from when it learned of a transfer. It uses
- * the recorded time only for a transfer from before its own start.
+ * <p>Clocks differ, so each replica counts {@link #PIN_DURATION} from the moment when it learns of
+ * a transfer. The recorded time is used only for a transfer that happened before the replica
+ * started.
  */
 public final class ManualTransfers {
   /** How long SEER leaves such a leader in place. */
@@ -27,7 +28,7 @@ public final class ManualTransfers {
   /** The prefix of the configuration keys that record manual transfers. */
   public static final String KEY = "seer.manual.";
 
-  private final Map<String, Learned> learned = new HashMap<>();
+  private final Map<String, KnownTransfer> transferByKey = new HashMap<>();
   private boolean caughtUp;
 
   /** A manual transfer, which the configuration shows as {@code term 7 at 2026-01-31T12:00:00Z}. */
@@ -53,7 +54,7 @@ public final class ManualTransfers {
     }
   }
 
-  private record Learned(Transfer transfer, double atMillis) {}
+  private record KnownTransfer(Transfer transfer, double atMillis) {}
 
   /** Returns the configuration key that records the latest manual transfer of a partition. */
   public static String key(PartitionId partition) {
@@ -78,26 +79,27 @@ public final class ManualTransfers {
    *     started
    * @param now the wall-clock time
    */
-  void learn(Map<String, String> configuration, boolean upToDate, double nowMillis, Instant now) {
+  void readConfiguration(
+      Map<String, String> configuration, boolean upToDate, double nowMillis, Instant now) {
     configuration.forEach(
         (key, value) -> {
           Optional<Transfer> transfer =
               key.startsWith(KEY) ? Transfer.parse(value) : Optional.empty();
-          Learned latest = learned.get(key);
+          KnownTransfer latest = transferByKey.get(key);
           if (transfer.isEmpty()) {
-            learned.remove(key);
+            transferByKey.remove(key);
           } else if (latest == null || !latest.transfer.equals(transfer.get())) {
             long age =
                 caughtUp ? 0 : Math.max(0, Duration.between(transfer.get().at, now).toMillis());
-            learned.put(key, new Learned(transfer.get(), nowMillis - age));
+            transferByKey.put(key, new KnownTransfer(transfer.get(), nowMillis - age));
           }
         });
     caughtUp |= upToDate;
   }
 
   /** Returns whether SEER must leave a leader in place. */
-  boolean keeps(Leadership leadership, double nowMillis) {
-    Learned latest = learned.get(key(leadership.partition()));
+  boolean isPinned(Leadership leadership, double nowMillis) {
+    KnownTransfer latest = transferByKey.get(key(leadership.partition()));
     return latest != null
         && latest.transfer.term == leadership.term()
         && nowMillis - latest.atMillis < PIN_DURATION.toMillis();

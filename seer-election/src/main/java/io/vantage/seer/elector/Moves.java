@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out SEER's decisions, and reports their results and all other changes of leader to the
- * {@link Placement}. It also keeps a short history of these changes. Confined to the elector
- * thread.
+ * Carries out SEER's decisions to move leaders. It reports their results and all other changes of
+ * leader to the {@link Placement}. It also keeps a short history of these changes. Confined to the
+ * elector thread.
  */
 final class Moves {
   private static final Logger LOG = LoggerFactory.getLogger(Moves.class);
@@ -40,7 +40,7 @@ final class Moves {
   private final Placement placement;
   private final Executor elector;
   private final Map<PartitionId, Leadership> leaders = new HashMap<>();
-  private final Map<PartitionId, List<MoveReview>> changes = new HashMap<>();
+  private final Map<PartitionId, List<MoveReview>> history = new HashMap<>();
   private final Map<PartitionId, Transfer> inFlight = new HashMap<>();
 
   /**
@@ -50,8 +50,8 @@ final class Moves {
    * @param review the history entry to record if it succeeds
    */
   private record Transfer(Leadership from, ReplicaId to, MoveReview review) {
-    boolean explains(Leadership before, Leadership now) {
-      return before.leader().equals(from.leader()) && now.isLedBy(to);
+    boolean explains(Leadership before, Leadership current) {
+      return before.leader().equals(from.leader()) && current.isLedBy(to);
     }
   }
 
@@ -71,43 +71,46 @@ final class Moves {
   /**
    * Records that a partition has a new leader.
    *
-   * @param informed whether this replica knows all transfers that SEER has requested
+   * @param knowsAllTransfers whether this replica knows all transfers that SEER has requested,
+   *     which is the case if it is the elector or SEER is off
    */
-  void leadershipChanged(Leadership now, boolean informed) {
-    PartitionId partition = now.partition();
-    if (partition.isSystem() || now.leader().isEmpty()) {
+  void leadershipChanged(Leadership current, boolean knowsAllTransfers) {
+    PartitionId partition = current.partition();
+    if (partition.isSystem() || current.leader().isEmpty()) {
       return;
     }
     Optional<Transfer> transfer = Optional.ofNullable(inFlight.get(partition));
-    if (recordLeader(now, transfer, informed ? BY_OTHERS : UNKNOWN) && transfer.isEmpty()) {
-      placement.moved(partition, now.leader().get(), Seer.nowMillis(), Double.NaN);
+    if (recordLeader(current, transfer, knowsAllTransfers ? BY_OTHERS : UNKNOWN)
+        && transfer.isEmpty()) {
+      placement.moved(partition, current.leader().get(), Seer.nowMillis(), Double.NaN);
     }
   }
 
   /**
    * Records a leadership unless it is outdated, and returns whether the leader has changed.
    *
-   * @param otherwise the reason to record if the order does not explain the change
+   * @param defaultReason the reason to record if the requested transfer does not explain the change
    */
-  private boolean recordLeader(Leadership now, Optional<Transfer> transfer, String otherwise) {
-    PartitionId partition = now.partition();
-    Leadership before = leaders.getOrDefault(partition, now);
-    if (now.term() < before.term()) {
+  private boolean recordLeader(
+      Leadership current, Optional<Transfer> transfer, String defaultReason) {
+    PartitionId partition = current.partition();
+    Leadership before = leaders.getOrDefault(partition, current);
+    if (current.term() < before.term()) {
       return false;
     }
-    leaders.put(partition, now);
-    if (now.leader().equals(before.leader())) {
+    leaders.put(partition, current);
+    if (current.leader().equals(before.leader())) {
       return false;
     }
     ReplicaId from = before.leader().orElseThrow();
-    ReplicaId to = now.leader().orElseThrow();
-    List<MoveReview> all = changes.computeIfAbsent(partition, id -> new ArrayList<>());
+    ReplicaId to = current.leader().orElseThrow();
+    List<MoveReview> all = history.computeIfAbsent(partition, id -> new ArrayList<>());
     all.add(
         0,
         transfer
-            .filter(each -> each.explains(before, now))
+            .filter(each -> each.explains(before, current))
             .map(Transfer::review)
-            .orElseGet(() -> review(new Move(partition, from, to, Double.NaN, otherwise))));
+            .orElseGet(() -> review(new Move(partition, from, to, Double.NaN, defaultReason))));
     if (all.size() > MAX_HISTORY) {
       all.remove(MAX_HISTORY);
     }
@@ -120,7 +123,7 @@ final class Moves {
 
   /** Returns the changes of leader that this replica remembers, newest first. */
   List<MoveReview> latest(PartitionId partition) {
-    return List.copyOf(changes.getOrDefault(partition, List.of()));
+    return List.copyOf(history.getOrDefault(partition, List.of()));
   }
 
   /**
@@ -130,13 +133,13 @@ final class Moves {
    */
   void request(long term, Decision decision, ReplicaId to) {
     PartitionId partition = decision.partition();
-    Leadership now = cluster.partition(partition).leadership();
-    if (now.leader().isEmpty() || inFlight.containsKey(partition)) {
+    Leadership current = cluster.partition(partition).leadership();
+    if (current.leader().isEmpty() || inFlight.containsKey(partition)) {
       placement.failed(partition, to);
       return;
     }
-    ReplicaId leader = now.leader().get();
-    Transfer transfer = new Transfer(now, to, review(decision));
+    ReplicaId leader = current.leader().get();
+    Transfer transfer = new Transfer(current, to, review(decision));
     inFlight.put(partition, transfer);
     LOG.info("SEER: {} from {} to {}: {}", partition, leader, to, decision.reason());
     long limit = settings.transferTimeout().toMillis();
@@ -147,10 +150,11 @@ final class Moves {
       result = CompletableFuture.failedFuture(e);
     }
     result.whenComplete(
-        (end, failure) -> elector.execute(() -> ended(transfer, Optional.ofNullable(end))));
+        (end, failure) ->
+            elector.execute(() -> onTransferEnded(transfer, Optional.ofNullable(end))));
   }
 
-  private void ended(Transfer transfer, Optional<TransferOutcome> result) {
+  private void onTransferEnded(Transfer transfer, Optional<TransferOutcome> result) {
     PartitionId partition = transfer.from.partition();
     inFlight.remove(partition);
     Leadership expected = transfer.from;
@@ -162,7 +166,7 @@ final class Moves {
       recordLeader(expected, Optional.of(transfer), BY_OTHERS);
       MoveReview review = transfer.review;
       Collections.replaceAll(
-          changes.getOrDefault(partition, List.of()),
+          history.getOrDefault(partition, List.of()),
           review,
           new MoveReview(review.atMillis(), review.decision(), pause));
       placement.moved(partition, transfer.to, Seer.nowMillis(), pause);
@@ -171,7 +175,7 @@ final class Moves {
           "SEER: {} was not moved to {}: {}",
           partition,
           transfer.to,
-          result.map(Moves::why).orElse("its leader did not answer"));
+          result.map(Moves::failureReason).orElse("its leader did not answer"));
       placement.failed(partition, transfer.to);
     }
     ReplicaId leader = leaders.getOrDefault(partition, expected).leader().orElseThrow();
@@ -180,7 +184,7 @@ final class Moves {
     }
   }
 
-  private static String why(TransferOutcome end) {
+  private static String failureReason(TransferOutcome end) {
     return end instanceof TransferOutcome.Aborted aborted
         ? aborted.detail()
         : "it is already the leader";

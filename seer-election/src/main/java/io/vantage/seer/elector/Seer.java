@@ -44,10 +44,12 @@ import org.slf4j.LoggerFactory;
  * Runs SEER on one replica. It measures with an {@link Agent}, shares the measurements, and decides
  * which replica leads each partition.
  *
- * <p>Only the elector decides. The elector is the settled leader of the system partition, and its
- * requests carry its term. Every replica receives all telemetry, so that it can take over, but
- * reads it only if the strategy learns over a long time. The system partition itself is moved only
- * to a replica that reaches more replicas.
+ * <p>Only one replica decides, which is called the elector. It is the leader of the system
+ * partition, once that leader has caught up with the log. Its requests carry its Raft term. Every
+ * replica receives all telemetry, so that it can take over, but the other replicas process the
+ * telemetry only if the strategy {@linkplain Strategy#learns learns} over a long time. The
+ * leadership of the system partition is moved only if another replica can reach more replicas than
+ * the elector.
  *
  * <p>Failures inside SEER are caught, counted and logged, because the partitions work without it.
  * The class is thread-safe and never blocks. All decisions are made on its own thread.
@@ -58,7 +60,7 @@ public final class Seer implements AutoCloseable {
   /**
    * A new elector waits this long before it decides, so that it has telemetry from all replicas.
    */
-  private static final double LISTENING_MILLIS = 1_000;
+  private static final double WARM_UP_MILLIS = 1_000;
 
   /** The format of SEER's messages. */
   static final RecordCodec CODEC =
@@ -87,7 +89,7 @@ public final class Seer implements AutoCloseable {
 
   private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
-  private double listeningSince;
+  private double warmUpStartMillis;
   private String refusedStrategy = "";
   private List<ReplicaId> replicas = List.of();
   private volatile String strategy = SeerSettings.OFF;
@@ -114,7 +116,8 @@ public final class Seer implements AutoCloseable {
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
     this.moves =
-        new Moves(cluster, transfers, settings, placement, task -> execute("a move", task));
+        new Moves(
+            cluster, transfers, settings, placement, task -> execute("completing a move", task));
     this.handover = new Handover(cluster, placement, failures);
     this.reachability = new ElectorReachability(cluster.local());
     this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
@@ -125,7 +128,7 @@ public final class Seer implements AutoCloseable {
     cluster.messaging().handle(Agent.SUBJECT, this::received);
     cluster.messaging().handle(TransferRequestHandler.SUBJECT, transfers::received);
     cluster.messaging().handle(Handover.SUBJECT, handover::received);
-    cluster.onLeadership(now -> execute("a leadership", () -> leadershipChanged(now)));
+    cluster.onLeadership(now -> execute("recording a new leader", () -> leadershipChanged(now)));
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
@@ -157,7 +160,7 @@ public final class Seer implements AutoCloseable {
   }
 
   /** Reads all new telemetry. Returns whether there was any. */
-  private boolean readAll() {
+  private boolean readTelemetry() {
     List<TelemetryMessage> messages = inbox.take();
     for (TelemetryMessage message : messages) {
       try {
@@ -168,7 +171,7 @@ public final class Seer implements AutoCloseable {
             .forEach(report -> placement.report(message.from(), report));
       } catch (RuntimeException e) {
         unreadableTelemetry++;
-        failures.caught("telemetry of " + message.from(), e);
+        failures.caught("reading telemetry from " + message.from(), e);
       }
     }
     return !messages.isEmpty();
@@ -177,28 +180,28 @@ public final class Seer implements AutoCloseable {
   // ---- decisions
 
   private void tick() {
-    followConfiguration();
-    // Check this before reading the configuration. An up-to-date configuration has all transfers
-    // from before the start.
+    applyConfiguration();
+    // Check this before reading the configuration. If the replica is up to date, the configuration
+    // contains all manual transfers from before the replica started.
     boolean upToDate = cluster.isOperational();
-    manualTransfers.learn(view.configuration(), upToDate, nowMillis(), Instant.now());
+    manualTransfers.readConfiguration(view.configuration(), upToDate, nowMillis(), Instant.now());
     OptionalLong term = electorTerm();
     if (!term.equals(latestTerm)) {
       latestTerm = term;
-      listeningSince = nowMillis();
+      warmUpStartMillis = nowMillis();
     }
-    boolean needed = term.isPresent() || placement.learns();
-    if (isOff() || !needed || !readAll()) {
+    boolean needsTelemetry = term.isPresent() || placement.learns();
+    if (isOff() || !needsTelemetry || !readTelemetry()) {
       return;
     }
     if (term.isEmpty()) {
       placement.follow(situation());
       return;
     }
-    if (nowMillis() - listeningSince < LISTENING_MILLIS) {
+    if (nowMillis() - warmUpStartMillis < WARM_UP_MILLIS) {
       return;
     }
-    handover.follow();
+    handover.adoptTrackRecord();
     for (Decision decision : placement.decide(situation())) {
       Placement.targetOf(decision).ifPresent(to -> moves.request(term.getAsLong(), decision, to));
     }
@@ -217,28 +220,28 @@ public final class Seer implements AutoCloseable {
    * Applies the strategy that is set in the cluster configuration, or else in this replica's
    * settings.
    */
-  private void followConfiguration() {
+  private void applyConfiguration() {
     String configured =
         view.configuration().getOrDefault(SeerSettings.STRATEGY_KEY, settings.strategy());
     if (!replicas.equals(cluster.ids())) {
-      followReplicas();
+      onReplicasChanged();
     }
     if (configured.equals(strategy) || configured.equals(refusedStrategy)) {
       return;
     }
     try {
       if (configured.equals(SeerSettings.OFF)) {
-        // The successors would soon be outdated.
-        handover.prefer(Map.of());
+        // Clear the preferred successors, because nothing updates them while SEER is off.
+        handover.setPreferredSuccessors(Map.of());
         placement.reset();
         placement.use(situation -> List.of());
       } else {
-        Strategy made = strategies.apply(configured);
+        Strategy created = strategies.apply(configured);
         if (isOff()) {
           // Otherwise, replicas that have not reported yet would count as dead.
-          listeningSince = nowMillis();
+          warmUpStartMillis = nowMillis();
         }
-        placement.use(made);
+        placement.use(created);
       }
       refusedStrategy = "";
       strategy = configured;
@@ -250,7 +253,7 @@ public final class Seer implements AutoCloseable {
   }
 
   /** Recreates the strategy, because each instance is built for a fixed set of replicas. */
-  private void followReplicas() {
+  private void onReplicasChanged() {
     replicas = cluster.ids();
     inbox.setReplicas(Set.copyOf(replicas));
     placement.retain(replicas);
@@ -263,8 +266,8 @@ public final class Seer implements AutoCloseable {
   private OptionalLong electorTerm() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     Leadership now = system.leadership();
-    boolean mine = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
-    return mine ? OptionalLong.of(now.term()) : OptionalLong.empty();
+    boolean isElector = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
+    return isElector ? OptionalLong.of(now.term()) : OptionalLong.empty();
   }
 
   private Situation situation() {
@@ -275,7 +278,7 @@ public final class Seer implements AutoCloseable {
     for (PartitionLog log : cluster.partitions().values()) {
       if (!log.id().isSystem()) {
         Leadership now = log.leadership();
-        List<ReplicaId> targets = manualTransfers.keeps(now, nowMillis()) ? List.of() : mayLead;
+        List<ReplicaId> targets = manualTransfers.isPinned(now, nowMillis()) ? List.of() : mayLead;
         led.put(log.id(), new Situation.Partition(now.leader(), switches.get(log.id()), targets));
       }
     }
@@ -291,7 +294,7 @@ public final class Seer implements AutoCloseable {
           .whenComplete(
               (described, failure) -> {
                 if (failure != null) {
-                  failures.caught("describing", failure.getCause());
+                  failures.caught("reading the status", failure.getCause());
                 }
               });
     } catch (RejectedExecutionException e) {
@@ -301,14 +304,14 @@ public final class Seer implements AutoCloseable {
 
   private SeerStatus describe() {
     // A user who has just set the strategy expects to see it.
-    followConfiguration();
+    applyConfiguration();
     double now = nowMillis();
     OptionalLong term = electorTerm();
     if (term.isEmpty() && !isOff()) {
       // The elector reads telemetry only when it decides.
-      readAll();
+      readTelemetry();
     }
-    handover.follow();
+    handover.adoptTrackRecord();
     boolean deciding = !isOff() && term.isPresent();
     return new SeerStatus(
         cluster.local(),
@@ -326,11 +329,11 @@ public final class Seer implements AutoCloseable {
             inbox.lost(),
             unreadableTelemetry,
             failures.count(),
-            failures.newest()));
+            failures.latestFailure()));
   }
 
-  private void execute(String what, Runnable task) {
-    Async.tryExecute(thread, failures.guarded(what, task));
+  private void execute(String activity, Runnable task) {
+    Async.tryExecute(thread, failures.guarded(activity, task));
   }
 
   static double nowMillis() {

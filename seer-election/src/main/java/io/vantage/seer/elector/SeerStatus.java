@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The state of SEER as one replica sees it. Only the elector has decisions.
+ * The state of SEER as one replica sees it. Only the elector, which is the replica that chooses the
+ * leaders, reports decisions.
  *
  * @param strategy the strategy in use, or {@code off}
  * @param deciding whether this replica is the elector
@@ -20,8 +21,8 @@ import java.util.SortedMap;
  * @param observations the latest observation of every replica that has reported
  * @param silent the replicas without a recent observation
  * @param partitions the latest decisions and their reasons
- * @param trackRecord what the moves of all electors have saved. It is empty if SEER is off and has
- *     made no moves.
+ * @param trackRecord the response time that SEER's moves have saved. It is empty if SEER is off and
+ *     has made no moves.
  * @param vantage the settings of the strategy {@code vantage}
  */
 public record SeerStatus(

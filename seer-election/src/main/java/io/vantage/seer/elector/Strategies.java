@@ -21,7 +21,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Lists the built-in strategies by the names that commands and settings use. */
+/**
+ * Lists the built-in strategies for leader placement by the names that commands and settings use.
+ */
 public final class Strategies {
   private static final Strategy NATIVE =
       situation ->
@@ -48,8 +50,8 @@ public final class Strategies {
   private Strategies() {}
 
   /**
-   * Adds the paper's strategy with one predictor, and its variants without intermediate predictions
-   * (P = 0) and without rehearsal (H = 0). See figure 7 of the paper.
+   * Adds the paper's strategy with one predictor, and its variants without periodic predictions (P
+   * = 0) and without {@code rehearsal} of old training samples (H = 0). See figure 7 of the paper.
    */
   private static void addPaperStrategy(
       String name, Function<RandomGenerator, Predictor> predictor) {

@@ -12,13 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Carries out the elector's requests for the partitions that this replica leads. It refuses
- * requests from an older term, so that a deposed elector cannot move anything. Thread-safe, and
- * never blocks.
+ * Transfers the leadership of a partition that this replica leads, when the elector requests it.
+ * The elector is the leader of the system partition, and chooses the leaders of all other
+ * partitions. Requests from an older term are refused, so that a former elector cannot move
+ * leaders. Thread-safe, and never blocks.
  */
 final class TransferRequestHandler {
   static final String SUBJECT = "seer/transfer";
-  private static final long MAX_MILLIS = 60_000;
+  private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
   private final Cluster cluster;
   private final Failures failures;
@@ -46,7 +47,7 @@ final class TransferRequestHandler {
       return handle(from, Seer.CODEC.decode(message, TransferRequest.class))
           .thenApply(Seer.CODEC::encode);
     } catch (RuntimeException e) {
-      failures.caught("a request of " + from, e);
+      failures.caught("handling a transfer request from " + from, e);
       return CompletableFuture.failedFuture(e);
     }
   }
@@ -58,7 +59,10 @@ final class TransferRequestHandler {
     if (request.electorTerm() < newest) {
       return refuse(
           request,
-          "term " + request.electorTerm() + " of the elector is over, " + newest + " runs");
+          "the request is from elector term "
+              + request.electorTerm()
+              + ", but the current term is "
+              + newest);
     }
     boolean wrongSender =
         system.term() == newest && !system.leader().map(from::equals).orElse(true);
@@ -72,7 +76,7 @@ final class TransferRequestHandler {
     if (!log.leadership().isLedBy(cluster.local())) {
       return refuse(request, cluster.local() + " does not lead " + request.partition());
     }
-    long limit = Math.max(1, Math.min(MAX_MILLIS, request.limitMillis()));
+    long limit = Math.max(1, Math.min(MAX_TIMEOUT_MILLIS, request.limitMillis()));
     return log.transfer(request.to(), Duration.ofMillis(limit));
   }
 

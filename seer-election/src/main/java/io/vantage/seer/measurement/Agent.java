@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Measures this replica, and sends the measurements to all replicas as telemetry (block MC in the
- * paper). The responses give the round-trip times over the connections that Raft uses. It runs on
- * its own thread. Its memory and message size are limited, whatever the load.
+ * SEER paper). The responses give the round-trip times over the connections that Raft uses. The
+ * agent runs on its own thread. Its memory and message size are limited, whatever the load.
  */
 public final class Agent {
   /** Subject of telemetry messages, which receivers answer at once. */
@@ -49,13 +49,14 @@ public final class Agent {
   private final RequestCounters traffic;
   private final Load.Probe load;
 
-  private final BooleanSupplier off;
+  private final BooleanSupplier isOff;
   private final RecordCodec codec;
   private final Measurements measurements;
   private final ScheduledExecutorService thread;
 
   /**
-   * The samples since the last tick. They are queued, so that each one does not wake the thread.
+   * The samples since the last tick. They are queued, so that the thread does not wake up for every
+   * sample.
    */
   private final Queue<Runnable> samples = new ConcurrentLinkedQueue<>();
 
@@ -73,20 +74,20 @@ public final class Agent {
   /**
    * Creates the agent.
    *
-   * @param off returns whether SEER is turned off
+   * @param isOff returns whether SEER is turned off
    * @param codec a codec that knows {@link Telemetry}
    */
   public Agent(
       Cluster cluster,
       RequestCounters traffic,
       Load.Probe load,
-      BooleanSupplier off,
+      BooleanSupplier isOff,
       RecordCodec codec) {
     this.cluster = cluster;
     this.traffic = traffic;
     this.load = load;
 
-    this.off = off;
+    this.isOff = isOff;
     this.codec = codec;
     this.measurements =
         new Measurements(
@@ -100,7 +101,8 @@ public final class Agent {
    * @param guard wraps the periodic task, so that an exception does not stop the timer
    */
   public void start(Duration period, UnaryOperator<Runnable> guard) {
-    thread.scheduleWithFixedDelay( // skips the ticks missed in a pause
+    // A fixed delay skips the ticks that are missed while the process is paused.
+    thread.scheduleWithFixedDelay(
         guard.apply(() -> tick(period)),
         period.toMillis(),
         period.toMillis(),
@@ -123,17 +125,18 @@ public final class Agent {
       sample.run();
     }
     long now = System.nanoTime();
-    if (off.getAsBoolean() || !cluster.isOperational()) {
+    if (isOff.getAsBoolean() || !cluster.isOperational()) {
       traffic.takeReports();
       elector = Optional.empty();
       return;
     }
-    Duration pause =
+    Duration interval =
         traffic.isQuiet()
             ? IDLE_INTERVAL
             : measurements.load().isStarved() ? STARVED_INTERVAL : Duration.ZERO;
-    // Round down, because a longer pause would count as silence.
-    long ticks = Math.max(1, pause.dividedBy(period));
+    // Round the interval down to whole ticks, because the other replicas would take a longer
+    // interval for a failure of this replica.
+    long ticks = Math.max(1, interval.dividedBy(period));
     if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
       return;
     }
@@ -144,7 +147,7 @@ public final class Agent {
     peers.keySet().retainAll(others);
     measurements.retain(others);
     recordWaiting(now);
-    checkElector();
+    resendSwitchesToNewElector();
     byte[] telemetry = codec.encode(measurements.take(now / 1e6));
     cluster.messaging().request(cluster.local(), SUBJECT, telemetry, DEADLINE);
     peers.forEach(
@@ -169,9 +172,9 @@ public final class Agent {
   }
 
   private void send(ReplicaId id, Peer peer, byte[] telemetry) {
-    long at = System.nanoTime();
+    long sentAtNanos = System.nanoTime();
     if (peer.unanswered.size() < MAX_IN_FLIGHT) {
-      peer.unanswered.addLast(at);
+      peer.unanswered.addLast(sentAtNanos);
     }
     peer.inFlight++;
     cluster
@@ -180,7 +183,7 @@ public final class Agent {
         .whenComplete(
             (answer, failure) -> {
               long end = System.nanoTime();
-              samples.add(() -> ended(id, peer, at, end, failure == null));
+              samples.add(() -> onRequestEnded(id, peer, sentAtNanos, end, failure == null));
             });
   }
 
@@ -188,20 +191,24 @@ public final class Agent {
    * Records the end of a request. A failed request stays unanswered, so that an unreachable replica
    * counts as a distant one.
    */
-  private void ended(ReplicaId id, Peer peer, long at, long end, boolean answered) {
+  private void onRequestEnded(
+      ReplicaId id, Peer peer, long sentAtNanos, long end, boolean answered) {
     peer.inFlight--;
     if (answered) {
-      peer.unanswered.removeIf(sent -> sent - at <= 0);
-      measurements.replicaRtt(id, end / 1e6, (end - at) / 1e6);
+      peer.unanswered.removeIf(sent -> sent - sentAtNanos <= 0);
+      measurements.replicaRtt(id, end / 1e6, (end - sentAtNanos) / 1e6);
     }
   }
 
-  /** Reports all switches again if there is a new elector, because it knows none of them. */
-  private void checkElector() {
+  /**
+   * Reports all switches again if another replica has become the elector (the replica that chooses
+   * the leaders), because the new elector may not know them.
+   */
+  private void resendSwitchesToNewElector() {
     Optional<Leadership> now = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
     if (!now.equals(elector)) {
       elector = now;
-      measurements.switches.repeat();
+      measurements.switches.reportAllAgain();
     }
   }
 

@@ -5,22 +5,28 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Detects a step in the round-trip time that most paths of this replica share, and accepts it after
- * the first sample. Such a step means that the replica's own connection to the network has changed.
+ * Detects a sudden change (a step) in the round-trip times from this replica to most other
+ * replicas. Such a step means that this replica's own network connection has changed, so it is
+ * accepted after one sample instead of several.
  *
- * <p>A stall of this machine also delays the responses on all paths. But those responses arrive
- * together, so their round-trip times are similar, whereas after a real step the increases are
- * similar.
+ * <p>A stall of this machine also delays the responses on all paths. But after a stall the
+ * responses arrive together, so the round-trip times are similar on all paths. After a real step,
+ * the increases are similar instead.
  */
 final class CommonStep {
   /** Samples at most this far apart may show the same step. */
   private static final double WINDOW_MILLIS = 300;
 
-  private static final double ALIKE_MILLIS = 1;
-  private static final double ALIKE_SHARE = 0.1;
+  /**
+   * Two changes are similar if they differ by at most this, or by {@link #SIMILAR_SHARE} of the
+   * mean change.
+   */
+  private static final double SIMILAR_MILLIS = 1;
+
+  private static final double SIMILAR_SHARE = 0.1;
 
   /** The spread of the samples must exceed the spread of their deviations by this factor. */
-  private static final double DISTINCT = 3;
+  private static final double MIN_SPREAD_FACTOR = 3;
 
   private CommonStep() {}
 
@@ -42,14 +48,16 @@ final class CommonStep {
       }
     }
     double mean = sum / deviating.size();
-    double limit = Math.max(ALIKE_MILLIS, ALIKE_SHARE * Math.abs(mean));
+    double limit = Math.max(SIMILAR_MILLIS, SIMILAR_SHARE * Math.abs(mean));
     deviating.removeIf(path -> Math.abs(path.shift() - mean) > limit);
     if (deviating.size() >= required
-        && (mean < 0 || areDistinct(deviating))
+        && (mean < 0 || differsFromStall(deviating))
         && !isContradicted(paths, deviating)) {
       double first = deviating.stream().mapToDouble(PathRtt::sampledAt).min().orElseThrow();
       deviating.forEach(PathRtt::step);
-      paths.stream().filter(path -> path.sampledAt() < first).forEach(path -> path.presume(mean));
+      paths.stream()
+          .filter(path -> path.sampledAt() < first)
+          .forEach(path -> path.assumeShift(mean));
     }
   }
 
@@ -64,10 +72,10 @@ final class CommonStep {
     return path.sampledAt() - path.newestSample();
   }
 
-  private static boolean areDistinct(List<PathRtt> paths) {
+  private static boolean differsFromStall(List<PathRtt> paths) {
     double[] shifts = paths.stream().mapToDouble(PathRtt::shift).sorted().toArray();
     double[] samples = paths.stream().mapToDouble(PathRtt::newestSample).sorted().toArray();
     int last = shifts.length - 1;
-    return samples[last] - samples[0] > DISTINCT * (shifts[last] - shifts[0]);
+    return samples[last] - samples[0] > MIN_SPREAD_FACTOR * (shifts[last] - shifts[0]);
   }
 }

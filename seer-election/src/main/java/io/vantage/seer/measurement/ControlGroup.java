@@ -42,34 +42,34 @@ record ControlGroup(Path proc, Path groups) {
   List<CpuLimit> cpuLimits() {
     Path mount = mount("cpu");
     Path accounting = mount("cpuacct");
-    List<Path> levels = levels("cpu");
+    List<Path> groupAndAncestors = groupAndAncestors("cpu");
     List<CpuLimit> found = new ArrayList<>();
-    for (Path level : levels) {
+    for (Path level : groupAndAncestors) {
       double cores = cores(level);
       if (cores > 0) {
         Path own = accounting.resolve(mount.relativize(level));
-        Path lowest = accounting.resolve(mount.relativize(levels.get(0)));
+        Path lowest = accounting.resolve(mount.relativize(groupAndAncestors.get(0)));
         found.add(new CpuLimit(level, cores, Double.isNaN(usedNanos(own)) ? lowest : own));
       }
     }
     return found;
   }
 
-  private boolean isSecondVersion() {
+  private boolean isCgroupV2() {
     return Files.exists(groups.resolve("cgroup.controllers"));
   }
 
   private Path mount(String controller) {
-    return isSecondVersion() ? groups : groups.resolve(controller);
+    return isCgroupV2() ? groups : groups.resolve(controller);
   }
 
   /**
    * Returns the process's group in the hierarchy of a controller and the groups above it, as far as
    * they are visible below the mount point.
    */
-  private List<Path> levels(String controller) {
+  private List<Path> groupAndAncestors(String controller) {
     Path mount = mount(controller);
-    String controllers = isSecondVersion() ? "" : controller;
+    String controllers = isCgroupV2() ? "" : controller;
     String path =
         lines(proc.resolve("self/cgroup")).stream()
             .map(line -> line.split(":", 3))
@@ -95,9 +95,9 @@ record ControlGroup(Path proc, Path groups) {
    * Returns the number of cores that a group may use. It is NaN or negative if there is no limit.
    */
   private static double cores(Path group) {
-    String[] both = text(group.resolve("cpu.max")).split(" ");
-    return both.length == 2
-        ? number(both[0]) / number(both[1])
+    String[] quotaAndPeriod = text(group.resolve("cpu.max")).split(" ");
+    return quotaAndPeriod.length == 2
+        ? number(quotaAndPeriod[0]) / number(quotaAndPeriod[1])
         : value(group, "cpu.cfs_quota_us") / value(group, "cpu.cfs_period_us");
   }
 
@@ -113,7 +113,7 @@ record ControlGroup(Path proc, Path groups) {
    * limit.
    */
   double memoryShare() {
-    return levels("memory").stream()
+    return groupAndAncestors("memory").stream()
         .mapToDouble(ControlGroup::memoryShareOf)
         .filter(share -> share >= 0)
         .max()
@@ -133,7 +133,7 @@ record ControlGroup(Path proc, Path groups) {
     return Math.max(0, used) / limit;
   }
 
-  /** Returns the number in the first of some files that has one. */
+  /** Tries the files in order, and returns the first number found, or NaN. */
   private static double value(Path group, String... files) {
     return Stream.of(files)
         .mapToDouble(file -> number(text(group.resolve(file))))

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
  * read, it uses what the JVM reports. Not thread-safe.
  *
  * <p>The CPU load is the larger of two shares. The first is the used share of the control group's
- * limit, including limits of parent groups. The second is the share of the replica's CPU allowance
- * that is not covered by idle time on the cores that it may use.
+ * limit, including limits of parent groups. The second accounts for other processes. It is 1 minus
+ * (idle cores / cores that the replica may use), so it rises when less CPU time is idle than the
+ * replica is allowed to use.
  */
 public final class MachineLoad implements Load.Probe {
   /**
@@ -79,14 +80,14 @@ public final class MachineLoad implements Load.Probe {
             .mapToDouble(ControlGroup.CpuLimit::cores)
             .min()
             .orElse((double) cores.cardinality());
-    double idle = cores.cardinality() * (1 - busyShare());
+    double idleCores = cores.cardinality() * (1 - busyShare());
     double elapsed = now - lastNanos;
     if (elapsed > 0) {
       double own = (process - lastProcessNanos) / allowedCores;
-      double used = Math.max(own, usedOfLimits(usedNanos));
+      double used = Math.max(own, highestLimitUsage(usedNanos));
       // Cores that other processes keep busy do no harm, as long as enough idle time is left for
       // this replica.
-      cpu = Math.min(1, Math.max(used / elapsed, 1 - idle / allowedCores));
+      cpu = Math.min(1, Math.max(used / elapsed, 1 - idleCores / allowedCores));
       ownCpu = Math.min(cpu, own / elapsed);
     }
     lastNanos = now;
@@ -96,10 +97,11 @@ public final class MachineLoad implements Load.Probe {
   }
 
   /**
-   * Returns the usage of the tightest limit since the last call, as nanoseconds of full use. A
-   * group that the process has joined since then counts as 0.
+   * Returns the highest usage of any CPU limit since the last call. The usage of a limit is the CPU
+   * time of its group, divided by the number of cores that the limit allows. A group that the
+   * process has joined since then counts as 0.
    */
-  private double usedOfLimits(Map<Path, Double> usedNanos) {
+  private double highestLimitUsage(Map<Path, Double> usedNanos) {
     double max = 0;
     for (ControlGroup.CpuLimit cpuLimit : cpuLimits) {
       double before = lastUsedNanos.getOrDefault(cpuLimit.group(), Double.NaN);

@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
  */
 final class Measurements {
   /** The load is averaged over this time. The latest sample is always included. */
-  private static final double LOAD_MILLIS = 1_000;
+  private static final double LOAD_WINDOW_MILLIS = 1_000;
 
   private static final int MAX_LOADS = 256;
   private static final int MAX_REPORTS = 128;
@@ -30,7 +30,7 @@ final class Measurements {
   private final Map<DatapathId, PathRtt> switchRtts = new HashMap<>();
   private final Deque<LoadSample> loads = new ArrayDeque<>();
   private final RequestCounters requests;
-  private final Predicate<PartitionId> led;
+  private final Predicate<PartitionId> isLedHere;
   final SwitchReportSelector switches = new SwitchReportSelector();
 
   private record LoadSample(double atMillis, Load load) {}
@@ -39,12 +39,12 @@ final class Measurements {
    * Creates empty measurements.
    *
    * @param requests the request counters of this replica
-   * @param led selects the partitions that this replica leads. Commits of other partitions are not
-   *     counted.
+   * @param isLedHere selects the partitions that this replica leads. Commits of other partitions
+   *     are not counted.
    */
-  Measurements(RequestCounters requests, Predicate<PartitionId> led) {
+  Measurements(RequestCounters requests, Predicate<PartitionId> isLedHere) {
     this.requests = requests;
-    this.led = led;
+    this.isLedHere = isLedHere;
   }
 
   /**
@@ -59,8 +59,8 @@ final class Measurements {
   }
 
   /**
-   * Records how long the oldest ping to a replica has been unanswered, so that an increase shows
-   * before the answer arrives. The answer itself goes to {@link #replicaRtt}.
+   * Records how long the oldest ping to a replica has been unanswered, so that a longer round-trip
+   * time is noticed before the answer arrives. The answer itself goes to {@link #replicaRtt}.
    */
   void replicaWaiting(ReplicaId peer, double nowMillis, double waitingMillis) {
     rtt(replicaRtts, peer, nowMillis).waiting(nowMillis, waitingMillis);
@@ -85,7 +85,8 @@ final class Measurements {
   /** Records a sample of the load of this replica. */
   void load(double nowMillis, Load load) {
     loads.addLast(new LoadSample(nowMillis, load));
-    while (loads.size() > MAX_LOADS || nowMillis - loads.getFirst().atMillis >= LOAD_MILLIS) {
+    while (loads.size() > MAX_LOADS
+        || nowMillis - loads.getFirst().atMillis >= LOAD_WINDOW_MILLIS) {
       loads.removeFirst();
     }
   }
@@ -105,13 +106,13 @@ final class Measurements {
    */
   Telemetry take(double nowMillis) {
     Load load = load();
-    Map<DatapathId, Double> distances = values(switchRtts, nowMillis, load.isStarved());
+    Map<DatapathId, Double> switchRttMillis = values(switchRtts, nowMillis, load.isStarved());
     return new Telemetry(
         load,
         values(replicaRtts, nowMillis, load.isStarved()),
         requests.commands.perSecond(nowMillis),
-        requests.commits.perSecond(nowMillis, led),
-        switches.of(distances, requests.packetIns.perSecond(nowMillis)),
+        requests.commits.perSecond(nowMillis, isLedHere),
+        switches.of(switchRttMillis, requests.packetIns.perSecond(nowMillis)),
         requests.takeReports().stream()
             .limit(MAX_REPORTS)
             .map(report -> report.converted(nowMillis))
@@ -124,7 +125,7 @@ final class Measurements {
 
   private static <K> Map<K, Double> values(
       Map<K, PathRtt> paths, double nowMillis, boolean starved) {
-    paths.values().removeIf(path -> path.isForgotten(nowMillis));
+    paths.values().removeIf(path -> path.isExpired(nowMillis));
     Map<K, Double> values = new HashMap<>();
     paths.forEach((key, path) -> path.value(starved).ifPresent(value -> values.put(key, value)));
     values.values().removeIf(millis -> millis > Observation.MAX_MILLIS);

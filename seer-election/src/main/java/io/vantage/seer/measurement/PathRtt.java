@@ -4,9 +4,10 @@ import java.util.Arrays;
 import java.util.OptionalDouble;
 
 /**
- * Estimates the round-trip time of one path, as a low percentile of the samples since the last
- * step. A step is a lasting change of the level, and is accepted after a few samples. Short spikes,
- * which busy machines cause, do not change the estimate.
+ * Estimates the round-trip time from this replica to one other replica or switch. The estimate,
+ * called the level, is a low percentile of the samples since the last step. A step is a lasting
+ * change of the round-trip time, and is accepted after a few samples. Short spikes, which busy
+ * machines cause, do not change the estimate.
  *
  * <p>The noise is estimated from the median difference between successive samples, which neither
  * steps nor spikes increase.
@@ -19,35 +20,38 @@ final class PathRtt {
 
   /**
    * The number of consecutive, similar samples above the tolerance that count as an increase. Twice
-   * as many are needed if they differ from each other. One fewer is enough for a large increase on
-   * a path without spikes, and for any decrease, because queues cannot cause a decrease.
+   * as many samples are needed if they differ from each other. One sample fewer is enough for a
+   * large increase on a path without spikes, and for any decrease, because queues cannot cause a
+   * decrease.
    */
-  private static final int STEP = 3;
+  private static final int STEP_SAMPLES = 3;
 
   private static final double TOLERANCE_MILLIS = 0.5;
   private static final double TOLERANCE_SHARE = 0.1;
 
   /** Deviations below this multiple of the median successive difference are noise. */
-  private static final double NOISE = 3;
+  private static final double NOISE_FACTOR = 3;
 
-  /** A path with this many spikes in its window still counts as free of them. */
-  private static final int SPIKES = 1;
+  /** A path with up to this many spikes in its samples is treated as a path without spikes. */
+  private static final int TOLERATED_SPIKES = 1;
 
   /** A response that is overdue for this long raises the estimate even before it arrives. */
   private static final double OVERDUE_MILLIS = 700;
 
   /**
-   * A starved replica waits for this many samples of a new path, because the first ones mostly
-   * measure its own queues.
+   * A replica that is starved of CPU time waits for this many samples of a new path, because the
+   * first ones mostly measure its own queues.
    */
   private static final int FIRST_SAMPLES = 5;
 
-  /** After this many samples, those from a time of CPU starvation no longer count. */
-  private static final int CLEAN_SAMPLES = 2 * STEP;
+  /**
+   * The number of samples after the end of CPU starvation until the normal estimate is used again.
+   */
+  private static final int CLEAN_SAMPLES = 2 * STEP_SAMPLES;
 
   private static final double UNLOADED_VALID_MILLIS = 60_000;
 
-  private static final double KEPT_MILLIS = 60_000;
+  private static final double EXPIRY_MILLIS = 60_000;
 
   /** The latest samples, newest first. */
   private final double[] samples = new double[SAMPLES];
@@ -55,42 +59,42 @@ final class PathRtt {
   private int count;
 
   /** Number of samples since the last step. */
-  private int fresh;
+  private int samplesSinceStep;
 
   private double noise;
-  private double low = Double.NaN;
+  private double level = Double.NaN;
   private double tolerance;
 
   /** The level when this replica last had CPU time to spare, or the shortest sample since then. */
-  private double unloaded = Double.NaN;
+  private double levelWithoutLoad = Double.NaN;
 
-  /** When a sample last confirmed {@link #unloaded}. */
-  private double unloadedAt;
+  /** When a sample last confirmed {@link #levelWithoutLoad}. */
+  private double levelWithoutLoadAt;
 
   /** Number of samples since this replica last lacked CPU time. */
-  private int clean = CLEAN_SAMPLES;
+  private int samplesSinceStarved = CLEAN_SAMPLES;
 
-  private double overdue;
-  private double presumed = Double.NaN;
-  private double heardAt;
+  private double overdueMillis;
+  private double assumedLevel = Double.NaN;
+  private double updatedAt;
   private double sampledAt;
 
   PathRtt(double nowMillis) {
-    this.heardAt = nowMillis;
+    this.updatedAt = nowMillis;
   }
 
   /** Records the round-trip time of a response. */
   void sample(double nowMillis, double rttMillis) {
-    heardAt = nowMillis;
+    updatedAt = nowMillis;
     sampledAt = nowMillis;
-    clean++;
+    samplesSinceStarved++;
     System.arraycopy(samples, 0, samples, 1, SAMPLES - 1);
     samples[0] = rttMillis;
     count = Math.min(SAMPLES, count + 1);
-    noise = NOISE * medianDifference();
-    settle(stepped(Math.min(count, fresh + 1)));
-    overdue = 0;
-    presumed = Double.NaN;
+    noise = NOISE_FACTOR * medianDifference();
+    computeLevel(samplesAtCurrentLevel(Math.min(count, samplesSinceStep + 1)));
+    overdueMillis = 0;
+    assumedLevel = Double.NaN;
   }
 
   private double medianDifference() {
@@ -101,29 +105,32 @@ final class PathRtt {
   }
 
   /** Computes the level of the path from this many of the latest samples. */
-  private void settle(int latest) {
-    fresh = latest;
+  private void computeLevel(int latest) {
+    samplesSinceStep = latest;
     double[] sorted = Arrays.copyOf(samples, latest);
     Arrays.sort(sorted);
-    low = sorted[(int) (PERCENTILE * (latest - 1))];
-    tolerance = Math.max(Math.max(TOLERANCE_MILLIS, TOLERANCE_SHARE * low), noise);
+    level = sorted[(int) (PERCENTILE * (latest - 1))];
+    tolerance = Math.max(Math.max(TOLERANCE_MILLIS, TOLERANCE_SHARE * level), noise);
   }
 
   /** Returns how many of the given latest samples belong to the current level of the path. */
-  private int stepped(int latest) {
-    if (overdue > 0 && samples[0] > low + tolerance) {
+  private int samplesAtCurrentLevel(int latest) {
+    if (overdueMillis > 0 && samples[0] > level + tolerance) {
       return 1;
     }
-    if (isIncrease(STEP - 1, latest, 2 * tolerance) && spikes(latest) < STEP + SPIKES) {
-      return STEP - 1;
+    if (isIncrease(STEP_SAMPLES - 1, latest, 2 * tolerance)
+        && spikes(latest) < STEP_SAMPLES + TOLERATED_SPIKES) {
+      return STEP_SAMPLES - 1;
     }
-    if (isIncrease(STEP, latest, tolerance)) {
-      return STEP;
+    if (isIncrease(STEP_SAMPLES, latest, tolerance)) {
+      return STEP_SAMPLES;
     }
-    if (2 * STEP < latest && lowest(2 * STEP) - low > tolerance) {
-      return 2 * STEP;
+    if (2 * STEP_SAMPLES < latest && lowest(2 * STEP_SAMPLES) - level > tolerance) {
+      return 2 * STEP_SAMPLES;
     }
-    return STEP - 1 < latest && low - highest(STEP - 1) > tolerance ? STEP - 1 : latest;
+    return STEP_SAMPLES - 1 < latest && level - highest(STEP_SAMPLES - 1) > tolerance
+        ? STEP_SAMPLES - 1
+        : latest;
   }
 
   /**
@@ -132,7 +139,7 @@ final class PathRtt {
    */
   private boolean isIncrease(int step, int latest, double minIncrease) {
     return step < latest
-        && lowest(step) - low > minIncrease
+        && lowest(step) - level > minIncrease
         && highest(step) - lowest(step) <= Math.max(TOLERANCE_MILLIS, noise);
   }
 
@@ -149,7 +156,7 @@ final class PathRtt {
    * similar by chance.
    */
   private long spikes(int latest) {
-    return Arrays.stream(samples, 0, latest).filter(each -> each - low > 2 * tolerance).count();
+    return Arrays.stream(samples, 0, latest).filter(each -> each - level > 2 * tolerance).count();
   }
 
   /**
@@ -157,18 +164,18 @@ final class PathRtt {
    * may be noise.
    */
   double shift() {
-    double shift = count == 0 ? 0 : samples[0] - low;
+    double shift = count == 0 ? 0 : samples[0] - level;
     return Math.abs(shift) > tolerance ? shift : 0;
   }
 
   /** Accepts the latest sample as the new level of the path, because other paths confirm it. */
   void step() {
-    settle(1);
+    computeLevel(1);
   }
 
   /** Assumes until the next sample that the level has shifted as much as on other paths. */
-  void presume(double shift) {
-    presumed = Math.max(0, low + shift);
+  void assumeShift(double shift) {
+    assumedLevel = Math.max(0, level + shift);
   }
 
   double newestSample() {
@@ -181,10 +188,10 @@ final class PathRtt {
 
   /** Records how long a response has been outstanding. */
   void waiting(double nowMillis, double waitingMillis) {
-    heardAt = nowMillis;
-    double expected = Double.isNaN(low) ? 0 : low + tolerance;
+    updatedAt = nowMillis;
+    double expected = Double.isNaN(level) ? 0 : level + tolerance;
     if (waitingMillis > expected + OVERDUE_MILLIS) {
-      overdue = waitingMillis;
+      overdueMillis = waitingMillis;
     }
   }
 
@@ -194,16 +201,16 @@ final class PathRtt {
    * @param starved whether this replica lacks CPU time, so that responses wait in its own queues
    */
   OptionalDouble value(boolean starved) {
-    if (overdue > 0) {
-      return OptionalDouble.of(overdue);
+    if (overdueMillis > 0) {
+      return OptionalDouble.of(overdueMillis);
     }
-    clean = starved ? 0 : clean;
-    if (clean < CLEAN_SAMPLES) {
-      return withoutQueues();
+    samplesSinceStarved = starved ? 0 : samplesSinceStarved;
+    if (samplesSinceStarved < CLEAN_SAMPLES) {
+      return estimateWhileStarved();
     }
-    unloaded = low;
-    unloadedAt = sampledAt;
-    double value = Double.isNaN(presumed) ? low : presumed;
+    levelWithoutLoad = level;
+    levelWithoutLoadAt = sampledAt;
+    double value = Double.isNaN(assumedLevel) ? level : assumedLevel;
     return count == 0 ? OptionalDouble.empty() : OptionalDouble.of(value);
   }
 
@@ -211,23 +218,23 @@ final class PathRtt {
    * Returns the estimate for a starved replica. An increase is accepted only after a minute,
    * because the replica's own queues may explain it.
    */
-  private OptionalDouble withoutQueues() {
-    boolean isNew = Double.isNaN(unloaded);
+  private OptionalDouble estimateWhileStarved() {
+    boolean isNew = Double.isNaN(levelWithoutLoad);
     if (isNew && count < FIRST_SAMPLES) {
       return OptionalDouble.empty();
     }
-    double shortest = lowest(isNew ? count : fresh);
-    if (isNew || sampledAt - unloadedAt > UNLOADED_VALID_MILLIS) {
-      unloaded = shortest;
-      unloadedAt = sampledAt;
-    } else if (shortest <= unloaded + TOLERANCE_MILLIS) {
-      unloaded = Math.min(unloaded, shortest);
-      unloadedAt = sampledAt;
+    double shortest = lowest(isNew ? count : samplesSinceStep);
+    if (isNew || sampledAt - levelWithoutLoadAt > UNLOADED_VALID_MILLIS) {
+      levelWithoutLoad = shortest;
+      levelWithoutLoadAt = sampledAt;
+    } else if (shortest <= levelWithoutLoad + TOLERANCE_MILLIS) {
+      levelWithoutLoad = Math.min(levelWithoutLoad, shortest);
+      levelWithoutLoadAt = sampledAt;
     }
-    return OptionalDouble.of(unloaded);
+    return OptionalDouble.of(levelWithoutLoad);
   }
 
-  boolean isForgotten(double nowMillis) {
-    return nowMillis - heardAt > KEPT_MILLIS;
+  boolean isExpired(double nowMillis) {
+    return nowMillis - updatedAt > EXPIRY_MILLIS;
   }
 }

@@ -18,8 +18,14 @@ final class Rates<K> {
 
   private final Map<K, LongAdder> counts = new ConcurrentHashMap<>();
   private final Map<K, Double> averages = new HashMap<>();
+
+  /**
+   * The total weight of all intervals so far. Dividing by it corrects the averages for having
+   * started at 0.
+   */
   private double weight;
-  private double takenAt = Double.NaN;
+
+  private double lastReadMillis = Double.NaN;
 
   void count(K key) {
     LongAdder counter = counts.get(key);
@@ -50,23 +56,23 @@ final class Rates<K> {
    * @param counted selects the keys whose new events are counted
    */
   Map<K, Double> perSecond(double nowMillis, Predicate<K> counted) {
-    double elapsed = nowMillis - takenAt;
+    double elapsed = nowMillis - lastReadMillis;
     if (Double.isNaN(elapsed)) {
       counts.clear();
-      takenAt = nowMillis;
+      lastReadMillis = nowMillis;
     } else if (elapsed > 0) {
-      double kept = Math.exp(-elapsed / TIME_CONSTANT_MILLIS);
-      weight = kept * weight + 1 - kept;
-      averages.replaceAll((key, average) -> kept * average);
+      double decay = Math.exp(-elapsed / TIME_CONSTANT_MILLIS);
+      weight = decay * weight + 1 - decay;
+      averages.replaceAll((key, average) -> decay * average);
       counts.forEach(
           (key, count) -> {
             long events = count.sumThenReset();
             if (counted.test(key)) {
-              averages.merge(key, (1 - kept) * events * 1_000 / elapsed, Double::sum);
+              averages.merge(key, (1 - decay) * events * 1_000 / elapsed, Double::sum);
             }
           });
       averages.values().removeIf(average -> average < MIN_RATE);
-      takenAt = nowMillis;
+      lastReadMillis = nowMillis;
     }
     Map<K, Double> rates = new HashMap<>();
     averages.forEach((key, average) -> rates.put(key, average / weight));

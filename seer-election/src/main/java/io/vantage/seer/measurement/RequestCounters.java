@@ -42,7 +42,7 @@ public final class RequestCounters {
   /** Packet-ins from the switches whose master is this replica. */
   final Rates<DatapathId> packetIns = new Rates<>();
 
-  private final Map<PartitionId, AtomicInteger> credits = new ConcurrentHashMap<>();
+  private final Map<PartitionId, AtomicInteger> timingsLeft = new ConcurrentHashMap<>();
   private final BlockingQueue<CommitReport> reports = new LinkedBlockingQueue<>();
 
   /** Returns the counter of packet-ins from switches whose master is this replica. */
@@ -55,7 +55,10 @@ public final class RequestCounters {
     return new CountingStateMachine(machine, () -> commits.count(partition));
   }
 
-  /** Wraps the network for commands from outside, which are counted and timed. */
+  /**
+   * Wraps the network for commands from clients outside the cluster. Their commands are counted and
+   * timed.
+   */
   public Network fromOutside(Network network, Cluster cluster) {
     return new TimingNetwork(this, network, cluster, true);
   }
@@ -77,16 +80,16 @@ public final class RequestCounters {
   List<CommitReport> takeReports() {
     List<CommitReport> taken = new ArrayList<>();
     reports.drainTo(taken);
-    credits.values().forEach(credit -> credit.set(TIMED_PER_PERIOD));
+    timingsLeft.values().forEach(left -> left.set(TIMED_PER_PERIOD));
     return taken;
   }
 
-  private boolean spendCredit(PartitionId partition) {
-    AtomicInteger credit = credits.get(partition);
-    if (credit == null) {
-      credit = credits.computeIfAbsent(partition, id -> new AtomicInteger(TIMED_PER_PERIOD));
+  private boolean tryStartTiming(PartitionId partition) {
+    AtomicInteger left = timingsLeft.get(partition);
+    if (left == null) {
+      left = timingsLeft.computeIfAbsent(partition, id -> new AtomicInteger(TIMED_PER_PERIOD));
     }
-    return credit.get() > 0 && credit.decrementAndGet() >= 0;
+    return left.get() > 0 && left.decrementAndGet() >= 0;
   }
 
   private void report(Leadership leadership, long start, long end) {
@@ -99,7 +102,7 @@ public final class RequestCounters {
   }
 
   private record TimingNetwork(
-      RequestCounters counters, Network network, Cluster cluster, boolean outside)
+      RequestCounters counters, Network network, Cluster cluster, boolean isFromOutside)
       implements Network {
     @Override
     public NetworkView view() {
@@ -117,10 +120,10 @@ public final class RequestCounters {
       if (partition.isEmpty()) {
         return network.submit(command);
       }
-      if (outside) {
+      if (isFromOutside) {
         counters.commands.count(partition.get());
       }
-      return counters.spendCredit(partition.get())
+      return counters.tryStartTiming(partition.get())
           ? timed(partition.get(), command)
           : network.submit(command);
     }

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Selects the switches to report in a telemetry message. It takes those whose readings have
- * changed, and a few others in turn. Reporting all switches every time would waste CPU time on
- * every replica. Not thread-safe.
+ * Selects the switches to report in a telemetry message. It takes the switches whose readings have
+ * changed, and a few others in round-robin order. Reporting all switches every time would waste CPU
+ * time on every replica. Not thread-safe.
  */
 final class SwitchReportSelector {
   /** Keeps a telemetry message below about 12 KB. */
@@ -28,8 +28,11 @@ final class SwitchReportSelector {
   private final Map<DatapathId, SwitchReading> reported = new HashMap<>();
   private int nextSwitch;
 
-  /** Reports all switches again, for a new elector that knows none. */
-  void repeat() {
+  /**
+   * Makes the next messages report all switches again. This is needed when another replica takes
+   * over SEER's decisions.
+   */
+  void reportAllAgain() {
     reported.clear();
   }
 
@@ -44,30 +47,31 @@ final class SwitchReportSelector {
     ids.addAll(packetIns.keySet());
     List<DatapathId> all = List.copyOf(ids);
     reported.keySet().retainAll(ids);
-    int inTurn = Math.min(MAX_SWITCHES, (all.size() + MESSAGES_PER_CYCLE - 1) / MESSAGES_PER_CYCLE);
-    List<SwitchReading> some = new ArrayList<>();
-    for (int i = 0; i < all.size() && some.size() < MAX_SWITCHES; i++) {
+    int roundRobinCount =
+        Math.min(MAX_SWITCHES, (all.size() + MESSAGES_PER_CYCLE - 1) / MESSAGES_PER_CYCLE);
+    List<SwitchReading> selected = new ArrayList<>();
+    for (int i = 0; i < all.size() && selected.size() < MAX_SWITCHES; i++) {
       DatapathId dpid = all.get((nextSwitch + i) % all.size());
-      SwitchReading now =
+      SwitchReading current =
           new SwitchReading(
               dpid, rtts.getOrDefault(dpid, Double.NaN), packetIns.getOrDefault(dpid, 0.0));
-      if (i < inTurn || hasChanged(now, reported.get(dpid))) {
-        some.add(now);
-        reported.put(dpid, now);
+      if (i < roundRobinCount || hasChanged(current, reported.get(dpid))) {
+        selected.add(current);
+        reported.put(dpid, current);
       }
     }
-    nextSwitch = all.isEmpty() ? 0 : (nextSwitch + inTurn) % all.size();
-    return some;
+    nextSwitch = all.isEmpty() ? 0 : (nextSwitch + roundRobinCount) % all.size();
+    return selected;
   }
 
-  private static boolean hasChanged(SwitchReading now, SwitchReading before) {
+  private static boolean hasChanged(SwitchReading current, SwitchReading before) {
     return before == null
-        || differ(now.rttMillis(), before.rttMillis())
-        || differ(now.packetInsPerSecond(), before.packetInsPerSecond());
+        || differ(current.rttMillis(), before.rttMillis())
+        || differ(current.packetInsPerSecond(), before.packetInsPerSecond());
   }
 
-  private static boolean differ(double now, double before) {
+  private static boolean differ(double current, double before) {
     double tolerance = Math.max(MIN_CHANGE, MIN_CHANGE_SHARE * Math.abs(before));
-    return Double.isNaN(now) != Double.isNaN(before) || Math.abs(now - before) > tolerance;
+    return Double.isNaN(current) != Double.isNaN(before) || Math.abs(current - before) > tolerance;
   }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
  * round-trip times, request rates, and a sample of commit delays. It contains ages instead of
  * times, because clocks differ. Any message may be lost.
  *
- * @param switches the readings that have changed, as many as fit, and some others in turn
+ * @param switches the readings of some switches, as {@link SwitchReportSelector} selects them
  */
 public record Telemetry(
     Load load,

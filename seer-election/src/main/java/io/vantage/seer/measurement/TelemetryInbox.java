@@ -24,7 +24,7 @@ public final class TelemetryInbox {
    * A switch that a replica has not reported for this long counts as disconnected from it. Even an
    * idle replica reports every switch within 5 seconds.
    */
-  private static final double KEPT_MILLIS = 7_000;
+  private static final double SWITCH_EXPIRY_MILLIS = 7_000;
 
   /** The maximum number of unread messages per replica, which is ten seconds at the usual rate. */
   private static final int MAX_UNREAD = 100;
@@ -41,9 +41,9 @@ public final class TelemetryInbox {
   }
 
   /** Sets the replicas of the cluster. Call it on the reading thread. */
-  public void setReplicas(Set<ReplicaId> now) {
-    replicas = now;
-    switches.keySet().retainAll(now);
+  public void setReplicas(Set<ReplicaId> members) {
+    replicas = members;
+    switches.keySet().retainAll(members);
   }
 
   private record TimedReading(SwitchReading reading, double atMillis) {}
@@ -58,14 +58,14 @@ public final class TelemetryInbox {
   /**
    * Adds a message.
    *
-   * @param all whether to keep the earlier messages of the same replica
+   * @param keepEarlier whether to keep the earlier messages of the same replica
    */
-  public synchronized void add(TelemetryMessage message, boolean all) {
+  public synchronized void add(TelemetryMessage message, boolean keepEarlier) {
     List<TelemetryMessage> kept = bySender.get(message.from);
     kept.add(message);
-    while (kept.size() > (all ? MAX_UNREAD : 1)) {
+    while (kept.size() > (keepEarlier ? MAX_UNREAD : 1)) {
       kept.remove(0);
-      lost += all ? 1 : 0;
+      lost += keepEarlier ? 1 : 0;
     }
   }
 
@@ -87,7 +87,7 @@ public final class TelemetryInbox {
     for (SwitchReading reading : telemetry.switches()) {
       known.put(reading.dpid(), new TimedReading(reading, nowMillis));
     }
-    known.values().removeIf(timed -> nowMillis - timed.atMillis > KEPT_MILLIS);
+    known.values().removeIf(timed -> nowMillis - timed.atMillis > SWITCH_EXPIRY_MILLIS);
     return new Observation(
         from,
         nowMillis,

@@ -10,26 +10,28 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The performance model of one replica as a leader (PPM in the paper, section IV-B).
+ * Predicts the commit delays that one replica would give as a leader. The SEER paper calls this
+ * performance model PPM (section IV-B).
  *
  * <p>It does not extrapolate. Features are clamped to the range that the last fit has seen, which
  * the paper does not specify. Otherwise, a round-trip time that has only ever varied by its jitter
- * would be hundreds of standard deviations away as soon as its path is disturbed.
+ * would be hundreds of standard deviations away from the mean as soon as the delay of its path
+ * changes.
  */
 final class LeaderModel {
   /**
-   * The number of latest samples that are kept for the next fit. As many old ones are kept for
-   * rehearsal.
+   * The number of latest samples that are kept for the next fit. The same number of older samples
+   * is kept in the {@link Rehearsal} memory.
    */
   static final int MAX_SAMPLES = 125;
 
   private final Predictor predictor;
   private final Rehearsal rehearsal;
   private final Deque<Sample> newest = new ArrayDeque<>();
-  private int fresh;
+  private int samplesSinceFit;
 
   /** The range of each feature in the last fit. */
-  private List<DoubleSummaryStatistics> seen = List.of();
+  private List<DoubleSummaryStatistics> featureRanges = List.of();
 
   /**
    * Creates an unfitted model.
@@ -41,8 +43,11 @@ final class LeaderModel {
     this.rehearsal = rehearsal;
   }
 
-  /** Begins a new term of the replica. The samples of earlier terms now count as old. */
-  void begin() {
+  /**
+   * Must be called when the replica becomes the leader. The samples from its earlier times as
+   * leader now count as old.
+   */
+  void onBecameLeader() {
     fit();
     rehearsal.remember(List.copyOf(newest));
     newest.clear();
@@ -50,42 +55,44 @@ final class LeaderModel {
 
   void add(Sample sample) {
     newest.addLast(sample);
-    fresh++;
+    samplesSinceFit++;
     if (newest.size() > MAX_SAMPLES) {
       rehearsal.remember(List.of(newest.removeFirst()));
     }
   }
 
   /** Returns the number of samples since the last fit. */
-  int fresh() {
-    return fresh;
+  int samplesSinceFit() {
+    return samplesSinceFit;
   }
 
   /**
-   * Fits the model to the latest samples, mixed with as many old ones, unless there are no new
-   * ones.
+   * Fits the model to the latest samples, mixed with the same number of old samples. Does nothing
+   * if no sample was added since the last fit.
    */
   void fit() {
-    if (fresh == 0) {
+    if (samplesSinceFit == 0) {
       return;
     }
     List<Sample> samples = rehearsal.mix(List.copyOf(newest));
     predictor.fit(samples);
-    seen =
+    featureRanges =
         IntStream.range(0, samples.get(0).x().length)
             .mapToObj(i -> samples.stream().mapToDouble(each -> each.x()[i]).summaryStatistics())
             .toList();
-    fresh = 0;
+    samplesSinceFit = 0;
   }
 
-  /** Predicts the delay for each source, or returns empty before the first fit. */
+  /** Predicts the delay for requests from each replica, or returns empty before the first fit. */
   Optional<double[]> predict(double[] x) {
     if (!predictor.isFitted()) {
       return Optional.empty();
     }
-    double[] within = new double[x.length];
+    double[] clamped = new double[x.length];
     Arrays.setAll(
-        within, i -> Math.max(seen.get(i).getMin(), Math.min(seen.get(i).getMax(), x[i])));
-    return Optional.of(predictor.predict(within));
+        clamped,
+        i ->
+            Math.max(featureRanges.get(i).getMin(), Math.min(featureRanges.get(i).getMax(), x[i])));
+    return Optional.of(predictor.predict(clamped));
   }
 }

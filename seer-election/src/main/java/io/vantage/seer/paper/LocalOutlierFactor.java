@@ -20,7 +20,7 @@ final class LocalOutlierFactor {
 
   private final double[][] points;
   private final int neighbours;
-  private final List<List<Neighbour>> own;
+  private final List<List<Neighbour>> neighboursByPoint;
   private final double[] density;
 
   /**
@@ -32,8 +32,9 @@ final class LocalOutlierFactor {
   LocalOutlierFactor(double[][] points, int neighbours) {
     this.points = points;
     this.neighbours = Math.min(neighbours, points.length - 1);
-    this.own = IntStream.range(0, points.length).mapToObj(i -> around(points[i], i)).toList();
-    this.density = own.stream().mapToDouble(this::densityIn).toArray();
+    this.neighboursByPoint =
+        IntStream.range(0, points.length).mapToObj(i -> nearestNeighbours(points[i], i)).toList();
+    this.density = neighboursByPoint.stream().mapToDouble(this::densityIn).toArray();
   }
 
   /** A point of the set, seen from another point. */
@@ -45,12 +46,12 @@ final class LocalOutlierFactor {
 
   /** Scores a point of the set among the others, which reveals the outliers of the set itself. */
   Score score(int point) {
-    return score(own.get(point), density[point]);
+    return score(neighboursByPoint.get(point), density[point]);
   }
 
   /** Scores a new point without adding it to the set. */
   Score score(double[] point) {
-    List<Neighbour> around = around(point, -1);
+    List<Neighbour> around = nearestNeighbours(point, -1);
     return score(around, densityIn(around));
   }
 
@@ -75,14 +76,14 @@ final class LocalOutlierFactor {
   private double densityIn(List<Neighbour> around) {
     double mean =
         around.stream()
-            .mapToDouble(each -> Math.max(each.distance, reach(own.get(each.index))))
+            .mapToDouble(each -> Math.max(each.distance, reach(neighboursByPoint.get(each.index))))
             .average()
             .orElseThrow();
     return 1 / (mean + MIN_REACH);
   }
 
   /** Returns the neighbours of a point, nearest first. */
-  private List<Neighbour> around(double[] point, int except) {
+  private List<Neighbour> nearestNeighbours(double[] point, int except) {
     return IntStream.range(0, points.length)
         .filter(i -> i != except)
         .mapToObj(i -> new Neighbour(i, distance(point, points[i])))

@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Detects whether a replica is in a state that its performance model has not seen (SSD in the
- * paper, section IV-C). It drops the outliers from a new window of observation vectors, and
- * compares the rest with the state model (SSM), which is an earlier window. The state is novel if
- * more than 98.5 % of the rest deviate from the model.
+ * Detects whether a replica is in a state that its performance model has not seen (called SSD in
+ * the SEER paper, section IV-C). It drops the outliers from a new window of observation vectors,
+ * and compares the rest with the state model (SSM), which is an earlier window. The state is novel
+ * if more than 98.5 % of the rest deviate from the model.
  *
  * <p>A sample deviates if its {@link LocalOutlierFactor} exceeds 1.5, and fewer than k samples are
  * within half a unit of it. The second condition is not in the paper. It ignores the jitter of
- * nearly constant features, which the factor alone would count. The units come from the {@link
- * Scaling} of the window when outliers are dropped, and from that of the model in the comparison.
+ * nearly constant features, which the factor alone would count. A unit is one standard deviation,
+ * as {@link Scaling} computes it. The window's own scaling is used to drop outliers, and the
+ * model's scaling is used for the comparison.
  *
  * <p>Long windows are reduced to evenly spaced samples, which limits memory and time. Not
  * thread-safe.
@@ -56,20 +57,20 @@ final class NoveltyDetector {
     if (window.size() < MIN_SAMPLES) {
       return false;
     }
-    double[][] rest = withoutOutliers(thinned(window));
+    double[][] inliers = withoutOutliers(subsample(window));
     long deviating =
-        Arrays.stream(rest)
+        Arrays.stream(inliers)
             .filter(sample -> model == null || deviates(model.score(scale.apply(sample))))
             .count();
-    boolean novel = (double) deviating / rest.length > NOVEL_SHARE;
+    boolean novel = (double) deviating / inliers.length > NOVEL_SHARE;
     if (novel) {
-      scale = Scaling.of(rest, MIN_UNIT);
-      model = new LocalOutlierFactor(scale.apply(rest), NEIGHBOURS);
+      scale = Scaling.of(inliers, MIN_UNIT);
+      model = new LocalOutlierFactor(scale.apply(inliers), NEIGHBOURS);
     }
     return novel;
   }
 
-  private static double[][] thinned(List<double[]> window) {
+  private static double[][] subsample(List<double[]> window) {
     int count = Math.min(window.size(), MAX_SAMPLES);
     return IntStream.range(0, count)
         .mapToObj(i -> window.get((int) ((long) i * window.size() / count)))

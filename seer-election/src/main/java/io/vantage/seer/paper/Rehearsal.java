@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A bounded memory of old samples, mixed with new ones so that a refit does not forget other states
- * (paper, section IV-B, switch H). Every sample ever added has the same chance of being in it
- * (reservoir sampling, algorithm R). A capacity of 0 switches rehearsal off. Not thread-safe.
+ * A bounded memory of old training samples. They are mixed with the new samples, so that a model
+ * does not forget earlier states when it is fitted again (option H in section IV-B of the SEER
+ * paper). Every sample ever added has the same chance of being in it (reservoir sampling, algorithm
+ * R). A capacity of 0 switches rehearsal off. Not thread-safe.
  */
 final class Rehearsal {
   private final int capacity;
@@ -23,8 +24,8 @@ final class Rehearsal {
   }
 
   /**
-   * Returns the new samples followed by as many old ones, drawn uniformly without replacement (all
-   * of them if there are fewer). Does not add the new ones to the memory.
+   * Returns the new samples followed by the same number of old samples, drawn uniformly without
+   * replacement (all of them if there are fewer). Does not add the new ones to the memory.
    */
   List<Sample> mix(List<Sample> fresh) {
     int count = Math.min(fresh.size(), memory.size());

@@ -12,15 +12,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds training samples from commit reports (paper, section IV-B). A sample is complete as soon
- * as every source has reported. If a source has been silent for a while, the mean of the other
- * sources is used in its place.
+ * Builds training samples from commit reports (paper, section IV-B). A source is a replica at which
+ * requests enter the cluster. A sample holds the mean commit delay of each source, and is complete
+ * as soon as every source has reported. If a source has been silent for a while, the mean of the
+ * other sources is used in its place.
  */
 final class SampleAssembly {
   private static final double SILENT_MILLIS = 5_000;
 
   private final List<ReplicaId> replicas;
-  private final Map<ReplicaId, Double> heardAt = new HashMap<>();
+  private final Map<ReplicaId, Double> lastReportMillis = new HashMap<>();
   private final Map<ReplicaId, DoubleSummaryStatistics> delays = new HashMap<>();
   private Optional<ReplicaId> leader = Optional.empty();
   private double beganAt = Double.NaN;
@@ -30,7 +31,7 @@ final class SampleAssembly {
   }
 
   /** Adds a report. Returns a sample for the report's leader if the report completes one. */
-  Optional<Sample> add(ReplicaId source, CommitReport report, double[] atLeader) {
+  Optional<Sample> add(ReplicaId source, CommitReport report, double[] leaderFeatures) {
     if (!replicas.contains(source)) {
       return Optional.empty();
     }
@@ -41,17 +42,17 @@ final class SampleAssembly {
     if (Double.isNaN(beganAt)) {
       beganAt = report.atMillis();
     }
-    heardAt.put(source, report.atMillis());
+    lastReportMillis.put(source, report.atMillis());
     delays
         .computeIfAbsent(source, id -> new DoubleSummaryStatistics())
         .accept(report.delayMillis());
     for (ReplicaId each : replicas) {
       if (!delays.containsKey(each)
-          && report.atMillis() - heardAt.getOrDefault(each, beganAt) < SILENT_MILLIS) {
+          && report.atMillis() - lastReportMillis.getOrDefault(each, beganAt) < SILENT_MILLIS) {
         return Optional.empty();
       }
     }
-    Sample sample = new Sample(atLeader, means());
+    Sample sample = new Sample(leaderFeatures, means());
     delays.clear();
     return Optional.of(sample);
   }

@@ -4,14 +4,14 @@ import java.util.Arrays;
 
 /**
  * Scales columns to mean 0 and (population) standard deviation 1. A constant column always becomes
- * 0, so that a model says nothing about values that it never saw vary. Values further than {@value
- * #FARTHEST} deviations from the mean are clamped, which keeps all later sums finite.
+ * 0, so that a model ignores a feature that never varied during training. Values further than
+ * {@value #MAX_DEVIATIONS} deviations from the mean are clamped, which keeps all later sums finite.
  */
 final class Scaling {
-  private static final double FARTHEST = 1e6;
+  private static final double MAX_DEVIATIONS = 1e6;
 
   /** A deviation below this share of the mean is a rounding error. */
-  private static final double CONSTANT = 1e-10;
+  private static final double ROUNDING_ERROR_SHARE = 1e-10;
 
   private final double[] mean;
   private final double[] deviation;
@@ -48,7 +48,8 @@ final class Scaling {
     }
     for (int j = 0; j < columns; j++) {
       double found = Math.max(Math.sqrt(deviation[j]), minShare * Math.abs(mean[j]));
-      deviation[j] = found <= CONSTANT * Math.abs(mean[j]) || found < 1e-100 ? 0 : found;
+      deviation[j] =
+          found <= ROUNDING_ERROR_SHARE * Math.abs(mean[j]) || found < 1e-100 ? 0 : found;
     }
     return new Scaling(mean, deviation);
   }
@@ -57,7 +58,7 @@ final class Scaling {
     double[] scaled = new double[mean.length];
     for (int j = 0; j < scaled.length; j++) {
       double z = (row[j] - mean[j]) * inverse[j];
-      scaled[j] = Math.max(-FARTHEST, Math.min(FARTHEST, z));
+      scaled[j] = Math.max(-MAX_DEVIATIONS, Math.min(MAX_DEVIATIONS, z));
     }
     return scaled;
   }

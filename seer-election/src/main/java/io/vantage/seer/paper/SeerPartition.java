@@ -14,10 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Holds the models of one partition for {@link SeerStrategy}, and decides where its leader goes.
+ * Holds the models of one partition for {@link SeerStrategy}, and decides which replica should lead
+ * it. To <em>explore</em> a replica means to make it the leader for a short time, so that its model
+ * gets training samples.
  */
 final class SeerPartition {
-  /** T_P: the interval between predictions, and the shortest term of a leader. */
+  /**
+   * The interval between predictions (T_P in the SEER paper). It is also the shortest time for
+   * which a replica stays the leader, which this class calls a term.
+   */
   static final double TERM_MILLIS = 2_000;
 
   /** The number of samples that a replica must provide while it is explored. */
@@ -31,11 +36,11 @@ final class SeerPartition {
   private final Map<ReplicaId, LeaderModel> models = new HashMap<>();
   private final SampleAssembly assembly;
   private final Deque<ReplicaId> unexplored = new ArrayDeque<>();
-  private Optional<ReplicaId> led = Optional.empty();
+  private Optional<ReplicaId> lastLeader = Optional.empty();
   private double termBegan;
   private double requestedAt = Double.NaN;
   private double predictedAt = Double.NEGATIVE_INFINITY;
-  private boolean due;
+  private boolean isPredictionDue;
 
   SeerPartition(PartitionId id, SeerStrategy strategy) {
     this.id = id;
@@ -47,20 +52,23 @@ final class SeerPartition {
   /**
    * Adds a commit report.
    *
-   * @param atLeader the features of the leader at that time
+   * @param leaderFeatures the features of the leader at that time
    */
-  void report(ReplicaId source, CommitReport report, double[] atLeader) {
-    assembly.add(source, report, atLeader).ifPresent(models.get(report.leader())::add);
+  void report(ReplicaId source, CommitReport report, double[] leaderFeatures) {
+    assembly.add(source, report, leaderFeatures).ifPresent(models.get(report.leader())::add);
   }
 
-  /** Plans a term as leader for each target in a novel state, starting with the current leader. */
+  /**
+   * Queues for exploration each replica that may lead and is in a state that its model has not
+   * seen. The current leader is explored first.
+   */
   void explore(List<ReplicaId> novel, Situation.Partition present) {
     novel.stream()
         .filter(each -> present.targets().contains(each) && !unexplored.contains(each))
         .forEach(unexplored::addLast);
     present.leader().filter(unexplored::remove).ifPresent(unexplored::addFirst);
     requestedAt = Double.NaN;
-    due = true;
+    isPredictionDue = true;
   }
 
   /**
@@ -69,24 +77,25 @@ final class SeerPartition {
    * @param mayLead the replicas that may lead
    */
   Decision decide(ReplicaId leader, double now, List<ReplicaId> mayLead) {
-    if (!led.equals(Optional.of(leader))) {
-      led = Optional.of(leader);
+    if (!lastLeader.equals(Optional.of(leader))) {
+      lastLeader = Optional.of(leader);
       termBegan = now;
-      models.get(leader).begin();
+      models.get(leader).onBecameLeader();
     }
     double term = now - termBegan;
     if (term < TERM_MILLIS) {
       return new Decision.Stay(id, "the term of " + leader + " has just begun");
     }
     if (leader.equals(unexplored.peekFirst())) {
-      if (models.get(leader).fresh() < TERM_SAMPLES && term < MAX_EXPLORATION_TERMS * TERM_MILLIS) {
+      if (models.get(leader).samplesSinceFit() < TERM_SAMPLES
+          && term < MAX_EXPLORATION_TERMS * TERM_MILLIS) {
         return new Decision.Stay(id, leader + " is being explored");
       }
-      explored();
+      finishExploration();
     }
     if (now - requestedAt > MAX_EXPLORATION_TERMS * TERM_MILLIS) {
       // The replica did not become the leader in time.
-      explored();
+      finishExploration();
     }
     if (!unexplored.isEmpty()) {
       requestedAt = Double.isNaN(requestedAt) ? now : requestedAt;
@@ -94,19 +103,19 @@ final class SeerPartition {
       return new Decision.Explore(
           id, leader, next, next + " is in a state that was not seen before");
     }
-    if (!due && !(strategy.parts.predictions() && now - predictedAt >= TERM_MILLIS)) {
+    if (!isPredictionDue && !(strategy.parts.predictions() && now - predictedAt >= TERM_MILLIS)) {
       return new Decision.Stay(id, "the next prediction is not due yet");
     }
-    due = false;
+    isPredictionDue = false;
     predictedAt = now;
     models.values().forEach(LeaderModel::fit);
     return best(leader, mayLead);
   }
 
-  private void explored() {
+  private void finishExploration() {
     unexplored.removeFirst();
     requestedAt = Double.NaN;
-    due = true;
+    isPredictionDue = true;
   }
 
   private Decision best(ReplicaId leader, List<ReplicaId> mayLead) {
@@ -132,7 +141,8 @@ final class SeerPartition {
   }
 
   /**
-   * Returns f(r), the mean of the delays predicted for the sources, or NaN if there is no model.
+   * Returns the mean predicted commit delay under a leader (f(r) in the paper), or NaN if there is
+   * no model.
    */
   private double score(ReplicaId replica) {
     return predict(replica)
@@ -140,7 +150,7 @@ final class SeerPartition {
         .orElse(Double.NaN);
   }
 
-  /** Predicts the delay for each source. */
+  /** Predicts the delay for requests from each replica. */
   Optional<double[]> predict(ReplicaId replica) {
     return strategy.features(replica).flatMap(models.get(replica)::predict);
   }

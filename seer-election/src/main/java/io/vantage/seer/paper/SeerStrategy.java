@@ -21,9 +21,10 @@ import java.util.random.RandomGenerator;
 
 /**
  * Implements SEER as the paper describes it. For each partition and replica, a regression predicts
- * the commit delay from the replica's observation. Every T_P, leadership moves to the replica with
- * the lowest predicted mean. Every T_N, each replica that is in a novel state gets to lead for a
- * term.
+ * the commit delay from the replica's observation. Every 2 seconds (T_P in the paper), leadership
+ * moves to the replica with the lowest predicted mean. Every 20 seconds (T_N), the strategy
+ * searches for replicas in a novel state, which is one that their model has not seen. Each of them
+ * leads for a short time, so that its model can learn.
  */
 public final class SeerStrategy implements Strategy {
   /** T_N, the interval between searches for novel states. */
@@ -36,7 +37,7 @@ public final class SeerStrategy implements Strategy {
   private final Map<ReplicaId, Observation> newest = new HashMap<>();
 
   /** The novelty detector of each replica (SSD in the paper, section IV-C). */
-  private final Map<ReplicaId, NoveltyDetector> states = new HashMap<>();
+  private final Map<ReplicaId, NoveltyDetector> noveltyDetectors = new HashMap<>();
 
   /** The features of each replica since the last search. */
   private final ListMultimap<ReplicaId, double[]> windows =
@@ -96,7 +97,7 @@ public final class SeerStrategy implements Strategy {
   public List<Decision> decide(Situation situation) {
     double now = situation.nowMillis();
     partitions.keySet().retainAll(situation.partitions().keySet());
-    search(situation, now);
+    searchForNovelStates(situation, now);
     return situation.decideEach(
         (id, led) ->
             led.leader()
@@ -108,7 +109,7 @@ public final class SeerStrategy implements Strategy {
    * Searches for novel states every T_N. The first search is T_P after the start, when every state
    * is new.
    */
-  private void search(Situation situation, double now) {
+  private void searchForNovelStates(Situation situation, double now) {
     if (Double.isNaN(searchedAt)) {
       searchedAt = now - NOVELTY_MILLIS + SeerPartition.TERM_MILLIS;
     }
@@ -121,7 +122,7 @@ public final class SeerStrategy implements Strategy {
   }
 
   private boolean isNovel(ReplicaId replica) {
-    return states
+    return noveltyDetectors
         .computeIfAbsent(replica, id -> new NoveltyDetector())
         .examine(windows.get(replica));
   }

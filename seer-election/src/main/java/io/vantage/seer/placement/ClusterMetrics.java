@@ -36,13 +36,19 @@ final class ClusterMetrics {
   /** The index that stands for no replica, or an unknown one. */
   static final int NO_REPLICA = -1;
 
-  /** Upper bound on the distance assumed between a switch and a replica that does not reach it. */
-  private static final double UNREACHED_MILLIS = 1_000;
+  /**
+   * The highest round-trip time that is assumed between a switch and a replica that is not
+   * connected to it.
+   */
+  private static final double MAX_INDIRECT_RTT_MILLIS = 1_000;
 
   /** CPU load above which a replica has little time to spare. */
   private static final double BUSY_LOAD = 0.85;
 
-  /** Replicas that share an overloaded machine seem to be up to this far apart. */
+  /**
+   * The round-trip time between replicas on one overloaded machine can be this high. A higher value
+   * means that they are on different machines.
+   */
   private static final double FAR_MILLIS = 10;
 
   /** Time constant with which a measured load follows the real one. */
@@ -64,7 +70,7 @@ final class ClusterMetrics {
 
   private final double[][] rtts;
   private final double[][] steppedAt;
-  private final Map<DatapathId, Double> switchesSince = new HashMap<>();
+  private final Map<DatapathId, Double> switchFirstSeenAt = new HashMap<>();
   private double newestAt = Double.NEGATIVE_INFINITY;
 
   ClusterMetrics(List<ReplicaId> replicas) {
@@ -118,7 +124,7 @@ final class ClusterMetrics {
     recordSwitches(before, observation);
     for (int other = 0; other < newest.length; other++) {
       if (other != index) {
-        rtts[index][other] = join(index, other);
+        rtts[index][other] = combineBothEnds(index, other);
         rtts[other][index] = rtts[index][other];
       }
     }
@@ -127,63 +133,70 @@ final class ClusterMetrics {
   private void recordSteps(int index, Observation observation) {
     for (int other = 0; other < newest.length; other++) {
       double before = measured(index, other);
-      double now = observation.replicaRtts().getOrDefault(replicas.get(other), Double.NaN);
-      if (isStep(before, now)) {
+      double current = observation.replicaRtts().getOrDefault(replicas.get(other), Double.NaN);
+      if (isStep(before, current)) {
         steppedAt[index][other] = observation.atMillis();
       }
     }
   }
 
-  private void recordSwitches(Observation before, Observation now) {
-    now.switchRtts().keySet().forEach(dpid -> switchesSince.putIfAbsent(dpid, now.atMillis()));
+  private void recordSwitches(Observation before, Observation current) {
+    current
+        .switchRtts()
+        .keySet()
+        .forEach(dpid -> switchFirstSeenAt.putIfAbsent(dpid, current.atMillis()));
     if (before != null) {
       for (DatapathId dpid : before.switchRtts().keySet()) {
-        if (!now.switchRtts().containsKey(dpid) && !isReached(dpid)) {
-          switchesSince.remove(dpid);
+        if (!current.switchRtts().containsKey(dpid) && !isConnectedToAnyReplica(dpid)) {
+          switchFirstSeenAt.remove(dpid);
         }
       }
     }
   }
 
-  private boolean isReached(DatapathId dpid) {
+  private boolean isConnectedToAnyReplica(DatapathId dpid) {
     return IntStream.range(0, newest.length)
         .anyMatch(i -> !isSilent(i) && !Double.isNaN(rtt(i, dpid)));
   }
 
-  /** Returns whether a switch may still be connecting to replicas that do not reach it. */
+  /**
+   * Returns whether a switch may still be connecting to the replicas that have no connection to it
+   * yet.
+   */
   boolean isConnecting(DatapathId dpid) {
-    return newestAt - switchesSince.getOrDefault(dpid, newestAt) < CONNECTING_MILLIS;
+    return newestAt - switchFirstSeenAt.getOrDefault(dpid, newestAt) < CONNECTING_MILLIS;
   }
 
-  private static boolean isStep(double before, double now) {
-    return Math.abs(now - before) > Math.max(STEP_MILLIS, STEP_SHARE * before);
+  private static boolean isStep(double before, double current) {
+    return Math.abs(current - before) > Math.max(STEP_MILLIS, STEP_SHARE * before);
   }
 
   /**
    * Combines the measurements from the two ends of a path. The result is normally their mean. It
-   * uses only one end if the other is outdated or lacks CPU time. If they differ clearly, the end
-   * with the latest step wins, because the other end has not noticed the step yet.
+   * uses only one end if the other is outdated or lacks CPU time. If the two values differ clearly,
+   * the one that has changed most recently is used, because the other end has not noticed the
+   * change yet.
    */
-  private double join(int a, int b) {
-    double there = measured(a, b);
-    double back = measured(b, a);
-    double apart =
+  private double combineBothEnds(int a, int b) {
+    double forward = measured(a, b);
+    double backward = measured(b, a);
+    double ageDifference =
         newest[a] == null || newest[b] == null ? 0 : newest[a].atMillis() - newest[b].atMillis();
-    if (Math.abs(apart) > OUTDATED_MILLIS) {
-      return apart > 0 ? there : back;
+    if (Math.abs(ageDifference) > OUTDATED_MILLIS) {
+      return ageDifference > 0 ? forward : backward;
     }
-    if (Double.isNaN(there) || Double.isNaN(back)) {
-      return Double.isNaN(there) ? back : there;
+    if (Double.isNaN(forward) || Double.isNaN(backward)) {
+      return Double.isNaN(forward) ? backward : forward;
     }
     boolean starved = newest[a].load().isStarved();
     if (starved != newest[b].load().isStarved()) {
-      return starved ? back : there;
+      return starved ? backward : forward;
     }
     double later = steppedAt[a][b] - steppedAt[b][a];
-    if (isStep(there, back) && later != 0) {
-      return later > 0 ? there : back;
+    if (isStep(forward, backward) && later != 0) {
+      return later > 0 ? forward : backward;
     }
-    return (there + back) / 2;
+    return (forward + backward) / 2;
   }
 
   private double measured(int from, int to) {
@@ -211,14 +224,14 @@ final class ClusterMetrics {
 
   /**
    * Returns the round-trip time between a replica and a switch. Without a direct connection, it is
-   * the time through another replica, but at most {@link #UNREACHED_MILLIS}.
+   * the time through another replica, but at most {@link #MAX_INDIRECT_RTT_MILLIS}.
    */
   double pathRtt(int replica, DatapathId dpid) {
     double direct = rtt(replica, dpid);
     if (!Double.isNaN(direct)) {
       return direct;
     }
-    double shortest = UNREACHED_MILLIS;
+    double shortest = MAX_INDIRECT_RTT_MILLIS;
     for (int i = 0; i < newest.length; i++) {
       double indirect = rtt(replica, i) + rtt(i, dpid);
       shortest = indirect < shortest ? indirect : shortest; // false if either part is NaN
@@ -283,7 +296,10 @@ final class ClusterMetrics {
     return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || cpu(i) > BUSY_LOAD);
   }
 
-  /** Returns whether most replicas are far from a majority, and so on different machines. */
+  /**
+   * Returns whether most replicas need more than {@link #FAR_MILLIS} to reach a majority, which
+   * shows that they run on different machines.
+   */
   boolean isFarApart() {
     double[] distances = IntStream.range(0, size()).mapToDouble(this::majorityRtt).toArray();
     Arrays.sort(distances); // unknown ones last
@@ -293,7 +309,7 @@ final class ClusterMetrics {
   /**
    * Returns whether a switch sends packet-ins to a replica, which proves that they are connected.
    */
-  boolean isHeard(int replica, DatapathId dpid) {
+  boolean receivesPacketIns(int replica, DatapathId dpid) {
     return newest[replica] != null && newest[replica].packetInRates().containsKey(dpid);
   }
 

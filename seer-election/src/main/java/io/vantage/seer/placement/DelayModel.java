@@ -9,23 +9,23 @@ import java.util.stream.IntStream;
 
 /**
  * Predicts the duration of a commit from the Raft protocol. A commit takes one round trip from the
- * source to the leader, one from the leader to the follower that completes the majority, and a wait
- * for the CPU on each of these replicas.
+ * source (the replica at which the request enters the cluster) to the leader, one from the leader
+ * to the follower that completes the majority, and a wait for the CPU on each of these replicas.
  *
- * <p>From measured delays, it learns how much CPU time a request takes, and which leaders are slow
- * for no visible reason. Replicas are identified by their index.
+ * <p>From measured delays, the model learns how much CPU time a request takes, and which leaders
+ * are slow for no visible reason. Replicas are identified by their index.
  */
 final class DelayModel {
   /** The CPU time of a command on a replica that does not lead. */
   private static final double SERVICE_MILLIS = 0.03;
 
-  private static final double FULL = 0.9;
+  private static final double MAX_LOAD = 0.9;
 
   /** Waits that differ by a smaller factor than this are about equal. */
   private static final double CLEAR_FACTOR = 5;
 
   /** Unexplained delay that is normal even for a healthy leader. */
-  private static final double USUAL_MILLIS = 10;
+  private static final double NORMAL_UNEXPLAINED_MILLIS = 10;
 
   /** Time constants with which the slowness of a replica is forgotten. */
   private static final double CANDIDATE_MEMORY_MILLIS = 15 * 60_000;
@@ -34,7 +34,7 @@ final class DelayModel {
 
   private final ClusterMetrics metrics;
   private final UnexplainedDelay[] unexplainedDelays;
-  private final ProcessorWait leaders = new ProcessorWait();
+  private final ProcessorWait leaderCpuWait = new ProcessorWait();
 
   DelayModel(ClusterMetrics metrics) {
     this.metrics = metrics;
@@ -111,7 +111,7 @@ final class DelayModel {
   void learn(int leader, double[] loads, double atMillis, double delayMillis) {
     Response expected = commit(leader, leader, loads, atMillis);
     if (expected.isKnown()) {
-      leaders.learn(metrics.cpu(leader), delayMillis - expected.paths());
+      leaderCpuWait.learn(metrics.cpu(leader), delayMillis - expected.paths());
       // If all replicas lack CPU time, that explains any delay, and says nothing about this leader.
       if (!metrics.areAllBusy()) {
         unexplainedDelays[leader].add(atMillis, delayMillis - expected.explained());
@@ -130,27 +130,28 @@ final class DelayModel {
   /**
    * Predicts the mean response time of a partition under a leader.
    *
-   * @param gone a replica that is assumed to be down. Its clients then use the nearest replica.
+   * @param downReplica a replica that is assumed to be down. Its clients then use the nearest
+   *     replica.
    */
-  Response response(Demand demand, int leader, int gone, double nowMillis) {
-    int completing = completing(leader, gone);
+  Response response(Demand demand, int leader, int downReplica, double nowMillis) {
+    int majorityFollower = majorityFollower(leader, downReplica);
     double paths = 0;
-    double load = demand.commits() * leaders.millis(demand.loads()[leader]);
+    double load = demand.commits() * leaderCpuWait.millis(demand.loads()[leader]);
     for (int i = 0; i < metrics.size(); i++) {
-      int source = i == gone ? nearest(gone) : i;
+      int source = i == downReplica ? nearest(downReplica) : i;
       double share = demand.sources()[i];
       if (source != leader && share > 0) {
         paths += share * metrics.rtt(source, leader);
         load += share * waitMillis(source);
       }
     }
-    if (completing < 0 || Double.isNaN(paths)) {
+    if (majorityFollower < 0 || Double.isNaN(paths)) {
       return Response.UNKNOWN;
     }
-    if (completing != leader) {
-      load += demand.commits() * waitMillis(completing);
+    if (majorityFollower != leader) {
+      load += demand.commits() * waitMillis(majorityFollower);
     }
-    double majority = demand.commits() * metrics.rtt(leader, completing);
+    double majority = demand.commits() * metrics.rtt(leader, majorityFollower);
     double extra = demand.commits() * excessDelay(leader, nowMillis);
     return new Response(demand.switchMillis()[leader], paths, majority, load, extra);
   }
@@ -164,12 +165,12 @@ final class DelayModel {
   }
 
   /**
-   * Returns how much more unexplained delay a leader has than the best other one. Delay that all
-   * leaders have is no reason to move.
+   * Returns how much more unexplained delay a leader has than the best other replica. Delay that
+   * all leaders have is no reason to move.
    *
    * <p>A replica that has never led counts as fast, so that each is tried once. A replica that was
    * slow gets another chance after some minutes. But if the current leader is no slower than the
-   * others were, it takes hours before they are tried again.
+   * other replicas were as leaders, those replicas are tried again only after hours.
    */
   private double excessDelay(int leader, double nowMillis) {
     UnexplainedDelay own = unexplainedDelays[leader];
@@ -180,19 +181,19 @@ final class DelayModel {
             .min()
             .orElse(0);
     double more = own.remembered(nowMillis, CANDIDATE_MEMORY_MILLIS) - least;
-    return Math.max(0, more - Math.max(USUAL_MILLIS, least));
+    return Math.max(0, more - Math.max(NORMAL_UNEXPLAINED_MILLIS, least));
   }
 
   /**
    * Returns the replica whose response completes a majority, counting the leader, or -1 if that is
    * unknown.
    */
-  private int completing(int leader, int gone) {
+  private int majorityFollower(int leader, int downReplica) {
     int size = metrics.size();
     double[] answers = new double[size];
     for (int i = 0; i < size; i++) {
       double answer = metrics.rtt(leader, i) + waitMillis(i);
-      answers[i] = i == leader ? -1 : i == gone || metrics.isSilent(i) ? Double.NaN : answer;
+      answers[i] = i == leader ? -1 : i == downReplica || metrics.isSilent(i) ? Double.NaN : answer;
     }
     double[] sorted = answers.clone();
     Arrays.sort(sorted);
@@ -208,7 +209,7 @@ final class DelayModel {
    * Returns the expected wait for the CPU on a replica that does not lead, from a queueing model.
    */
   private double waitMillis(int replica) {
-    double load = Math.min(FULL, metrics.cpu(replica));
+    double load = Math.min(MAX_LOAD, metrics.cpu(replica));
     return SERVICE_MILLIS * load / (1 - load);
   }
 }

@@ -27,7 +27,7 @@ record Demand(
    * The requests per second that are added to the measured ones, so that an idle partition has a
    * uniform demand.
    */
-  private static final double ASSUMED = 0.05;
+  private static final double BASE_RATE = 0.05;
 
   /**
    * Returns the measured demand.
@@ -43,12 +43,12 @@ record Demand(
     double sum = 0;
     for (int i = 0; i < size; i++) {
       if (!metrics.isSilent(i)) {
-        sources[i] = metrics.commandRate(i, partition) + ASSUMED / size;
+        sources[i] = metrics.commandRate(i, partition) + BASE_RATE / size;
         sum += sources[i];
       }
     }
     for (DatapathId dpid : switches) {
-      double rate = metrics.packetInRate(dpid) + ASSUMED / switches.size();
+      double rate = metrics.packetInRate(dpid) + BASE_RATE / switches.size();
       sum += rate;
       double[] pathRtts = pathRtts(metrics, dpid, leader);
       for (int i = 0; i < size; i++) {
@@ -60,9 +60,9 @@ record Demand(
       millis[i] /= sum;
     }
     double commits = metrics.commitRate(partition);
-    double answered = commits > 0 ? Math.min(1, commits / sum) : 1;
+    double commitShare = commits > 0 ? Math.min(1, commits / sum) : 1;
     double[] loads = metrics.loads(partition, leader);
-    return new Demand(switches, sources, millis, answered, sum, loads);
+    return new Demand(switches, sources, millis, commitShare, sum, loads);
   }
 
   /**
@@ -80,7 +80,7 @@ record Demand(
       Arrays.setAll(pathRtts, i -> metrics.pathRtt(i, dpid));
       if (leader != ClusterMetrics.NO_REPLICA
           && Double.isNaN(metrics.rtt(leader, dpid))
-          && (metrics.isConnecting(dpid) || metrics.isHeard(leader, dpid))) {
+          && (metrics.isConnecting(dpid) || metrics.receivesPacketIns(leader, dpid))) {
         pathRtts[leader] = shortest;
       }
     }

@@ -34,8 +34,8 @@ public record Explanation(
   /**
    * A past change of leader.
    *
-   * @param pauseMillis how long commands were held. It is NaN while the move is in progress, or if
-   *     SEER did not request it.
+   * @param pauseMillis how long new commands had to wait during the transfer. It is NaN while the
+   *     move is in progress, or if SEER did not request it.
    */
   public record MoveReview(double atMillis, Decision decision, double pauseMillis) {}
 }

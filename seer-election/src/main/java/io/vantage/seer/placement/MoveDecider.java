@@ -10,18 +10,19 @@ import java.util.Optional;
 /**
  * Decides when a better leader is worth the cost of a transfer. It adds up the time that requests
  * lose under the current leader, and moves when that loss reaches the cost of a transfer. This is
- * the ski rental rule: whatever happens next, moving costs at most about as much as staying would
- * have.
+ * the break-even strategy for the ski rental problem. Whatever happens next, the total cost is at
+ * most about twice that of the best decision in hindsight.
  *
- * <p>Noise does not accumulate, and an idle partition moves late and only for a large gain.
+ * <p>Gains below a margin are treated as noise and do not add up. An idle partition loses little
+ * time, so its leader moves late and only for a large gain.
  */
 final class MoveDecider {
-  private static final double PAUSE_MILLIS = 50;
+  private static final double INITIAL_PAUSE_MILLIS = 50;
   private static final double PAUSE_SMOOTHING = 0.2;
 
   /**
-   * The fixed cost of a transfer besides its pause, in requests times milliseconds. Each switch
-   * that gets a new master adds {@link #SWITCH_COST}.
+   * The fixed cost of a transfer besides the pause during which new commands wait, in requests
+   * times milliseconds. Each switch that gets a new master adds {@link #SWITCH_COST}.
    */
   private static final double TRANSFER_COST = 10;
 
@@ -39,19 +40,19 @@ final class MoveDecider {
   private static final double MAX_STEP_MILLIS = 1_000;
 
   /**
-   * The minimum request rate that is assumed for {@link MoveOptions.Other#merit}, so that the
-   * user's settings also apply to an idle partition.
+   * The minimum request rate that is assumed for {@link MoveOptions.Benefit#settingsBonus}, so that
+   * the user's settings also apply to an idle partition.
    */
-  private static final double MERIT_PER_SECOND = 1;
+  private static final double MIN_RATE_FOR_SETTINGS_BONUS = 1;
 
   private final VantageSettings settings;
-  private final Map<PartitionId, Balance> balances = new HashMap<>();
-  private double pauseMillis = PAUSE_MILLIS;
+  private final Map<PartitionId, Losses> lossesByPartition = new HashMap<>();
+  private double pauseMillis = INITIAL_PAUSE_MILLIS;
 
   /**
    * The loss from not having moved to each of the other replicas, in requests times milliseconds.
    */
-  private static final class Balance {
+  private static final class Losses {
     private final Map<ReplicaId, Double> lost = new HashMap<>();
     private double at = Double.NaN;
   }
@@ -62,7 +63,7 @@ final class MoveDecider {
 
   /** Records a completed move. */
   void moved(PartitionId partition, double pause) {
-    balances.remove(partition);
+    lossesByPartition.remove(partition);
     if (pause >= 0) {
       pauseMillis += PAUSE_SMOOTHING * (pause - pauseMillis);
     }
@@ -70,8 +71,8 @@ final class MoveDecider {
 
   /** Decides for a partition. Must be called several times a second. */
   Decision decide(PartitionId partition, MoveOptions options, double nowMillis) {
-    Balance balance = balances.computeIfAbsent(partition, id -> new Balance());
-    add(balance, options, nowMillis);
+    Losses losses = lossesByPartition.computeIfAbsent(partition, id -> new Losses());
+    accumulateLosses(losses, options, nowMillis);
     Optional<ReplicaId> best =
         options.others().entrySet().stream()
             .filter(each -> each.getValue().value() > margin(options, each.getValue()))
@@ -81,9 +82,9 @@ final class MoveDecider {
       return new Decision.Stay(partition, reasonToStay(options));
     }
     ReplicaId to = best.get();
-    MoveOptions.Other other = options.others().get(to);
+    MoveOptions.Benefit other = options.others().get(to);
     String justification = justification(options, to, other);
-    double share = balance.lost.get(to) / cost(options);
+    double share = losses.lost.get(to) / cost(options);
     return share < 1
         ? new Decision.Stay(
             partition,
@@ -103,8 +104,9 @@ final class MoveDecider {
         .orElse("no other replica would answer clearly sooner");
   }
 
-  private static String justification(MoveOptions options, ReplicaId to, MoveOptions.Other other) {
-    return other.merit() > 0
+  private static String justification(
+      MoveOptions options, ReplicaId to, MoveOptions.Benefit other) {
+    return other.settingsBonus() > 0
         ? "%s %s, and requests take %.1f ms %s there"
             .formatted(
                 to,
@@ -114,18 +116,19 @@ final class MoveDecider {
                 Math.abs(other.gain()),
                 other.gain() < 0 ? "longer" : "less")
         : "%s saves %.1f ms of %.1f ms per request"
-            .formatted(to, other.gain(), options.leadMillis());
+            .formatted(to, other.gain(), options.leaderResponseMillis());
   }
 
-  private void add(Balance balance, MoveOptions options, double nowMillis) {
-    double millis =
-        Double.isNaN(balance.at) ? 0 : Math.min(MAX_STEP_MILLIS, nowMillis - balance.at);
-    balance.at = nowMillis;
-    balance.lost.keySet().retainAll(options.others().keySet());
-    boolean merit = options.others().values().stream().anyMatch(other -> other.merit() > 0);
-    double perSecond = Math.max(merit ? MERIT_PER_SECOND : 0, options.demand().perSecond());
+  private void accumulateLosses(Losses losses, MoveOptions options, double nowMillis) {
+    double millis = Double.isNaN(losses.at) ? 0 : Math.min(MAX_STEP_MILLIS, nowMillis - losses.at);
+    losses.at = nowMillis;
+    losses.lost.keySet().retainAll(options.others().keySet());
+    boolean settingsBonus =
+        options.others().values().stream().anyMatch(other -> other.settingsBonus() > 0);
+    double perSecond =
+        Math.max(settingsBonus ? MIN_RATE_FOR_SETTINGS_BONUS : 0, options.demand().perSecond());
     double requests = perSecond * millis / 1_000;
-    double kept = Math.exp(-millis / MEMORY_MILLIS);
+    double decay = Math.exp(-millis / MEMORY_MILLIS);
     options
         .others()
         .forEach(
@@ -133,28 +136,32 @@ final class MoveDecider {
               double value = other.value();
               double margin = margin(options, other);
               double more = value > margin ? Math.min(MAX_GAIN_MILLIS, value) : value - margin;
-              double before = balance.lost.getOrDefault(id, 0.0);
+              double before = losses.lost.getOrDefault(id, 0.0);
               // A loss caused by the user's settings does not decay. Only measured delays may be
               // noise.
-              double left = other.merit() > 0 && value > settings.marginMillis() ? 1 : kept;
-              balance.lost.put(id, Math.max(0, left * before + more * requests));
+              double left =
+                  other.settingsBonus() > 0 && value > settings.marginMillis() ? 1 : decay;
+              losses.lost.put(id, Math.max(0, left * before + more * requests));
             });
   }
 
   /** Returns the gain below which a move is not considered. */
-  private double margin(MoveOptions options, MoveOptions.Other other) {
-    return other.merit() > 0
+  private double margin(MoveOptions options, MoveOptions.Benefit other) {
+    return other.settingsBonus() > 0
         ? 0
-        : Math.max(settings.marginMillis(), settings.marginShare() * options.leadMillis());
+        : Math.max(
+            settings.marginMillis(), settings.marginShare() * options.leaderResponseMillis());
   }
 
   /**
-   * Returns the cost of a transfer, in requests times milliseconds. Each request held waits for
-   * half the pause.
+   * Returns the cost of a transfer, in requests times milliseconds. A request that arrives during
+   * the transfer waits for half the pause on average.
    */
   private double cost(MoveOptions options) {
     Demand demand = options.demand();
-    double held = demand.perSecond() * pauseMillis / 1_000;
-    return held * pauseMillis / 2 + TRANSFER_COST + SWITCH_COST * demand.switches().size();
+    double delayedRequests = demand.perSecond() * pauseMillis / 1_000;
+    return delayedRequests * pauseMillis / 2
+        + TRANSFER_COST
+        + SWITCH_COST * demand.switches().size();
   }
 }

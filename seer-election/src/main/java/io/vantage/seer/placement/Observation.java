@@ -61,7 +61,10 @@ public record Observation(
     return least >= 0 && Double.isFinite(atMillis);
   }
 
-  /** Returns whether another replica answers this one. It must be in {@link #replicaRtts}. */
+  /**
+   * Returns whether the other replica answers this replica. The other replica must be a key of
+   * {@link #replicaRtts}.
+   */
   public boolean reaches(ReplicaId other) {
     return replicaRtts.get(other) < LOST_MILLIS;
   }

@@ -17,11 +17,13 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Runs a strategy within hard limits, and records the reasons for its decisions.
+ * Runs a {@link Strategy} that chooses the leaders of the partitions. It enforces limits that no
+ * strategy can exceed, and records the reasons for the decisions.
  *
- * <p>Any measurement may be wrong or missing. So impossible values are dropped, silent replicas are
- * not offered to the strategy as targets, and no strategy can exceed the rate limit on transfers.
- * It uses no clock, thread or I/O, and is not thread-safe.
+ * <p>Any measurement may be wrong or missing. So impossible values are dropped, replicas that have
+ * not reported lately ("silent" ones) are not offered to the strategy as targets, and no strategy
+ * can exceed the rate limit on transfers. This class uses no clock, thread or I/O, and is not
+ * thread-safe.
  */
 public final class Placement {
   private final PlacementSettings settings;
@@ -34,7 +36,7 @@ public final class Placement {
   private Strategy strategy;
   private TransferRateLimiter rateLimiter;
   private Savings savings;
-  private Situation decidedIn = new Situation(0, List.of(), new TreeMap<>());
+  private Situation lastSituation = new Situation(0, List.of(), new TreeMap<>());
 
   public Placement(Strategy strategy, PlacementSettings settings) {
     this.strategy = strategy;
@@ -59,13 +61,16 @@ public final class Placement {
   public void reset() {
     TrackRecord record = savings.record(0);
     savings = new Savings(settings.staleMillis());
-    // Using 0 on both sides keeps the start of the record free of rounding errors.
-    savings.take(record, 0);
+    // Read and restore the record at time 0, so that its start time gets no rounding error.
+    savings.restore(record, 0);
     rateLimiter = new TransferRateLimiter(settings);
     newest.clear();
   }
 
-  /** Adds an observation, unless it makes no sense or is older than the latest of its replica. */
+  /**
+   * Adds an observation, unless it is invalid, or older than the latest observation of the same
+   * replica.
+   */
   public void observe(Observation observation) {
     Observation before = newest.get(observation.replica());
     if (observation.isValid() && (before == null || observation.atMillis() >= before.atMillis())) {
@@ -84,14 +89,17 @@ public final class Placement {
     }
   }
 
-  /** Returns whether replicas other than the elector must call {@link #follow}. */
+  /**
+   * Returns whether replicas other than the elector (the replica that decides) must call {@link
+   * #follow}.
+   */
   public boolean learns() {
     return strategy.learns();
   }
 
   /** Lets the strategy learn from a situation in which another replica decides. */
   public void follow(Situation situation) {
-    strategy.decide(withoutRefused(situation));
+    strategy.decide(withAllowedTargetsOnly(situation));
   }
 
   /**
@@ -101,22 +109,24 @@ public final class Placement {
    */
   public List<Decision> decide(Situation situation) {
     List<Decision> allowed = new ArrayList<>();
-    decidedIn = situation;
-    for (Decision proposal : strategy.decide(withoutRefused(situation))) {
-      Situation.Partition led = situation.partitions().get(proposal.partition());
-      if (led == null) {
+    lastSituation = situation;
+    for (Decision proposal : strategy.decide(withAllowedTargetsOnly(situation))) {
+      Situation.Partition partitionState = situation.partitions().get(proposal.partition());
+      if (partitionState == null) {
         continue;
       }
-      String objection = objection(proposal, led, situation);
+      String reasonToReject = reasonToReject(proposal, partitionState, situation);
       Decision decision =
-          objection.isEmpty() ? proposal : new Decision.Stay(proposal.partition(), objection);
+          reasonToReject.isEmpty()
+              ? proposal
+              : new Decision.Stay(proposal.partition(), reasonToReject);
       if (targetOf(decision).isPresent()) {
         rateLimiter.acquire(situation.nowMillis());
         moving.add(proposal.partition());
       }
       records
           .computeIfAbsent(proposal.partition(), id -> new PartitionRecord())
-          .decided(decision, led.leader(), situation.nowMillis());
+          .decided(decision, partitionState.leader(), situation.nowMillis());
       allowed.add(decision);
     }
     savings.count(situation, strategy, observations());
@@ -134,27 +144,28 @@ public final class Placement {
   /**
    * Removes the targets that would be refused, so that the strategy chooses the next best replica.
    */
-  private Situation withoutRefused(Situation situation) {
+  private Situation withAllowedTargetsOnly(Situation situation) {
     double now = situation.nowMillis();
     boolean suspended = isSuspended(now);
     SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>(situation.partitions());
     partitions.replaceAll(
-        (id, led) ->
+        (id, partitionState) ->
             new Situation.Partition(
-                led.leader(),
-                led.switches(),
-                led.targets().stream()
-                    .filter(to -> !isSilent(to, now) && !rateLimiter.avoids(id, to, now))
+                partitionState.leader(),
+                partitionState.switches(),
+                partitionState.targets().stream()
+                    .filter(to -> !isSilent(to, now) && !rateLimiter.isBackingOff(id, to, now))
                     .filter(to -> !suspended || savings.stayed(id).equals(Optional.of(to)))
                     .toList()));
     return new Situation(now, situation.replicas(), partitions);
   }
 
   /** Returns why a decision must not be carried out, or an empty string if it may. */
-  private String objection(Decision proposal, Situation.Partition led, Situation situation) {
+  private String reasonToReject(
+      Decision proposal, Situation.Partition partitionState, Situation situation) {
     PartitionId partition = proposal.partition();
     double now = situation.nowMillis();
-    if (led.targets().isEmpty()) {
+    if (partitionState.targets().isEmpty()) {
       return situation.replicas().isEmpty()
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
@@ -169,18 +180,18 @@ public final class Placement {
     if (moving.contains(partition)) {
       return "a move is in progress";
     }
-    if (led.leader().isEmpty() || led.leader().get().equals(target)) {
-      return led.leader().isEmpty()
+    if (partitionState.leader().isEmpty() || partitionState.leader().get().equals(target)) {
+      return partitionState.leader().isEmpty()
           ? "no leader is known"
           : "the best replica is already the leader";
     }
-    if (!led.targets().contains(target)) {
+    if (!partitionState.targets().contains(target)) {
       return target + " is drained";
     }
     if (isSilent(target, now)) {
       return target + " would be better but has sent no recent measurements";
     }
-    if (!rateLimiter.allows(partition, now) || rateLimiter.avoids(partition, target, now)) {
+    if (!rateLimiter.allows(partition, now) || rateLimiter.isBackingOff(partition, target, now)) {
       return ("%s would be better, but the bound of %d transfers a minute or the minimum term is"
               + " reached, or a transfer has just failed")
           .formatted(target, settings.transfersPerMinute());
@@ -212,7 +223,7 @@ public final class Placement {
     if (moving.remove(partition)) {
       savings.moved(partition, pauseMillis);
     } else {
-      savings.put(partition, to, nowMillis);
+      savings.leaderChosenExternally(partition, to, nowMillis);
       rateLimiter.acquire(nowMillis);
     }
     rateLimiter.succeeded(partition, to, nowMillis);
@@ -222,7 +233,7 @@ public final class Placement {
   /** Records that a decided move has failed. */
   public void failed(PartitionId partition, ReplicaId to) {
     savings.failed();
-    rateLimiter.failed(partition, to, decidedIn.nowMillis());
+    rateLimiter.failed(partition, to, lastSituation.nowMillis());
     moving.remove(partition);
   }
 
@@ -237,20 +248,25 @@ public final class Placement {
             records,
             (id, record) ->
                 record.explain(
-                    annotated(id, Optional.empty()), savings.stayed(id), moves.apply(id))));
+                    withEligibilityNote(id, Optional.empty()),
+                    savings.stayed(id),
+                    moves.apply(id))));
   }
 
-  private List<Candidate> annotated(PartitionId partition, Optional<ReplicaId> gone) {
-    return strategy.candidates(partition, gone).stream().map(this::annotated).toList();
+  private List<Candidate> withEligibilityNote(PartitionId partition, Optional<ReplicaId> gone) {
+    return strategy.candidates(partition, gone).stream().map(this::withEligibilityNote).toList();
   }
 
-  /** Marks candidates that may not lead, which the strategy does not know about. */
-  private Candidate annotated(Candidate candidate) {
+  /**
+   * Adds a note to a candidate that may not lead because it is silent or drained. The strategy does
+   * not know these conditions.
+   */
+  private Candidate withEligibilityNote(Candidate candidate) {
     ReplicaId replica = candidate.replica();
-    if (isSilent(replica, decidedIn.nowMillis())) {
+    if (isSilent(replica, lastSituation.nowMillis())) {
       return new Candidate(replica, Double.NaN, Map.of(), "has sent no recent measurements");
     }
-    return decidedIn.replicas().contains(replica)
+    return lastSituation.replicas().contains(replica)
         ? candidate
         : new Candidate(replica, candidate.score(), candidate.parts(), "drained: it may not lead");
   }
@@ -265,9 +281,11 @@ public final class Placement {
   public Map<PartitionId, List<ReplicaId>> successors(ReplicaId reader) {
     return ImmutableMap.copyOf(
         Maps.transformEntries(
-            decidedIn.partitions(),
-            (id, led) ->
-                annotated(id, led.leader().filter(leader -> !leader.equals(reader))).stream()
+            lastSituation.partitions(),
+            (id, partitionState) ->
+                withEligibilityNote(
+                        id, partitionState.leader().filter(leader -> !leader.equals(reader)))
+                    .stream()
                     .filter(each -> !Double.isNaN(each.score()) && each.note().isEmpty())
                     .map(Candidate::replica)
                     .toList()));
@@ -285,6 +303,6 @@ public final class Placement {
 
   /** Continues the track record of another elector, which was taken at the given time. */
   public void continueRecord(TrackRecord before, double atMillis) {
-    savings.take(before, atMillis);
+    savings.restore(before, atMillis);
   }
 }

@@ -15,8 +15,11 @@ import java.util.Optional;
 final class Savings {
   private static final double PERIOD_MILLIS = 1_000;
 
-  /** A longer gap between two decisions means that another elector was deciding. */
-  private static final double MAX_MILLIS = 20_000;
+  /**
+   * A longer gap between two decisions means that another replica was making the decisions (was the
+   * elector).
+   */
+  private static final double MAX_GAP_MILLIS = 20_000;
 
   private static final double MINUTE_MILLIS = 60_000;
   private static final double HOUR_MILLIS = 3_600_000;
@@ -25,18 +28,24 @@ final class Savings {
   private static final double LOST_MILLIS = 60_000;
 
   private final double staleMillis;
+
+  /** The replica that would lead each partition if SEER had not moved any leader. */
   private final Map<PartitionId, ReplicaId> stayed = new HashMap<>();
-  private final Map<PartitionId, Double> putAt = new HashMap<>();
+
+  private final Map<PartitionId, Double> chosenExternallyAt = new HashMap<>();
   private final Map<PartitionId, Double> requestsPerSecond = new HashMap<>();
   private double since = Double.NaN;
   private double countedAt;
   private long moves;
   private long failedMoves;
+
+  /** The total time that all requests would have taken under the leaders in {@link #stayed}. */
   private double stayedMillis;
+
   private double savedMillis;
   private TrackRecord.Minutes minutes = TrackRecord.Minutes.NONE;
-  private Mark minute;
-  private Mark hour;
+  private Totals atMinuteStart;
+  private Totals atHourStart;
 
   /**
    * The end of a suspension, which follows an hour in which the moves cost more than they saved.
@@ -44,7 +53,7 @@ final class Savings {
   private double suspendedUntil;
 
   /** The sums at the beginning of a minute or an hour. */
-  private record Mark(double atMillis, long moves, double stayedMillis, double savedMillis) {}
+  private record Totals(double atMillis, long moves, double stayedMillis, double savedMillis) {}
 
   /**
    * Starts counting.
@@ -61,7 +70,7 @@ final class Savings {
    *
    * @param atMillis when the record was taken
    */
-  void take(TrackRecord before, double atMillis) {
+  void restore(TrackRecord before, double atMillis) {
     since = atMillis - before.ageMillis();
     moves = before.moves();
     failedMoves = before.failedMoves();
@@ -72,7 +81,8 @@ final class Savings {
     beginMinuteAndHour(countedAt);
     stayed.putAll(
         Maps.filterKeys(
-            before.stayed(), id -> putAt.getOrDefault(id, Double.NEGATIVE_INFINITY) < atMillis));
+            before.stayed(),
+            id -> chosenExternallyAt.getOrDefault(id, Double.NEGATIVE_INFINITY) < atMillis));
   }
 
   /** Updates the sums. Call it after every decision. */
@@ -89,37 +99,41 @@ final class Savings {
     if (millis < PERIOD_MILLIS) {
       return;
     }
-    double seconds = millis > MAX_MILLIS ? 0 : millis / 1_000;
+    double seconds = millis > MAX_GAP_MILLIS ? 0 : millis / 1_000;
     if (seconds == 0) {
-      hour = mark(now);
+      atHourStart = totalsAt(now);
     }
     countedAt = now;
-    List<Observation> heard =
+    List<Observation> recent =
         newest.stream().filter(each -> now - each.atMillis() < LOST_MILLIS).toList();
     stayed.keySet().retainAll(situation.partitions().keySet());
     leaders.forEach(
         (id, leader) -> {
-          double requests = requests(id, situation.partitions().get(id), heard, now);
+          double requests = requests(id, situation.partitions().get(id), recent, now);
           requestsPerSecond.put(id, requests);
           if (!situation.replicas().contains(stayed.get(id))) {
             // A drained replica would have handed over, even without SEER.
             stayed.put(id, leader);
           }
           List<Candidate> candidates = strategy.candidates(id, Optional.empty());
-          count(id, leader, requests * seconds, candidates, heard);
+          count(id, leader, requests * seconds, candidates, recent);
         });
-    if (now - minute.atMillis >= MINUTE_MILLIS) {
-      if (stayedMillis > minute.stayedMillis) {
-        minutes = minutes.and(stayedMillis - minute.stayedMillis, savedMillis - minute.savedMillis);
+    if (now - atMinuteStart.atMillis >= MINUTE_MILLIS) {
+      if (stayedMillis > atMinuteStart.stayedMillis) {
+        minutes =
+            minutes.and(
+                stayedMillis - atMinuteStart.stayedMillis, savedMillis - atMinuteStart.savedMillis);
       }
-      minute = mark(now);
+      atMinuteStart = totalsAt(now);
     }
-    if (now - hour.atMillis >= HOUR_MILLIS) {
+    if (now - atHourStart.atMillis >= HOUR_MILLIS) {
       // An hour that began during a suspension is not evaluated.
-      if (hour.atMillis >= suspendedUntil && moves > hour.moves && savedMillis < hour.savedMillis) {
+      if (atHourStart.atMillis >= suspendedUntil
+          && moves > atHourStart.moves
+          && savedMillis < atHourStart.savedMillis) {
         suspendedUntil = now + HOUR_MILLIS;
       }
-      hour = mark(now);
+      atHourStart = totalsAt(now);
     }
   }
 
@@ -129,12 +143,12 @@ final class Savings {
   }
 
   private void beginMinuteAndHour(double now) {
-    minute = mark(now);
-    hour = minute;
+    atMinuteStart = totalsAt(now);
+    atHourStart = atMinuteStart;
   }
 
-  private Mark mark(double now) {
-    return new Mark(now, moves, stayedMillis, savedMillis);
+  private Totals totalsAt(double now) {
+    return new Totals(now, moves, stayedMillis, savedMillis);
   }
 
   private void count(
@@ -142,34 +156,34 @@ final class Savings {
       ReplicaId leader,
       double requests,
       List<Candidate> candidates,
-      List<Observation> heard) {
+      List<Observation> recent) {
     ReplicaId other = stayed.get(partition);
-    if (heard.stream().noneMatch(each -> each.replica().equals(other))) {
+    if (recent.stream().noneMatch(each -> each.replica().equals(other))) {
       stayed.put(partition, leader);
       return;
     }
     // The round-trip times of a dead replica keep growing, and are not real response times.
-    if (isSilent(leader, heard) || isSilent(other, heard)) {
+    if (isSilent(leader, recent) || isSilent(other, recent)) {
       return;
     }
-    double there = Candidate.scoreOf(candidates, Optional.of(other));
-    double saved = there - Candidate.scoreOf(candidates, Optional.of(leader));
+    double millisWithoutSeer = Candidate.scoreOf(candidates, Optional.of(other));
+    double saved = millisWithoutSeer - Candidate.scoreOf(candidates, Optional.of(leader));
     if (!Double.isNaN(saved)) {
-      stayedMillis += requests * there;
+      stayedMillis += requests * millisWithoutSeer;
       savedMillis += requests * saved;
     }
   }
 
-  private boolean isSilent(ReplicaId replica, List<Observation> heard) {
-    return heard.stream()
+  private boolean isSilent(ReplicaId replica, List<Observation> recent) {
+    return recent.stream()
         .filter(each -> each.replica().equals(replica))
         .allMatch(each -> countedAt - each.atMillis() > ClusterMetrics.SILENT_MILLIS);
   }
 
   private double requests(
-      PartitionId id, Situation.Partition led, List<Observation> heard, double now) {
+      PartitionId id, Situation.Partition led, List<Observation> recent, double now) {
     double sum = 0;
-    for (Observation observation : heard) {
+    for (Observation observation : recent) {
       if (now - observation.atMillis() > staleMillis) {
         continue;
       }
@@ -181,12 +195,15 @@ final class Savings {
     return sum;
   }
 
-  /** Records a completed move. On average, a request that is held waits for half the pause. */
+  /**
+   * Records a completed move. On average, a request that arrives during the transfer waits for half
+   * the pause.
+   */
   void moved(PartitionId partition, double pauseMillis) {
     moves++;
     if (pauseMillis > 0) {
-      double held = requestsPerSecond.getOrDefault(partition, 0.0) * pauseMillis / 1_000;
-      savedMillis -= held * pauseMillis / 2;
+      double delayedRequests = requestsPerSecond.getOrDefault(partition, 0.0) * pauseMillis / 1_000;
+      savedMillis -= delayedRequests * pauseMillis / 2;
     }
   }
 
@@ -195,11 +212,12 @@ final class Savings {
   }
 
   /**
-   * Records a leader that an election or a user has chosen. Without SEER, it would stay the leader.
+   * Records a leader that an election or a user has chosen. Without SEER, that replica would stay
+   * the leader.
    */
-  void put(PartitionId partition, ReplicaId leader, double nowMillis) {
+  void leaderChosenExternally(PartitionId partition, ReplicaId leader, double nowMillis) {
     stayed.put(partition, leader);
-    putAt.put(partition, nowMillis);
+    chosenExternallyAt.put(partition, nowMillis);
   }
 
   Optional<ReplicaId> stayed(PartitionId partition) {

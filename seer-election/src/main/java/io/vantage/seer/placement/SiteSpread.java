@@ -7,13 +7,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Spreads leaders over sites, so that the loss of one site affects as few partitions as possible.
- * The value of a move grows linearly with the difference between the numbers of leaders at the two
- * sites, so leaders cannot move in circles. It does nothing if no sites are configured.
+ * Spreads leaders over sites (groups of replicas that can fail together), so that the loss of one
+ * site affects as few partitions as possible. The value of a move grows linearly with the
+ * difference between the numbers of leaders at the two sites, so leaders cannot move in circles. It
+ * does nothing if no sites are configured.
  */
 final class SiteSpread {
-  /** A decided move counts as done for this long. */
-  private static final double UNDER_WAY_MILLIS = 5_000;
+  /**
+   * For this long after a decision, the target of a move is counted as the leader, even if the
+   * transfer has not finished.
+   */
+  private static final double MOVE_IN_PROGRESS_MILLIS = 5_000;
 
   private final VantageSettings settings;
   private final Map<PartitionId, ReplicaId> leaders = new HashMap<>();
@@ -27,7 +31,9 @@ final class SiteSpread {
 
   /** Records the current leaders. */
   void observe(Situation situation) {
-    moves.values().removeIf(move -> situation.nowMillis() - move.atMillis > UNDER_WAY_MILLIS);
+    moves
+        .values()
+        .removeIf(move -> situation.nowMillis() - move.atMillis > MOVE_IN_PROGRESS_MILLIS);
     leaders.clear();
     leaders.putAll(situation.leaders());
     moves.forEach((id, move) -> leaders.replace(id, move.to));
@@ -44,11 +50,11 @@ final class SiteSpread {
     if (settings.sites().isEmpty() || site(leader).equals(site(other))) {
       return 0;
     }
-    long more = led(site(leader)) - led(site(other));
-    return (more - 1) * settings.spreadMillis();
+    long difference = leaderCount(site(leader)) - leaderCount(site(other));
+    return (difference - 1) * settings.spreadMillis();
   }
 
-  private long led(Set<ReplicaId> site) {
+  private long leaderCount(Set<ReplicaId> site) {
     return leaders.values().stream().filter(site::contains).count();
   }
 

@@ -27,9 +27,9 @@ public record Situation(
   }
 
   /** Applies a function to each partition, and returns its decisions. */
-  public List<Decision> decideEach(BiFunction<PartitionId, Partition, Decision> rule) {
+  public List<Decision> decideEach(BiFunction<PartitionId, Partition, Decision> decider) {
     return partitions.entrySet().stream()
-        .map(each -> rule.apply(each.getKey(), each.getValue()))
+        .map(each -> decider.apply(each.getKey(), each.getValue()))
         .toList();
   }
 
@@ -39,8 +39,8 @@ public record Situation(
    * @param leader the leader, or empty while it is unknown
    * @param switches the switches whose master is the leader
    * @param targets the replicas to which leadership may move. There are none while a user's choice
-   *     of leader is in force. {@link Placement} leaves out replicas that are silent or have just
-   *     failed to take over.
+   *     of leader is in force. {@link Placement} leaves out replicas that have not reported lately
+   *     or have just failed to take over.
    */
   public record Partition(
       Optional<ReplicaId> leader, Set<DatapathId> switches, List<ReplicaId> targets) {}

@@ -30,7 +30,8 @@ public interface Strategy {
   /**
    * Called when a partition has a new leader, whatever the cause.
    *
-   * @param pauseMillis how long commands were held, or NaN if that is unknown
+   * @param pauseMillis how long new commands had to wait during the transfer, or NaN if that is
+   *     unknown
    */
   default void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {}
 
@@ -51,16 +52,16 @@ public interface Strategy {
   }
 
   /**
-   * Returns whether the strategy learns over a long time. It then runs on every replica, so that
-   * the next elector has already learned the same.
+   * Returns whether the strategy learns over a long time. It then runs on every replica, so that a
+   * replica that takes over the decisions has already learned the same.
    */
   default boolean learns() {
     return false;
   }
 
   /**
-   * Returns whether the strategy's moves only aim to save time. SEER then suspends it while they
-   * save none.
+   * Returns whether the strategy's moves only aim to save time. If so, SEER suspends the strategy
+   * after an hour in which its moves cost more time than they saved.
    */
   default boolean maySuspend() {
     return false;

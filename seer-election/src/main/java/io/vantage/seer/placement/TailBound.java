@@ -11,14 +11,14 @@ import java.util.List;
  * leader can achieve that. It assumes that all requests on the same path take the same time.
  */
 final class TailBound {
-  private static final double SHARE = 0.99;
-  private static final double CLEARLY_BELOW = 0.95;
+  private static final double PERCENTILE = 0.99;
+  private static final double STRICT_BOUND_FACTOR = 0.95;
 
   /** For a strict check, the share of requests above the bound is reduced by this factor. */
-  private static final double CLEARLY_FEWER = 0.25;
+  private static final double STRICT_SHARE_FACTOR = 0.25;
 
   /** The penalty for exceeding the bound. It outweighs any difference in the mean response time. */
-  private static final double EXCEEDED_MILLIS = 1_000;
+  private static final double PENALTY_MILLIS = 1_000;
 
   /** If no leader meets the bound, differences below this share of the bound are noise. */
   private static final double NOISE_SHARE = 0.1;
@@ -50,9 +50,9 @@ final class TailBound {
     if (settings.tailMillis() == Double.POSITIVE_INFINITY) {
       return 0;
     }
-    double bound = settings.tailMillis() * (strict ? CLEARLY_BELOW : 1);
-    double over = tail(partition, demand, leader, strict, nowMillis) - bound;
-    return over > 0 ? EXCEEDED_MILLIS + WEIGHT * over : 0;
+    double bound = settings.tailMillis() * (strict ? STRICT_BOUND_FACTOR : 1);
+    double over = tailLatency(partition, demand, leader, strict, nowMillis) - bound;
+    return over > 0 ? PENALTY_MILLIS + WEIGHT * over : 0;
   }
 
   /**
@@ -60,12 +60,12 @@ final class TailBound {
    * difference counts as noise.
    */
   double penaltyReduction(double excess, double other) {
-    double less = excess - other;
-    boolean noise = Math.abs(less) < WEIGHT * NOISE_SHARE * settings.tailMillis();
-    return excess > 0 && other > 0 && noise ? 0 : less;
+    double reduction = excess - other;
+    boolean noise = Math.abs(reduction) < WEIGHT * NOISE_SHARE * settings.tailMillis();
+    return excess > 0 && other > 0 && noise ? 0 : reduction;
   }
 
-  private double tail(
+  private double tailLatency(
       PartitionId partition, Demand demand, int leader, boolean strict, double nowMillis) {
     List<Path> paths = new ArrayList<>();
     for (int source = 0; source < metrics.size(); source++) {
@@ -78,7 +78,7 @@ final class TailBound {
     for (DatapathId dpid : demand.switches()) {
       paths.add(new Path(metrics.pathRtt(leader, dpid), metrics.packetInRate(dpid)));
     }
-    double share = (1 - SHARE) * (strict ? CLEARLY_FEWER : 1);
+    double share = (1 - PERCENTILE) * (strict ? STRICT_SHARE_FACTOR : 1);
     double slower = share * paths.stream().mapToDouble(Path::perSecond).sum();
     paths.sort(Comparator.comparingDouble(Path::millis).reversed());
     for (Path path : paths) {

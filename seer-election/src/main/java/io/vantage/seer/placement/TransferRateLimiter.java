@@ -8,24 +8,29 @@ import io.vantage.cluster.ReplicaId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Limits leadership transfers to a maximum number per minute, and enforces a minimum term. */
+/**
+ * Limits leadership transfers to a maximum number per minute, and enforces a minimum time between
+ * two transfers of one partition.
+ */
 final class TransferRateLimiter {
-  private static final double MINUTE = 60_000;
+  private static final double MINUTE_MILLIS = 60_000;
 
   /** The back-off after a failed transfer. It doubles with each failure for the same target. */
-  private static final double FIRST_PAUSE = 2_000;
+  private static final double FIRST_BACKOFF_MILLIS = 2_000;
 
-  private static final double MAX_PAUSE = 300_000;
+  private static final double MAX_BACKOFF_MILLIS = 300_000;
 
   private final PlacementSettings settings;
 
-  /** Times of the latest transfers, as many as a minute may have. */
+  /**
+   * The times of the latest transfers. The capacity is the number of transfers allowed per minute.
+   */
   private final EvictingQueue<Double> transfers;
 
   private final Map<PartitionId, Double> ledSince = new HashMap<>();
-  private final Table<PartitionId, ReplicaId, Pause> pauses = HashBasedTable.create();
+  private final Table<PartitionId, ReplicaId, Backoff> backoffs = HashBasedTable.create();
 
-  private record Pause(double sinceMillis, double millis) {}
+  private record Backoff(double sinceMillis, double millis) {}
 
   TransferRateLimiter(PlacementSettings settings) {
     this.settings = settings;
@@ -35,18 +40,21 @@ final class TransferRateLimiter {
   /** Returns whether a transfer may begin now. */
   boolean allows(PartitionId partition, double nowMillis) {
     boolean justFailed =
-        pauses.row(partition).values().stream()
-            .anyMatch(pause -> nowMillis < pause.sinceMillis + FIRST_PAUSE);
+        backoffs.row(partition).values().stream()
+            .anyMatch(backoff -> nowMillis < backoff.sinceMillis + FIRST_BACKOFF_MILLIS);
     double term = nowMillis - ledSince.getOrDefault(partition, Double.NEGATIVE_INFINITY);
     return !justFailed
         && term >= settings.minimumTermMillis()
-        && (transfers.remainingCapacity() > 0 || nowMillis - transfers.element() >= MINUTE);
+        && (transfers.remainingCapacity() > 0 || nowMillis - transfers.element() >= MINUTE_MILLIS);
   }
 
-  /** Returns whether the target has lately failed to take over, so that another may be tried. */
-  boolean avoids(PartitionId partition, ReplicaId target, double nowMillis) {
-    Pause pause = pauses.get(partition, target);
-    return pause != null && nowMillis < pause.sinceMillis + pause.millis;
+  /**
+   * Returns whether the target has recently failed to take over. Another replica may be tried
+   * meanwhile.
+   */
+  boolean isBackingOff(PartitionId partition, ReplicaId target, double nowMillis) {
+    Backoff backoff = backoffs.get(partition, target);
+    return backoff != null && nowMillis < backoff.sinceMillis + backoff.millis;
   }
 
   /** Counts a transfer that begins now, whether or not it succeeds. */
@@ -54,17 +62,20 @@ final class TransferRateLimiter {
     transfers.add(nowMillis);
   }
 
-  /** Starts a back-off after a failed transfer, because a failed transfer also holds commands. */
+  /**
+   * Starts a back-off after a failed transfer, because a failed transfer also makes new commands
+   * wait.
+   */
   void failed(PartitionId partition, ReplicaId target, double nowMillis) {
-    Pause old = pauses.get(partition, target);
-    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_PAUSE;
-    double millis = again ? Math.min(MAX_PAUSE, 2 * old.millis) : FIRST_PAUSE;
-    pauses.put(partition, target, new Pause(nowMillis, millis));
+    Backoff old = backoffs.get(partition, target);
+    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_BACKOFF_MILLIS;
+    double millis = again ? Math.min(MAX_BACKOFF_MILLIS, 2 * old.millis) : FIRST_BACKOFF_MILLIS;
+    backoffs.put(partition, target, new Backoff(nowMillis, millis));
   }
 
   /** Records that a replica has become the leader. */
   void succeeded(PartitionId partition, ReplicaId target, double nowMillis) {
     ledSince.put(partition, nowMillis);
-    pauses.remove(partition, target);
+    backoffs.remove(partition, target);
   }
 }

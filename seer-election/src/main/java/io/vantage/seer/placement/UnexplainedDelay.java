@@ -10,35 +10,35 @@ final class UnexplainedDelay {
   private static final double CHUNK_MILLIS = 2_000;
   private static final int CHUNKS = 9;
 
-  /** A replica that leads again after this long is judged from scratch. */
+  /** If a replica leads again after this long, its earlier measurements are discarded. */
   private static final double RESET_AFTER_MILLIS = 30_000;
 
-  private final double[] means = new double[CHUNKS];
-  private int kept;
-  private double keptAt = Double.NEGATIVE_INFINITY;
+  private final double[] chunkMeans = new double[CHUNKS];
+  private int chunkCount;
+  private double lastChunkAt = Double.NEGATIVE_INFINITY;
   private double sum;
   private int count;
-  private double since;
+  private double chunkStart;
 
   /** Records how much longer than expected a request took. */
   void add(double atMillis, double moreMillis) {
-    if (count > 0 && atMillis - since >= CHUNK_MILLIS) {
-      kept = atMillis - keptAt > RESET_AFTER_MILLIS ? 0 : kept;
-      means[kept++ % CHUNKS] = sum / count;
-      keptAt = atMillis;
+    if (count > 0 && atMillis - chunkStart >= CHUNK_MILLIS) {
+      chunkCount = atMillis - lastChunkAt > RESET_AFTER_MILLIS ? 0 : chunkCount;
+      chunkMeans[chunkCount++ % CHUNKS] = sum / count;
+      lastChunkAt = atMillis;
       sum = 0;
       count = 0;
     }
-    since = count == 0 ? atMillis : since;
+    chunkStart = count == 0 ? atMillis : chunkStart;
     sum += moreMillis;
     count++;
   }
 
   /** Returns the delay, or 0 until the replica has led long enough to estimate it. */
   double millis() {
-    double[] sorted = Arrays.copyOf(means, Math.min(kept, CHUNKS));
+    double[] sorted = Arrays.copyOf(chunkMeans, Math.min(chunkCount, CHUNKS));
     Arrays.sort(sorted);
-    return kept > CHUNKS / 2 ? sorted[sorted.length / 2] : 0;
+    return chunkCount > CHUNKS / 2 ? sorted[sorted.length / 2] : 0;
   }
 
   /**
@@ -46,6 +46,6 @@ final class UnexplainedDelay {
    * chance.
    */
   double remembered(double nowMillis, double memoryMillis) {
-    return Math.max(0, millis()) * Math.exp(-Math.max(0, nowMillis - keptAt) / memoryMillis);
+    return Math.max(0, millis()) * Math.exp(-Math.max(0, nowMillis - lastChunkAt) / memoryMillis);
   }
 }

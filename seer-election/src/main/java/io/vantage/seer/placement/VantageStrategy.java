@@ -37,7 +37,7 @@ public final class VantageStrategy implements Strategy {
   /** The start of each replica's latest stall that was ignored. */
   private final double[] stalledAt;
 
-  private double now;
+  private double lastDecisionMillis;
 
   public VantageStrategy(List<ReplicaId> replicas, VantageSettings settings) {
     this.settings = settings;
@@ -68,7 +68,7 @@ public final class VantageStrategy implements Strategy {
 
   @Override
   public List<Decision> decide(Situation situation) {
-    now = situation.nowMillis();
+    lastDecisionMillis = situation.nowMillis();
     demands.keySet().retainAll(situation.partitions().keySet());
     spread.observe(situation);
     return situation.decideEach(this::decide);
@@ -87,9 +87,10 @@ public final class VantageStrategy implements Strategy {
     if (!present.isKnown()) {
       return new Decision.Stay(partition, "there are not enough measurements yet");
     }
-    Decision decision = decider.decide(partition, options(partition, leader, led, present), now);
+    Decision decision =
+        decider.decide(partition, options(partition, leader, led, present), lastDecisionMillis);
     if (decision instanceof Decision.Move move) {
-      spread.moving(partition, move.to(), now);
+      spread.moving(partition, move.to(), lastDecisionMillis);
       metrics.moving(partition, leader, metrics.indexOf(move.to()));
     }
     return decision;
@@ -97,32 +98,33 @@ public final class VantageStrategy implements Strategy {
 
   /**
    * Returns whether the leader is in its first short stall within a minute. Such a stall is
-   * ignored, because it ends before a transfer could begin, which needs the leader.
+   * ignored, because a transfer needs the leader and could only begin after the stall.
    */
   private boolean isFirstStall(int leader) {
     if (!metrics.isStalled(leader)) {
       return false;
     }
-    if (now - stalledAt[leader] > MINUTE_MILLIS) {
-      stalledAt[leader] = now;
+    if (lastDecisionMillis - stalledAt[leader] > MINUTE_MILLIS) {
+      stalledAt[leader] = lastDecisionMillis;
     }
-    return now - stalledAt[leader] < MAX_STALL_MILLIS;
+    return lastDecisionMillis - stalledAt[leader] < MAX_STALL_MILLIS;
   }
 
   private MoveOptions options(
       PartitionId partition, int leader, Situation.Partition led, DelayModel.Response present) {
     Demand demand = demands.get(partition);
-    double excess = tail.excess(partition, demand, leader, false, now);
+    double excess = tail.excess(partition, demand, leader, false, lastDecisionMillis);
     // Apply the strict check to other replicas only if the current leader passes it.
-    boolean strict = tail.excess(partition, demand, leader, true, now) == 0;
+    boolean strict = tail.excess(partition, demand, leader, true, lastDecisionMillis) == 0;
     ReplicaId from = metrics.replicas().get(leader);
-    Map<ReplicaId, MoveOptions.Other> others = new HashMap<>();
+    Map<ReplicaId, MoveOptions.Benefit> others = new HashMap<>();
     for (ReplicaId id : led.targets()) {
       int index = metrics.indexOf(id);
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
       if (index != leader && other.isKnown()) {
-        double less =
-            tail.penaltyReduction(excess, tail.excess(partition, demand, index, strict, now));
+        double tailBenefit =
+            tail.penaltyReduction(
+                excess, tail.excess(partition, demand, index, strict, lastDecisionMillis));
         // A stalled follower slows its leader down, but would not be a faster leader itself.
         double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
         double gain = present.gain(other);
@@ -134,10 +136,10 @@ public final class VantageStrategy implements Strategy {
         }
         others.put(
             id,
-            new MoveOptions.Other(
+            new MoveOptions.Benefit(
                 Math.min(maxGain, gain),
                 Math.min(maxGain, spread.valueOfMove(from, id)),
-                Math.min(maxGain, less)));
+                Math.min(maxGain, tailBenefit)));
       }
     }
     return new MoveOptions(from, present.millis(), demand, others);
@@ -145,7 +147,7 @@ public final class VantageStrategy implements Strategy {
 
   private DelayModel.Response response(PartitionId partition, int leader, int gone) {
     return metrics.isKnown(leader)
-        ? model.response(demands.get(partition), leader, gone, now)
+        ? model.response(demands.get(partition), leader, gone, lastDecisionMillis)
         : DelayModel.Response.UNKNOWN;
   }
 
@@ -156,9 +158,9 @@ public final class VantageStrategy implements Strategy {
 
   @Override
   public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
-    int ended = gone.map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
+    int downReplica = gone.map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
     return demands.containsKey(partition)
-        ? metrics.candidates(replica -> response(partition, replica, ended).parts())
+        ? metrics.candidates(replica -> response(partition, replica, downReplica).parts())
         : List.of();
   }
 
@@ -168,10 +170,13 @@ public final class VantageStrategy implements Strategy {
     int to = metrics.indexOf(leader);
     return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
-        : model.commitMillis(from, to, metrics.loads(partition, to), now);
+        : model.commitMillis(from, to, metrics.loads(partition, to), lastDecisionMillis);
   }
 
-  /** Sites and a bound for the slowest requests are worth moves that save no time. */
+  /**
+   * Returns false if sites or a bound on the tail latency are set, because moves for those settings
+   * are useful even if they save no time.
+   */
   @Override
   public boolean maySuspend() {
     return settings.sites().isEmpty() && settings.tailMillis() == Double.POSITIVE_INFINITY;

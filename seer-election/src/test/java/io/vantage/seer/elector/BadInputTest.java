@@ -188,7 +188,7 @@ class BadInputTest {
 
       assertThat(late)
           .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
-      assertThat(late).asString().contains("is over");
+      assertThat(late).asString().contains("but the current term is");
       assertThat(never)
           .hasFieldOrPropertyWithValue("reason", TransferOutcome.Reason.REQUEST_REFUSED);
       assertThat(never).asString().contains("is not the elector");

@@ -18,41 +18,41 @@ class ManualTransfersTest {
 
   @Test
   void shouldKeepALeaderForAWhileWhateverTheClockOfTheSender() {
-    learn(7, Instant.EPOCH, 1_000);
-    learn(7, Instant.EPOCH, 2_000);
+    readConfiguration(7, Instant.EPOCH, 1_000);
+    readConfiguration(7, Instant.EPOCH, 2_000);
 
-    assertThat(transfers.keeps(term(7), 999 + PIN_DURATION)).isTrue();
-    assertThat(transfers.keeps(term(7), 1_000 + PIN_DURATION)).isFalse();
-    assertThat(transfers.keeps(term(8), 2_000)).isFalse();
-    assertThat(transfers.keeps(term(70), 2_000)).isFalse();
+    assertThat(transfers.isPinned(term(7), 999 + PIN_DURATION)).isTrue();
+    assertThat(transfers.isPinned(term(7), 1_000 + PIN_DURATION)).isFalse();
+    assertThat(transfers.isPinned(term(8), 2_000)).isFalse();
+    assertThat(transfers.isPinned(term(70), 2_000)).isFalse();
   }
 
   @Test
   void shouldBeginAgainWithTheNextTransferToTheSameLeader() {
-    learn(7, Instant.EPOCH, 0);
-    learn(7, Instant.EPOCH.minusSeconds(60), PIN_DURATION);
+    readConfiguration(7, Instant.EPOCH, 0);
+    readConfiguration(7, Instant.EPOCH.minusSeconds(60), PIN_DURATION);
 
-    assertThat(transfers.keeps(term(7), PIN_DURATION)).isTrue();
+    assertThat(transfers.isPinned(term(7), PIN_DURATION)).isTrue();
   }
 
   @Test
   void shouldKnowTheAgeOfATransferBeforeItsOwnStart() {
     ManualTransfers restarted = new ManualTransfers();
     Instant now = Instant.EPOCH.plus(ManualTransfers.PIN_DURATION);
-    restarted.learn(configuration(7, Instant.EPOCH), true, 1_000, now);
-    assertThat(restarted.keeps(term(7), 1_000)).isFalse();
+    restarted.readConfiguration(configuration(7, Instant.EPOCH), true, 1_000, now);
+    assertThat(restarted.isPinned(term(7), 1_000)).isFalse();
 
-    restarted.learn(configuration(8, Instant.EPOCH), true, 2_000, now);
-    assertThat(restarted.keeps(term(8), 2_000)).isTrue();
+    restarted.readConfiguration(configuration(8, Instant.EPOCH), true, 2_000, now);
+    assertThat(restarted.isPinned(term(8), 2_000)).isTrue();
   }
 
   @BeforeEach
   void start() {
-    transfers.learn(Map.of(), true, 0, Instant.EPOCH);
+    transfers.readConfiguration(Map.of(), true, 0, Instant.EPOCH);
   }
 
-  private void learn(long term, Instant sent, double nowMillis) {
-    transfers.learn(configuration(term, sent), true, nowMillis, Instant.EPOCH);
+  private void readConfiguration(long term, Instant sent, double nowMillis) {
+    transfers.readConfiguration(configuration(term, sent), true, nowMillis, Instant.EPOCH);
   }
 
   private static Map<String, String> configuration(long term, Instant sent) {

@@ -46,11 +46,11 @@ class LeaderModelTest {
   void shouldCountItsFreshSamples() {
     add(1, 5);
     add(2, 5);
-    assertThat(model.fresh()).isEqualTo(2);
+    assertThat(model.samplesSinceFit()).isEqualTo(2);
 
     model.fit();
 
-    assertThat(model.fresh()).isZero();
+    assertThat(model.samplesSinceFit()).isZero();
   }
 
   private void add(double x, double other) {

@@ -83,11 +83,11 @@ class MoveDeciderTest {
 
   private Optional<Decision.Move> movesWithin(
       double millis, double perSecond, Map<ReplicaId, Double> gains) {
-    Map<ReplicaId, MoveOptions.Other> others =
+    Map<ReplicaId, MoveOptions.Benefit> others =
         gains.entrySet().stream()
             .collect(
                 Collectors.toMap(
-                    Map.Entry::getKey, each -> new MoveOptions.Other(each.getValue(), 0, 0)));
+                    Map.Entry::getKey, each -> new MoveOptions.Benefit(each.getValue(), 0, 0)));
     double[] none = {};
     Demand demand = new Demand(Set.of(), none, none, 1, perSecond, none);
     for (double end = now + millis; now < end; ) {

@@ -46,13 +46,13 @@ class TransferRateLimiterTest {
       budget.failed(P1, R1, 10_000);
     }
     assertThat(budget.allows(P1, 12_000)).isTrue();
-    assertThat(budget.avoids(P1, R1, 300_000)).isTrue();
-    assertThat(budget.avoids(P1, R1, 310_000)).isFalse();
-    assertThat(budget.avoids(P1, new ReplicaId("r2"), 10_000)).isFalse();
+    assertThat(budget.isBackingOff(P1, R1, 300_000)).isTrue();
+    assertThat(budget.isBackingOff(P1, R1, 310_000)).isFalse();
+    assertThat(budget.isBackingOff(P1, new ReplicaId("r2"), 10_000)).isFalse();
 
     budget.succeeded(P1, R1, 390_000);
     budget.failed(P1, R1, 400_000);
-    assertThat(budget.avoids(P1, R1, 402_000)).isFalse();
+    assertThat(budget.isBackingOff(P1, R1, 402_000)).isFalse();
   }
 
   @Test
@@ -62,7 +62,7 @@ class TransferRateLimiterTest {
 
     budget.succeeded(P1, new ReplicaId("r2"), 11_000);
 
-    assertThat(budget.avoids(P1, R1, 13_000)).isTrue();
+    assertThat(budget.isBackingOff(P1, R1, 13_000)).isTrue();
   }
 
   @Test
@@ -70,7 +70,7 @@ class TransferRateLimiterTest {
     budget.failed(P1, R1, 0);
     budget.failed(P1, R1, 10_000_000);
 
-    assertThat(budget.avoids(P1, R1, 10_002_000)).isFalse();
+    assertThat(budget.isBackingOff(P1, R1, 10_002_000)).isFalse();
   }
 
   @Test

@@ -18,44 +18,47 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One line of the mirror app's settings. It says which packets are copied to which port.
+ * One mirror, parsed from a line of the app's settings. It says which packets are copied to which
+ * port.
  *
  * @param to the port of the analyser that receives the copies
  * @param port the ingress port on the same switch, or empty for any port
  * @param traffic the traffic to copy, or empty for all frames
  */
-record MirrorLine(
+record MirrorSpec(
     ConnectPoint to, Optional<Integer> port, Optional<TrafficSelector> traffic, long cookie) {
   private static final int MAX_PORT = 0xffff;
 
   /**
    * Parses a line such as {@code switch=1 port=2 to=5}.
    *
-   * @throws IllegalArgumentException naming the invalid part
+   * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
-  static MirrorLine parse(String text) {
+  static MirrorSpec parse(String text) {
     SettingLine line =
-        SettingLine.parse(text, TrafficSelector.keysAnd("switch", "port", "to")).noWords();
+        SettingLine.parse(text, TrafficSelector.selectorKeysAnd("switch", "port", "to"))
+            .requireOnlyKeyValuePairs();
     Optional<Integer> port = line.number("port", 1, MAX_PORT);
     DatapathId dpid =
         line.value("switch").map(DatapathId::parse).orElseThrow(SettingLine.missing("switch"));
     Optional<TrafficSelector> traffic =
-        Optional.of(line).filter(TrafficSelector::isIn).map(TrafficSelector::of);
+        Optional.of(line).filter(TrafficSelector::hasSelectorKey).map(TrafficSelector::of);
     int to = line.number("to", 1, MAX_PORT).orElseThrow(SettingLine.missing("to"));
     checkArgument(
         port.isPresent() || traffic.isPresent(),
         "must have port or at least one of %s",
         String.join(", ", TrafficSelector.KEYS));
-    checkArgument(!port.equals(Optional.of(to)), "port and to must differ");
+    checkArgument(!port.equals(Optional.of(to)), "'port=' and 'to=' must differ");
     String identity = List.of(dpid, to, port, traffic.map(TrafficSelector::identity)).toString();
-    return new MirrorLine(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
+    return new MirrorSpec(new ConnectPoint(dpid, to), port, traffic, RuleList.cookie(identity));
   }
 
   /**
-   * Returns the hosts that this line follows. The packets are copied on the switch of the first of
-   * them that is known.
+   * Returns the hosts whose traffic is mirrored, wherever they are attached. The packets are copied
+   * on the switch of the first known host in the list. The list is empty if the mirror names an
+   * ingress port.
    */
-  List<Endpoint> followedHosts() {
+  List<Endpoint> mirroredHosts() {
     return traffic.filter(any -> port.isEmpty()).stream()
         .flatMap(selected -> Stream.of(selected.src(), selected.dst()))
         .filter(Endpoint::isHost)
@@ -63,11 +66,11 @@ record MirrorLine(
   }
 
   /**
-   * Returns whether a followed host is at the analyser's port, where it would get copies of its own
+   * Returns whether a mirrored host is at the analyser's port, where it would get copies of its own
    * packets.
    */
-  boolean mirrorsToItself(Topology topology) {
-    return followedHosts().stream()
+  boolean isAnalyserAMirroredHost(Topology topology) {
+    return mirroredHosts().stream()
         .flatMap(end -> end.hosts(topology).stream())
         .anyMatch(host -> host.location().equals(to));
   }
@@ -75,7 +78,7 @@ record MirrorLine(
   List<Match> matches(NamedHosts hosts) {
     MatchField[] inPort = port.stream().map(Field.IN_PORT::is).toArray(MatchField[]::new);
     return traffic
-        .map(selected -> selected.matches(hosts, false))
+        .map(selected -> selected.matches(hosts, /* strict= */ false))
         .orElse(List.of(Match.ANY))
         .stream()
         .map(match -> match.and(inPort))
