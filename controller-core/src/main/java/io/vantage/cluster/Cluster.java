@@ -28,12 +28,12 @@ public interface Cluster extends AutoCloseable {
   ClusterMembership membership();
 
   /** Returns why this replica is excluded from the cluster, for example because it was removed. */
-  Optional<String> exclusion();
+  Optional<String> exclusionReason();
 
   /**
    * Sets an extra condition that this replica must meet, in addition to having current logs, before
-   * it counts as joined. A replica that it replaces leaves only after that. The condition is
-   * checked on any thread and must not block.
+   * it counts as joined. If this replica replaces another one, the old replica leaves only after
+   * that. The condition is checked on any thread and must not block.
    */
   void joinOnlyIf(BooleanSupplier condition);
 
@@ -95,20 +95,20 @@ public interface Cluster extends AutoCloseable {
 
   ClusterMessaging messaging();
 
-  /** Returns the level that all partitions have reached on this replica. */
+  /** Returns the {@link FeatureLevel} that all partitions have reached on this replica. */
   default FeatureLevel level() {
     return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());
   }
 
   /**
-   * Asks all members for the highest level that they support. Members that do not respond are
-   * missing from the result.
+   * Asks all members for the highest feature level that they support. Members that do not respond
+   * are missing from the result.
    */
   CompletableFuture<Map<ReplicaId, FeatureLevel>> supportedLevels();
 
   /**
-   * Raises the level of the system partition. The other partitions follow automatically. This
-   * cannot be undone, and members that do not support the level stop.
+   * Raises the feature level of the system partition. The other partitions follow automatically.
+   * This cannot be undone, and members that do not support the level stop.
    */
   CompletableFuture<Void> raiseLevel(FeatureLevel level);
 
@@ -116,22 +116,23 @@ public interface Cluster extends AutoCloseable {
    * Sends a request to all other members. Completes when a majority of the cluster, including this
    * replica, has responded, or when no response is outstanding.
    *
-   * @return for each member whose request has ended by then, whether it responded
+   * @return a map from member to whether it responded. Members whose request is still pending are
+   *     missing
    */
   default CompletableFuture<Map<ReplicaId, Boolean>> askMajority(
       String subject, byte[] payload, Duration timeout) {
     CompletableFuture<Map<ReplicaId, Boolean>> done = new CompletableFuture<>();
-    Map<ReplicaId, Boolean> known = new ConcurrentHashMap<>();
+    Map<ReplicaId, Boolean> respondedByMember = new ConcurrentHashMap<>();
     List<ReplicaId> others = others();
     for (ReplicaId id : others) {
       messaging()
           .request(id, subject, payload, timeout)
           .whenComplete(
               (response, error) -> {
-                known.put(id, error == null);
-                int responded = 1 + Collections.frequency(known.values(), true);
-                if (2 * responded > members().size() || known.size() == others.size()) {
-                  done.complete(Map.copyOf(known));
+                respondedByMember.put(id, error == null);
+                int responded = 1 + Collections.frequency(respondedByMember.values(), true);
+                if (2 * responded > members().size() || respondedByMember.size() == others.size()) {
+                  done.complete(Map.copyOf(respondedByMember));
                 }
               });
     }
@@ -145,8 +146,10 @@ public interface Cluster extends AutoCloseable {
   CompletableFuture<Void> start();
 
   /**
-   * Returns whether {@link #start} has completed and no partition has a {@link
-   * PartitionLog#fault()}. If this is false, the state of this replica may be stale.
+   * Returns whether {@link #start} has completed, this replica is not excluded from the cluster,
+   * and no partition has a {@link PartitionLog#fault()}. An operational replica can still
+   * {@linkplain PartitionLog#lags lag} for a while. If this is false, the state of this replica may
+   * be stale.
    */
   boolean isOperational();
 

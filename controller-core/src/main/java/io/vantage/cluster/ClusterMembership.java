@@ -42,7 +42,7 @@ public record ClusterMembership(
   }
 
   /** Returns whether this change is in progress or done. */
-  public boolean reflects(MemberChange requested) {
+  public boolean isInProgressOrDone(MemberChange requested) {
     return requested.joining().stream()
             .allMatch(r -> members.contains(r) && !change.removes(r.id()))
         && requested.leaving().stream().allMatch(id -> change.removes(id) || removed.contains(id));
@@ -53,9 +53,9 @@ public record ClusterMembership(
    *
    * @throws MemberChangeException if another change is in progress, or this one is invalid
    */
-  public ClusterMembership begin(MemberChange next) {
+  public ClusterMembership begin(MemberChange requested) {
     require(!isChanging(), "another change is in progress (%s). Wait for it, or cancel it", change);
-    for (Replica added : next.joining().stream().toList()) {
+    for (Replica added : requested.joining().stream().toList()) {
       require(
           !removed.contains(added.id()),
           "%s was removed, and its name cannot be reused. Choose a new name",
@@ -68,13 +68,16 @@ public record ClusterMembership(
             member.address());
       }
     }
-    next.leaving()
+    requested
+        .leaving()
         .ifPresent(id -> require(ids().contains(id), "%s is not among the members %s", id, ids()));
-    ClusterMembership begun =
+    ClusterMembership withChange =
         new ClusterMembership(
-            Stream.concat(members.stream(), next.joining().stream()).toList(), next, removed);
-    require(!begun.staying().isEmpty(), "%s is the last member", members.get(0).id());
-    return begun;
+            Stream.concat(members.stream(), requested.joining().stream()).toList(),
+            requested,
+            removed);
+    require(!withChange.staying().isEmpty(), "%s is the last member", members.get(0).id());
+    return withChange;
   }
 
   /**

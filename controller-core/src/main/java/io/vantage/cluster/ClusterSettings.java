@@ -66,17 +66,17 @@ public record ClusterSettings(
   /**
    * The timeouts and intervals of the Raft layer.
    *
-   * @param election the election timeout. A follower waits between one and two election timeouts
-   *     for its leader
+   * @param election the election timeout. A follower starts an election if it has not heard from
+   *     its leader for between one and two election timeouts
    * @param heartbeat interval between a leader's heartbeats
    * @param peer the timeout of a Raft request between replicas. It must be longer than a round
    *     trip. It is shorter than {@code election}, so that one lost heartbeat does not cause an
    *     election
-   * @param command the time after which an unanswered batch is resent. It doubles with each
-   *     attempt, up to {@link #maxResponseWait}
+   * @param command the time after which an unanswered batch of updates is resent. It doubles with
+   *     each attempt, up to {@link #maxResponseWait}
    * @param proposal the timeout of {@link PartitionLog#propose}
-   * @param session the timeout of a replica's session with the state machine. A replica that was
-   *     away for longer opens a new session
+   * @param session the timeout of the client session through which a replica sends updates to the
+   *     Raft engine. A replica that was away for longer opens a new session
    */
   public record Timing(
       Duration election,

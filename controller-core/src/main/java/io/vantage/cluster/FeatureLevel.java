@@ -7,10 +7,10 @@ import static com.google.common.base.Preconditions.checkArgument;
  * exist, what applying them does, and how the state is stored.
  *
  * <p>The level is committed in the log, so replicas of different releases behave the same at every
- * index. It can only be raised, and only to a level that all members support.
+ * index. The level can only be raised, and only to a level that all members support.
  *
- * <p>A release that changes updates or their storage adds a level. It must also keep the behaviour
- * of at least the two previous levels.
+ * <p>A release that changes updates or their storage adds a level. That release must also keep the
+ * behaviour of at least the two previous levels.
  */
 public record FeatureLevel(int number) implements Comparable<FeatureLevel> {
   /** The level at which every log starts. It is the level of release 1.0. */

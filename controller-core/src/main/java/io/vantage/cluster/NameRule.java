@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
  * and URLs.
  */
 final class NameRule {
-  private static final Pattern RULE = Pattern.compile("[a-z][a-z0-9-]{0,30}");
+  private static final Pattern VALID_NAME = Pattern.compile("[a-z][a-z0-9-]{0,30}");
 
   private NameRule() {}
 
   static void check(String kind, String name) {
     checkArgument(
-        name != null && RULE.matcher(name).matches(),
+        name != null && VALID_NAME.matcher(name).matches(),
         "%s name '%s' must be 1 to 31 lower-case letters, digits or dashes,"
             + " beginning with a letter",
         kind,

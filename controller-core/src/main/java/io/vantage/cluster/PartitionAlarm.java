@@ -6,10 +6,12 @@ import java.time.Instant;
 /**
  * A problem in a partition that the operator should know about, although the partition keeps
  * working.
+ *
+ * @param what a description of the problem, for users
  */
 public record PartitionAlarm(Kind kind, Instant since, String what) {
   /** How long an alarm is shown. */
-  private static final Duration SHOWN = Duration.ofDays(1);
+  private static final Duration DISPLAY_TIME = Duration.ofDays(1);
 
   public enum Kind {
     /** Replicas had different states at the same index. */
@@ -19,6 +21,6 @@ public record PartitionAlarm(Kind kind, Instant since, String what) {
   }
 
   public boolean isActive() {
-    return Instant.now().isBefore(since.plus(SHOWN));
+    return Instant.now().isBefore(since.plus(DISPLAY_TIME));
   }
 }

@@ -50,8 +50,8 @@ public interface PartitionLog {
    * may happen on the apply thread, so callbacks must not block.
    *
    * <p>The future fails with {@link java.util.concurrent.TimeoutException} at the proposal timeout.
-   * The update may still be committed after that. It is resent only for a limited time, so that it
-   * cannot overwrite later updates.
+   * The update may still be committed after that. The update is resent only for a limited time, to
+   * keep it from overwriting later updates.
    *
    * <p>The future fails at once with {@link OverloadedException} if too many updates are waiting,
    * and with {@link IllegalArgumentException} if the update is too large or fails {@link
@@ -65,13 +65,13 @@ public interface PartitionLog {
    */
   CompletableFuture<Void> awaitApplied(long index, Duration timeout);
 
-  /** Returns the level that the local state machine has reached. */
+  /** Returns the feature level that the local state machine has reached. */
   FeatureLevel level();
 
   /**
-   * Makes all replicas hash their states at the same index, which they also do periodically. A
-   * replica that differs from the majority replaces its state. The future fails if there is no
-   * result within a minute.
+   * Compares the states of all replicas, by hashing them at the same log index. This also happens
+   * periodically. A replica that differs from the majority replaces its state. The future fails if
+   * there is no result within a minute.
    */
   CompletableFuture<StateHashes> compareStates();
 
@@ -95,11 +95,12 @@ public interface PartitionLog {
   Optional<String> fault();
 
   /**
-   * Transfers leadership to another replica. This can be called on any replica. Requests are held
-   * during the transfer, not rejected. The old leader keeps leading unless the target wins the
-   * election. The future never fails: it reports problems as a {@link TransferOutcome}.
+   * Transfers leadership to another replica. This can be called on any replica. Requests wait
+   * during the transfer, and are not rejected. The old leader keeps leading unless the target wins
+   * the election. The future never fails: it reports problems as a {@link TransferOutcome}.
    *
-   * @param limit the maximum time to hold requests. A transfer that takes longer is aborted
+   * @param limit the maximum time that requests may have to wait. A transfer that takes longer is
+   *     aborted
    */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit);
 

@@ -17,23 +17,25 @@ public interface StateMachine {
    * @param term Raft term in which the leader appended the entry
    * @param timeMillis the leader's wall clock when it appended the entry. It never decreases
    * @param update the update as proposed
-   * @return the response for the proposer. Keep it small, because it is stored to answer retries
+   * @return the response for the proposer. Keep the response small, because it is stored to answer
+   *     retries
    * @throws IncompatibleUpdateException if this replica is too old to understand the update. The
    *     partition then stops on this replica, so that its state cannot diverge
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 
   /**
-   * Checks an update before it is proposed, and again before the leader appends it. Unlike the
-   * other methods, this one is called on any thread, and must not read the state.
+   * Checks an update. The check runs on the proposer, and again on the leader before the update
+   * enters the log. Unlike the other methods, this one is called on any thread, and must not read
+   * the state.
    *
-   * @throws RuntimeException if the bytes are not a valid update at the current level
+   * @throws RuntimeException if the bytes are not a valid update at the current feature level
    */
   default void check(byte[] update) {}
 
   /**
-   * Sets the level of the updates and snapshots that follow. Until the first call, the level is
-   * {@link FeatureLevel#FIRST}.
+   * Sets the feature level of the updates and snapshots that follow. Until the first call, the
+   * level is {@link FeatureLevel#FIRST}.
    */
   default void enter(FeatureLevel level) {}
 

@@ -6,7 +6,7 @@ public sealed interface TransferOutcome {
    * The target is now the leader.
    *
    * @param term the new term
-   * @param pauseNanos how long the old leader held requests
+   * @param pauseNanos how long requests had to wait
    */
   record Moved(PartitionId partition, ReplicaId from, ReplicaId to, long term, long pauseNanos)
       implements TransferOutcome {}
@@ -28,7 +28,10 @@ public sealed interface TransferOutcome {
     TARGET_REFUSED,
     OTHER_LEADER,
     TIMEOUT,
-    /** The requester may not move this leader, for example because it is no longer the elector. */
+    /**
+     * The requester may not move this leader, for example because it is no longer SEER's elector,
+     * the replica that decides where leaders run.
+     */
     REQUEST_REFUSED
   }
 }

@@ -10,22 +10,23 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Limits a resource that many clients share, such as memory or connections. When the limit is
- * exceeded, the client that has been stalled longest is evicted. If no client is stalled, the one
- * that holds the most is evicted. So a slow or greedy client cannot lock out the others.
+ * Limits a resource that many clients usage, such as memory or connections. When the limit is
+ * exceeded, the client that has been stalled longest is evicted. If no client is stalled, the
+ * client that uses the most is evicted. So a slow or greedy client cannot lock out the others.
  * Thread-safe.
  */
 public final class SharedLimit {
   private final long limit;
   private final long stallTimeoutNanos;
   private final LongSupplier nanoTime;
-  private final Set<Share> holders = new LinkedHashSet<>();
+  private final Set<Usage> holders = new LinkedHashSet<>();
   private long total;
 
   /**
    * Creates a limit.
    *
-   * @param limit the maximum total. A client may exceed it only while it is the only holder
+   * @param limit the maximum total. A client may exceed the limit only while no other client uses
+   *     the resource
    * @param stallTimeout the time without progress after which a client counts as stalled
    */
   public SharedLimit(long limit, Duration stallTimeout, LongSupplier nanoTime) {
@@ -48,69 +49,69 @@ public final class SharedLimit {
   }
 
   /**
-   * Returns an empty share.
+   * Registers a client, and returns the object that tracks how much the client uses.
    *
    * @param evict called at most once, on another client's thread. It must not block
    */
-  public Share open(Runnable evict) {
-    return new Share(evict);
+  public Usage open(Runnable evict) {
+    return new Usage(evict);
   }
 
-  private synchronized List<Share> resize(Share share, long amount) {
-    if (share.ended) {
+  private synchronized List<Usage> resize(Usage usage, long amount) {
+    if (usage.ended) {
       return List.of();
     }
-    set(share, amount);
-    List<Share> evicted = new ArrayList<>();
+    set(usage, amount);
+    List<Usage> evicted = new ArrayList<>();
     while (total > limit && holders.size() > 1) {
-      Share victim = victim(share);
+      Usage victim = victim(usage);
       end(victim);
       evicted.add(victim);
     }
     return evicted;
   }
 
-  private Share victim(Share growing) {
+  private Usage victim(Usage growing) {
     long now = nanoTime.getAsLong();
-    Share slowest =
+    Usage slowest =
         Collections.max(holders, Comparator.comparingLong(it -> now - it.progressNanos));
-    Share largest = Collections.max(holders, Comparator.comparingLong(it -> it.amount));
+    Usage largest = Collections.max(holders, Comparator.comparingLong(it -> it.amount));
     if (now - slowest.progressNanos >= stallTimeoutNanos) {
       return slowest;
     }
     return largest.amount > growing.amount ? largest : growing;
   }
 
-  private void set(Share share, long amount) {
+  private void set(Usage usage, long amount) {
     if (amount == 0) {
-      holders.remove(share);
-    } else if (holders.add(share)) {
-      share.progress();
+      holders.remove(usage);
+    } else if (holders.add(usage)) {
+      usage.progress();
     }
-    total += amount - share.amount;
-    share.amount = amount;
+    total += amount - usage.amount;
+    usage.amount = amount;
   }
 
-  private synchronized void end(Share share) {
-    set(share, 0);
-    share.ended = true;
+  private synchronized void end(Usage usage) {
+    set(usage, 0);
+    usage.ended = true;
   }
 
   /** The amount that one client holds. */
-  public final class Share implements AutoCloseable {
+  public final class Usage implements AutoCloseable {
     private final Runnable evict;
     private volatile long amount;
     private volatile long progressNanos;
     private volatile boolean ended;
 
-    private Share(Runnable evict) {
+    private Usage(Runnable evict) {
       this.evict = evict;
     }
 
     /**
      * Sets the amount that this client holds, and evicts clients if the limit is exceeded.
      *
-     * @return false if this share was evicted. The caller must then free what it holds
+     * @return false if this client was evicted. The caller must then free what it holds
      */
     public boolean hold(long newAmount) {
       if (newAmount != amount) {

@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 /**
  * An action on matching packets (OpenFlow 1.3, section A.2.5). Actions are applied in list order.
- * Actions with at most one numeric argument also have a row in {@link ActionType}.
+ * Actions with at most one numeric argument are also listed in {@link ActionType#ALL}.
  */
 public sealed interface Action {
   /**

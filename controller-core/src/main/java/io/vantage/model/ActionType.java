@@ -15,6 +15,8 @@ import java.util.function.ToIntFunction;
  *
  * @param code the action type in OpenFlow 1.3
  * @param bits the width of the argument, or 0 if there is none
+ * @param maker creates the action from its argument
+ * @param number returns the argument of an action
  */
 public record ActionType<A extends Action>(
     String name, int code, int bits, Class<A> type, IntFunction<A> maker, ToIntFunction<A> number) {

@@ -1,6 +1,9 @@
 package io.vantage.model;
 
-/** A desired flow rule, group or meter with its state on the switch. See {@link FlowEntry}. */
+/**
+ * A flow rule, group or meter that the cluster wants a switch to have (a desired entry), with its
+ * state on that switch. See {@link FlowEntry}.
+ */
 public interface DesiredEntry {
   FlowState state();
 

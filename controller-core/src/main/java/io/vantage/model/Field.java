@@ -27,36 +27,36 @@ import java.util.stream.Stream;
  * </ol>
  */
 public enum Field {
-  IN_PORT("in_port", 0, 32, Notation.PORT, Protocol.ANY, 0, in10(0, 4, 2, 0)),
-  METADATA("metadata", 2, 64, Notation.BITS, Protocol.ANY, 0, Layout10.NONE),
-  ETH_DST("eth_dst dl_dst", 3, 48, Notation.MAC, Protocol.ETHERNET, 0, in10(3, 12, 6, 5)),
-  ETH_SRC("eth_src dl_src", 4, 48, Notation.MAC, Protocol.ETHERNET, 48, in10(2, 6, 6, 4)),
+  IN_PORT("in_port", 0, 32, Notation.PORT, Protocol.ANY, 0, of10(0, 4, 2, 0)),
+  METADATA("metadata", 2, 64, Notation.BITS, Protocol.ANY, 0, OpenFlow10Layout.NONE),
+  ETH_DST("eth_dst dl_dst", 3, 48, Notation.MAC, Protocol.ETHERNET, 0, of10(3, 12, 6, 5)),
+  ETH_SRC("eth_src dl_src", 4, 48, Notation.MAC, Protocol.ETHERNET, 48, of10(2, 6, 6, 4)),
   /** Ethernet type of the payload, after VLAN tags. */
-  ETH_TYPE("eth_type dl_type", 5, 16, Notation.HEX, Protocol.ANY, 0, in10(4, 22, 2, 0)),
+  ETH_TYPE("eth_type dl_type", 5, 16, Notation.HEX, Protocol.ANY, 0, of10(4, 22, 2, 0)),
   /** The VLAN ID. {@code is(0)} means untagged, as in {@link Host#vlan}. */
-  VLAN_VID("vlan_vid dl_vlan", 6, 13, Notation.VLAN, Protocol.VLAN, 4, in10(1, 18, 2, 1)),
-  VLAN_PCP("vlan_pcp dl_vlan_pcp", 7, 3, Notation.NUMBER, Protocol.VLAN, 0, in10(20, 20, 1, 2)),
-  IP_DSCP("ip_dscp", 8, 6, Notation.NUMBER, Protocol.IP, 8, in10(21, 24, 1, 8)),
-  IP_PROTO("ip_proto nw_proto", 10, 8, Notation.NUMBER, Protocol.IP, 72, in10(5, 25, 1, 0)),
+  VLAN_VID("vlan_vid dl_vlan", 6, 13, Notation.VLAN, Protocol.VLAN, 4, of10(1, 18, 2, 1)),
+  VLAN_PCP("vlan_pcp dl_vlan_pcp", 7, 3, Notation.NUMBER, Protocol.VLAN, 0, of10(20, 20, 1, 2)),
+  IP_DSCP("ip_dscp", 8, 6, Notation.NUMBER, Protocol.IP, 8, of10(21, 24, 1, 8)),
+  IP_PROTO("ip_proto nw_proto", 10, 8, Notation.NUMBER, Protocol.IP, 72, of10(5, 25, 1, 0)),
   /** The IPv4 or IPv6 source address, depending on the family of the prefix. */
   IP_SRC(
-      "ip_src nw_src ipv4_src ipv6_src", 11, 32, Notation.IP, Protocol.IP, 96, in10(8, 28, 4, 6)),
+      "ip_src nw_src ipv4_src ipv6_src", 11, 32, Notation.IP, Protocol.IP, 96, of10(8, 28, 4, 6)),
   /** The IPv4 or IPv6 destination address, depending on the family of the prefix. */
   IP_DST(
-      "ip_dst nw_dst ipv4_dst ipv6_dst", 12, 32, Notation.IP, Protocol.IP, 128, in10(14, 32, 4, 7)),
-  TCP_SRC("tcp_src", 13, 16, Notation.NUMBER, Protocol.TCP, 0, in10(6, 36, 2, 9)),
-  TCP_DST("tcp_dst", 14, 16, Notation.NUMBER, Protocol.TCP, 16, in10(7, 38, 2, 10)),
-  UDP_SRC("udp_src", 15, 16, Notation.NUMBER, Protocol.UDP, 0, in10(6, 36, 2, 9)),
-  UDP_DST("udp_dst", 16, 16, Notation.NUMBER, Protocol.UDP, 16, in10(7, 38, 2, 10)),
-  ICMPV4_TYPE("icmpv4_type icmp_type", 19, 8, Notation.NUMBER, Protocol.ICMP, 0, in10(6, 36, 2, 0)),
-  ICMPV4_CODE("icmpv4_code icmp_code", 20, 8, Notation.NUMBER, Protocol.ICMP, 8, in10(7, 38, 2, 0)),
-  ARP_OP("arp_op", 21, 16, Notation.NUMBER, Protocol.ARP, 48, in10(5, 25, 1, 0)),
-  ARP_SPA("arp_spa", 22, 32, Notation.IP, Protocol.ARP, 112, in10(8, 28, 4, 0)),
-  ARP_TPA("arp_tpa", 23, 32, Notation.IP, Protocol.ARP, 192, in10(14, 32, 4, 0)),
-  ARP_SHA("arp_sha", 24, 48, Notation.MAC, Protocol.ARP, 64, Layout10.NONE),
-  ARP_THA("arp_tha", 25, 48, Notation.MAC, Protocol.ARP, 144, Layout10.NONE),
-  ICMPV6_TYPE("icmpv6_type", 29, 8, Notation.NUMBER, Protocol.ICMPV6, 0, Layout10.NONE),
-  ICMPV6_CODE("icmpv6_code", 30, 8, Notation.NUMBER, Protocol.ICMPV6, 8, Layout10.NONE);
+      "ip_dst nw_dst ipv4_dst ipv6_dst", 12, 32, Notation.IP, Protocol.IP, 128, of10(14, 32, 4, 7)),
+  TCP_SRC("tcp_src", 13, 16, Notation.NUMBER, Protocol.TCP, 0, of10(6, 36, 2, 9)),
+  TCP_DST("tcp_dst", 14, 16, Notation.NUMBER, Protocol.TCP, 16, of10(7, 38, 2, 10)),
+  UDP_SRC("udp_src", 15, 16, Notation.NUMBER, Protocol.UDP, 0, of10(6, 36, 2, 9)),
+  UDP_DST("udp_dst", 16, 16, Notation.NUMBER, Protocol.UDP, 16, of10(7, 38, 2, 10)),
+  ICMPV4_TYPE("icmpv4_type icmp_type", 19, 8, Notation.NUMBER, Protocol.ICMP, 0, of10(6, 36, 2, 0)),
+  ICMPV4_CODE("icmpv4_code icmp_code", 20, 8, Notation.NUMBER, Protocol.ICMP, 8, of10(7, 38, 2, 0)),
+  ARP_OP("arp_op", 21, 16, Notation.NUMBER, Protocol.ARP, 48, of10(5, 25, 1, 0)),
+  ARP_SPA("arp_spa", 22, 32, Notation.IP, Protocol.ARP, 112, of10(8, 28, 4, 0)),
+  ARP_TPA("arp_tpa", 23, 32, Notation.IP, Protocol.ARP, 192, of10(14, 32, 4, 0)),
+  ARP_SHA("arp_sha", 24, 48, Notation.MAC, Protocol.ARP, 64, OpenFlow10Layout.NONE),
+  ARP_THA("arp_tha", 25, 48, Notation.MAC, Protocol.ARP, 144, OpenFlow10Layout.NONE),
+  ICMPV6_TYPE("icmpv6_type", 29, 8, Notation.NUMBER, Protocol.ICMPV6, 0, OpenFlow10Layout.NONE),
+  ICMPV6_CODE("icmpv6_code", 30, 8, Notation.NUMBER, Protocol.ICMPV6, 8, OpenFlow10Layout.NONE);
 
   /**
    * How values are written as text. Only {@code BITS}, {@code MAC} and {@code IP} can have a mask.
@@ -73,7 +73,8 @@ public enum Field {
 
   /**
    * The protocols whose headers hold fields. A match on a field must also select the field's
-   * protocol: by the Ethernet type for ARP and IP, and by the IP protocol for the last four.
+   * protocol: by the Ethernet type for ARP and IP, and by the IP protocol for ICMP, TCP, UDP and
+   * ICMPv6.
    */
   public enum Protocol {
     ANY(0),
@@ -100,7 +101,10 @@ public enum Field {
       return number;
     }
 
-    /** Returns the field that holds the {@link #number}. */
+    /**
+     * Returns the field that selects this protocol in a match, which is {@code ETH_TYPE} or {@code
+     * IP_PROTO}.
+     */
     public Field indicator() {
       return compareTo(IP) > 0 ? IP_PROTO : ETH_TYPE;
     }
@@ -110,12 +114,14 @@ public enum Field {
    * The layout of a field in an OpenFlow 1.0 match (section 5.2.3). Fields that never occur
    * together share a position.
    *
-   * @param wildcard the position of its first bit in the wildcards
+   * @param wildcard the position of the field's first bit in the wildcards
+   * @param offset the position of the field's value in the match, in bytes
    * @param bytes the length of its value, or 0 if OpenFlow 1.0 lacks the field
-   * @param setter the type of the action that sets it, or 0 if there is none
+   * @param setActionType the type code (OFPAT_SET_*) of the action that sets the field, or 0 if
+   *     there is no such action
    */
-  public record Layout10(int wildcard, int offset, int bytes, int setter) {
-    static final Layout10 NONE = new Layout10(0, 0, 0, 0);
+  public record OpenFlow10Layout(int wildcard, int offset, int bytes, int setActionType) {
+    static final OpenFlow10Layout NONE = new OpenFlow10Layout(0, 0, 0, 0);
   }
 
   private static final Pattern LEADING_ZERO = Pattern.compile("[+-]?0[0-9]+");
@@ -124,7 +130,7 @@ public enum Field {
   static final int TAGGED = 0x1000;
 
   /** Distance from the OXM code of an IPv4 address to that of the IPv6 address. */
-  private static final int TO_IPV6 = 15;
+  private static final int IPV6_OXM_OFFSET = 15;
 
   private static final Map<String, Field> BY_NAME =
       Stream.of(values())
@@ -137,8 +143,8 @@ public enum Field {
     for (Field field : values()) {
       BY_OXM[field.oxm] = field;
     }
-    BY_OXM[IP_SRC.oxm + TO_IPV6] = IP_SRC;
-    BY_OXM[IP_DST.oxm + TO_IPV6] = IP_DST;
+    BY_OXM[IP_SRC.oxm + IPV6_OXM_OFFSET] = IP_SRC;
+    BY_OXM[IP_DST.oxm + IPV6_OXM_OFFSET] = IP_DST;
   }
 
   private final String[] names;
@@ -147,7 +153,7 @@ public enum Field {
   private final Notation notation;
   private final Protocol protocol;
   private final int bit;
-  private final Layout10 layout10;
+  private final OpenFlow10Layout openFlow10Layout;
 
   Field(
       String names,
@@ -156,18 +162,18 @@ public enum Field {
       Notation notation,
       Protocol protocol,
       int bit,
-      Layout10 layout10) {
+      OpenFlow10Layout openFlow10Layout) {
     this.names = names.split(" ");
     this.oxm = oxm;
     this.width = width;
     this.notation = notation;
     this.protocol = protocol;
     this.bit = bit;
-    this.layout10 = layout10;
+    this.openFlow10Layout = openFlow10Layout;
   }
 
-  private static Layout10 in10(int wildcard, int offset, int bytes, int setter) {
-    return new Layout10(wildcard, offset, bytes, setter);
+  private static OpenFlow10Layout of10(int wildcard, int offset, int bytes, int setActionType) {
+    return new OpenFlow10Layout(wildcard, offset, bytes, setActionType);
   }
 
   /** Returns the field with this name. The names of Open vSwitch are accepted too. */
@@ -182,7 +188,7 @@ public enum Field {
 
   /** Returns the code in the OXM basic class. IPv6 addresses have their own codes. */
   public int oxm(boolean ipv6) {
-    return ipv6 ? oxm + TO_IPV6 : oxm;
+    return ipv6 ? oxm + IPV6_OXM_OFFSET : oxm;
   }
 
   /** Returns the width in bits. For IP addresses, it is the width in IPv4. */
@@ -206,8 +212,8 @@ public enum Field {
     return bit;
   }
 
-  public Layout10 layout10() {
-    return layout10;
+  public OpenFlow10Layout openFlow10Layout() {
+    return openFlow10Layout;
   }
 
   /**
@@ -258,13 +264,13 @@ public enum Field {
     } else if (protocol != Protocol.IP) {
       throw new IllegalArgumentException("'" + prefix + "' is not an IPv4 address");
     }
-    long highMask = leading(Math.min(64, length));
-    long mask = leading(Math.max(0, length - 64));
+    long highMask = maskOfLeadingOnes(Math.min(64, length));
+    long mask = maskOfLeadingOnes(Math.max(0, length - 64));
     return new MatchField(this, address.getLong(), address.getLong(), highMask, mask);
   }
 
   /** Returns a mask with this many leading ones. */
-  private static long leading(int ones) {
+  private static long maskOfLeadingOnes(int ones) {
     return ones == 0 ? 0 : -1L << 64 - ones;
   }
 

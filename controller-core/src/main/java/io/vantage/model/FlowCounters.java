@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A flow rule as the switch lists it, with its counters (OpenFlow 1.3, section A.3.5.2).
  *
- * @param rule the rule on the switch. It has the tagged cookie, and no owner.
+ * @param rule the rule on the switch. Its cookie includes Vantage's tag in the top 16 bits, and its
+ *     owner is empty.
  * @param unknownFields the match fields that are missing from {@code rule} because Vantage cannot
  *     express them. Only rules of other controllers have any.
  * @param unknownActions the instructions and actions that are missing for the same reason, such as

@@ -1,7 +1,8 @@
 package io.vantage.model;
 
 /**
- * A desired flow rule and its state on the switch.
+ * A flow rule that the cluster wants a switch to have (a desired rule), and its state on that
+ * switch.
  *
  * @param cause why the rule is {@link FlowState#FAILED}, or {@link FailureCause#NONE}
  * @param reason the failure as text for users, or an empty string

@@ -12,13 +12,13 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
   /**
    * Returns the buckets that a frame takes, according to the group's type.
    *
-   * @param connection a hash of the frame's addresses and ports, which picks the bucket of a {@code
+   * @param flowHash a hash of the frame's addresses and ports, which picks the bucket of a {@code
    *     SELECT} group
    */
-  public List<Bucket> bucketsFor(int connection, IntPredicate isLive) {
+  public List<Bucket> bucketsFor(int flowHash, IntPredicate isLive) {
     return switch (type) {
       case ALL, INDIRECT -> buckets;
-      case SELECT -> byWeight(selectable(isLive), connection);
+      case SELECT -> byWeight(selectable(isLive), flowHash);
       case FAST_FAILOVER ->
           buckets.stream().filter(each -> isLive.test(each.watchPort)).limit(1).toList();
     };
@@ -32,10 +32,11 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
   }
 
   private static List<Bucket> byWeight(List<Bucket> buckets, int hash) {
-    int point = Math.floorMod(hash, Math.max(1, buckets.stream().mapToInt(Bucket::weight).sum()));
+    int remainingWeight =
+        Math.floorMod(hash, Math.max(1, buckets.stream().mapToInt(Bucket::weight).sum()));
     for (Bucket bucket : buckets) {
-      point -= bucket.weight;
-      if (point < 0) {
+      remainingWeight -= bucket.weight;
+      if (remainingWeight < 0) {
         return List.of(bucket);
       }
     }

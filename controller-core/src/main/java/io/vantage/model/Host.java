@@ -23,10 +23,10 @@ public record Host(
   }
 
   /**
-   * Returns this host with additional addresses, up to 32 in total. It keeps all addresses that it
-   * already has. The result is the same on every replica.
+   * Returns this host with additional addresses, up to 32 in total. All existing addresses are
+   * kept. The result is the same on every replica.
    */
-  public Host and(Set<InetAddress> others) {
+  public Host withAddedAddresses(Set<InetAddress> others) {
     if (addresses.containsAll(others)) {
       // This is the usual case, and must be fast because it runs on the apply thread.
       return this;
@@ -35,16 +35,16 @@ public record Host(
         Sets.difference(others, addresses).stream()
             .sorted(Comparator.comparing(InetAddress::getHostAddress))
             .limit(Math.max(0, MAX_ADDRESSES - addresses.size()));
-    return with(Stream.concat(addresses.stream(), added).collect(Collectors.toSet()));
+    return withAddresses(Stream.concat(addresses.stream(), added).collect(Collectors.toSet()));
   }
 
   /** Returns this host with these addresses only. */
-  public Host with(Set<InetAddress> all) {
+  public Host withAddresses(Set<InetAddress> all) {
     return new Host(mac, vlan, all, location, sinceMillis);
   }
 
-  /** Returns this host with another time at which it was learned. */
-  public Host since(long millis) {
+  /** Returns this host with a different {@code sinceMillis}. */
+  public Host withSinceMillis(long millis) {
     return new Host(mac, vlan, addresses, location, millis);
   }
 }

@@ -10,21 +10,22 @@ public final class InvalidFieldException extends IllegalArgumentException {
    * Creates the exception.
    *
    * @param field the name of the field in the API
-   * @param rule what is wrong with the field
+   * @param message what is wrong with the field
    */
-  public InvalidFieldException(String field, String rule) {
-    super(rule);
+  public InvalidFieldException(String field, String message) {
+    super(message);
     this.field = field;
   }
 
   /**
    * Throws this exception unless a field is valid.
    *
-   * @param rule the message, in which each {@code %s} stands for an argument
+   * @param message the error message, in which each {@code %s} stands for an argument
    */
-  public static void checkField(boolean isValid, String field, String rule, Object... arguments) {
+  public static void checkField(
+      boolean isValid, String field, String message, Object... arguments) {
     if (!isValid) {
-      throw new InvalidFieldException(field, Strings.lenientFormat(rule, arguments));
+      throw new InvalidFieldException(field, Strings.lenientFormat(message, arguments));
     }
   }
 

@@ -64,14 +64,14 @@ public record IpPrefix(InetAddress address, int length) {
       return new IpPrefix(
           address,
           InetAddresses.isInetAddress(parts[1])
-              ? ones(InetAddresses.forString(parts[1]), address)
+              ? prefixLengthOf(InetAddresses.forString(parts[1]), address)
               : Integer.parseInt(parts[1]));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'" + text + "' has no prefix length after the slash", e);
     }
   }
 
-  private static int ones(InetAddress mask, InetAddress address) {
+  private static int prefixLengthOf(InetAddress mask, InetAddress address) {
     checkArgument(
         mask.getAddress().length == address.getAddress().length,
         "the address and its mask must both be IPv4 or both IPv6");
@@ -97,8 +97,8 @@ public record IpPrefix(InetAddress address, int length) {
   private static InetAddress masked(InetAddress address, int length) {
     byte[] bytes = address.getAddress();
     for (int i = length / 8; i < bytes.length; i++) {
-      int kept = Math.max(0, length - 8 * i);
-      bytes[i] &= (byte) (0xff00 >> kept);
+      int keptBits = Math.max(0, length - 8 * i);
+      bytes[i] &= (byte) (0xff00 >> keptBits);
     }
     return address(bytes);
   }

@@ -51,7 +51,10 @@ public record Match(List<MatchField> fields) {
     return new Match(List.of(fields));
   }
 
-  /** Returns this match with further conditions, on fields that it does not have yet. */
+  /**
+   * Returns this match with further conditions. The match must not have conditions on those fields
+   * yet.
+   */
   public Match and(MatchField... more) {
     List<MatchField> all = new ArrayList<>(fields);
     all.addAll(List.of(more));

@@ -37,28 +37,29 @@ public record MatchField(Field field, long high, long value, long highMask, long
   public static final MatchField PRIORITY_TAGGED = Field.VLAN_VID.is(Field.TAGGED, -1);
 
   public MatchField {
-    long beyond = highMask == 0 ? beyond(field) : 0;
-    if ((value & beyond) != 0) {
+    long bitsAboveWidth = highMask == 0 ? bitsAboveWidth(field) : 0;
+    if ((value & bitsAboveWidth) != 0) {
       throw new IllegalArgumentException(
           field + " has only " + field.width() + " bits, not enough for " + value);
     }
-    mask |= beyond;
+    mask |= bitsAboveWidth;
     value &= mask;
     high &= highMask;
     if (field == Field.VLAN_VID && value == 0 && (mask & Field.TAGGED) != 0) {
       mask = -1; // untagged frames have no VLAN ID
     }
-    if (!isPossible(field, value, highMask, mask)) {
+    if (!isValid(field, value, highMask, mask)) {
       throw new IllegalArgumentException(
           "%s cannot have the value 0x%x with mask 0x%x".formatted(field, value, mask));
     }
   }
 
-  private static long beyond(Field field) {
+  /** Returns a mask of the bits above the field's width. */
+  private static long bitsAboveWidth(Field field) {
     return field.width() == Long.SIZE ? 0 : -1L << field.width();
   }
 
-  private static boolean isPossible(Field field, long value, long highMask, long mask) {
+  private static boolean isValid(Field field, long value, long highMask, long mask) {
     return switch (field.notation()) {
       case PORT, NUMBER, HEX -> mask == -1 && highMask == 0;
       case VLAN ->
@@ -74,6 +75,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
     };
   }
 
+  /** Returns whether a mask consists of leading ones followed only by zeros. */
   private static boolean isPrefix(long mask) {
     return (~mask & ~mask + 1) == 0;
   }
@@ -95,7 +97,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
 
   /** Returns whether no bit matters. A {@link Match} omits such a field. */
   boolean matchesAnything() {
-    return highMask == 0 && mask == beyond(field);
+    return highMask == 0 && mask == bitsAboveWidth(field);
   }
 
   /** Returns the value as a number, a port or a VLAN ID. The VLAN ID of untagged frames is 0. */
@@ -128,7 +130,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
       return Optional.empty();
     }
     for (MatchField each : present) {
-      if (each.field == protocol.indicator() && isOf(each.value)) {
+      if (each.field == protocol.indicator() && existsInProtocol(each.value)) {
         return Optional.empty();
       }
     }
@@ -136,7 +138,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
   }
 
   /** Returns whether packets with this Ethernet type or IP protocol have the field. */
-  private boolean isOf(long number) {
+  private boolean existsInProtocol(long number) {
     boolean ipv6 = field.protocol() == Protocol.IP && number == IPV6.value;
     return ipv6
         ? isIpv6() || field.notation() != Notation.IP || matchesAnything() // such as ::/0
@@ -156,7 +158,8 @@ public record MatchField(Field field, long high, long value, long highMask, long
           value == 0
               ? "none"
               : mask != -1 ? "any" : number() == 0 ? "priority" : Integer.toString(number());
-      case MAC -> masked(mac().toString(), new MacAddress(mask & ~beyond(field)).toString());
+      case MAC ->
+          masked(mac().toString(), new MacAddress(mask & ~bitsAboveWidth(field)).toString());
       case IP -> prefix().toString();
     };
   }

@@ -15,13 +15,13 @@ public enum Stage {
   /** Copies traffic to mirror ports. */
   MIRRORS,
   /**
-   * Decides which segment a packet belongs to. At the edge, it tags the packet with the segment's
-   * VLAN.
+   * Decides which segment (an isolated group of hosts, see the segments app) a packet belongs to.
+   * At an edge port, this table tags the packet with the segment's VLAN.
    */
   SEGMENTS,
   /**
-   * Decides which host serves a virtual address. It comes after the segments, because packets are
-   * sent to that host directly from here.
+   * Decides which host serves a virtual address of the load balancer. This table comes after {@link
+   * #SEGMENTS}, because it sends packets directly to that host.
    */
   SERVICES,
   /** Decides where the packet goes. */

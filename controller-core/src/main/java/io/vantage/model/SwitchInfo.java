@@ -14,10 +14,12 @@ public record SwitchInfo(
     SwitchDescription description,
     int tables,
     boolean connected) {
-  private static final Set<String> RESUBMITTING = Set.of("Open vSwitch", "Emulated switch");
+  /** The hardware descriptions of the switches that can resubmit a frame to their tables. */
+  private static final Set<String> HARDWARE_WITH_RESUBMIT =
+      Set.of("Open vSwitch", "Emulated switch");
 
-  public SwitchInfo withConnected(boolean now) {
-    return new SwitchInfo(id, version, description, tables, now);
+  public SwitchInfo withConnected(boolean isConnected) {
+    return new SwitchInfo(id, version, description, tables, isConnected);
   }
 
   /**
@@ -36,10 +38,10 @@ public record SwitchInfo(
   public boolean canResubmit() {
     return supportsPolicyTables()
         && tables > Stage.values().length
-        && RESUBMITTING.contains(description.hardware());
+        && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
   }
 
-  /** Returns the table for the rules of a stage. */
+  /** Returns the number of the flow table for a {@link Stage}. */
   public int table(Stage stage) {
     return supportsPolicyTables() ? stage.ordinal() : 0;
   }
@@ -47,8 +49,9 @@ public record SwitchInfo(
   /**
    * Returns the table that follows a stage, which must not be the last stage.
    *
-   * <p>For a switch without stages, it returns a table that does not exist. The switch then rejects
-   * the rule, so the rule's state shows the user that it is not in force.
+   * <p>For a switch without {@linkplain #supportsPolicyTables policy tables}, this method returns a
+   * table that does not exist. The switch then rejects the rule, so the rule's state shows the user
+   * that it is not in force.
    */
   public int tableAfter(Stage stage) {
     return supportsPolicyTables() ? stage.ordinal() + 1 : Stage.FORWARDING.ordinal();

@@ -27,7 +27,10 @@ public final class TableLayout {
   /** The highest priority for the rules of an access list, a rate limit or a mirror. */
   public static final int POLICY_TOP_PRIORITY = 30_000;
 
-  /** Lets a packet skip the limits and mirrors during its second pass through the tables. */
+  /**
+   * Lets a packet skip the limits and mirrors during its second pass through the tables, which
+   * happens after the load balancer has rewritten the packet.
+   */
   public static final int SECOND_PASS_PRIORITY = POLICY_TOP_PRIORITY + 1;
 
   /** Drops frames with two VLAN tags, which could evade a policy. */
@@ -36,7 +39,7 @@ public final class TableLayout {
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
 
-  /** The first of six priorities for segments on a switch with a single table. */
+  /** The first of six priorities of the segments app on a switch with a single table. */
   public static final int SINGLE_TABLE_SEGMENT_PRIORITY = 35_000;
 
   /** The last of twelve priorities that send IP fragments to the controller, two per stage. */
@@ -48,15 +51,15 @@ public final class TableLayout {
   /** The first of four priorities that carry mirrored copies to another switch. */
   public static final int REMOTE_MIRROR_PRIORITY = 45_000;
 
-  /** The first of six priorities for segments in their own table. */
+  /** The first of six priorities of the segments app in its own table. */
   public static final int SEGMENT_PRIORITY = 65_530;
 
-  /** Leads outgoing frames to the egress table. */
+  /** Sends outgoing frames to the egress table, the last table of the switch. */
   public static final int EGRESS_PRIORITY = 65_535;
 
   // Metadata bits.
 
-  /** Marks a fragment whose IP protocol and ports are in bits 0 to 39. */
+  /** Marks a fragment whose IP protocol and TCP or UDP ports are in metadata bits 0 to 39. */
   public static final long FRAGMENT_BIT = 1L << 40;
 
   /** Marks a packet that the load balancer has rewritten and resubmitted. */

@@ -14,22 +14,22 @@ import java.util.stream.IntStream;
  * make the same one.
  *
  * @param listed the fixed partitions of particular switches
- * @param regional whether any other switch goes to a partition of the nearest replica. If this is
- *     false, or no round-trip time is known, the partition is {@code p(1 + dpid mod number of
- *     partitions)}.
+ * @param regional whether a switch that is not listed goes to a partition of the replica that is
+ *     nearest to it. If this is false, or no round-trip time is known, the partition is {@code p(1
+ *     + dpid mod number of partitions)}.
  */
 public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) {
   public static final Assignment REGIONAL = new Assignment(Map.of(), true);
   public static final Assignment HASH = new Assignment(Map.of(), false);
 
   /** Round-trip times that differ by less than this count as equal. It is about 100 km of fibre. */
-  private static final Duration NOISE = Duration.ofMillis(1);
+  private static final Duration MIN_TOLERANCE = Duration.ofMillis(1);
 
   /**
-   * Round-trip times also count as equal if they differ by less than the shortest one divided by
-   * this.
+   * Round-trip times also count as equal if they differ by less than a tenth of the shortest one.
+   * This is the divisor.
    */
-  private static final int SHARE_OF_NOISE = 10;
+  private static final int TOLERANCE_DIVISOR = 10;
 
   public Assignment {
     listed = Map.copyOf(listed);
@@ -41,9 +41,10 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
   }
 
   /**
-   * Returns the partition for a switch. Partition {@code i} belongs to replica {@code i}, wrapping
-   * around. If several replicas are equally near, as in one data centre, the datapath ID decides,
-   * which spreads the switches evenly.
+   * Returns the partition for a switch. For this choice, the partitions are dealt to the replicas
+   * in turn: {@code p1} to the first replica, {@code p2} to the second, and so on. If several
+   * replicas are equally near, as in one data centre, the datapath ID decides, which spreads the
+   * switches evenly.
    *
    * @param replicas all replicas, in the order of the configuration
    * @param partitions all data partitions, in order. There must be at least one.
@@ -54,21 +55,22 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
       List<ReplicaId> replicas,
       List<PartitionId> partitions,
       Map<ReplicaId, Duration> roundTrips) {
-    int owners = Math.min(replicas.size(), partitions.size());
+    int replicasWithPartition = Math.min(replicas.size(), partitions.size());
     Optional<Duration> nearest =
-        replicas.subList(0, owners).stream()
+        replicas.subList(0, replicasWithPartition).stream()
             .filter(roundTrips::containsKey)
             .map(roundTrips::get)
             .min(Duration::compareTo);
     if (!isRegional(dpid) || nearest.isEmpty()) {
-      return listed.getOrDefault(dpid, spread(dpid, partitions));
+      return listed.getOrDefault(dpid, chooseByDpid(dpid, partitions));
     }
-    Duration noise = nearest.get().dividedBy(SHARE_OF_NOISE);
-    Duration limit = nearest.get().plus(noise.compareTo(NOISE) > 0 ? noise : NOISE);
-    return spread(
+    Duration tolerance = nearest.get().dividedBy(TOLERANCE_DIVISOR);
+    Duration limit =
+        nearest.get().plus(tolerance.compareTo(MIN_TOLERANCE) > 0 ? tolerance : MIN_TOLERANCE);
+    return chooseByDpid(
         dpid,
         IntStream.range(0, partitions.size())
-            .filter(i -> isWithin(limit, roundTrips.get(replicas.get(i % owners))))
+            .filter(i -> isWithin(limit, roundTrips.get(replicas.get(i % replicasWithPartition))))
             .mapToObj(partitions::get)
             .toList());
   }
@@ -77,7 +79,7 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
     return roundTrip != null && roundTrip.compareTo(limit) <= 0;
   }
 
-  private static PartitionId spread(DatapathId dpid, List<PartitionId> among) {
-    return among.get((int) Long.remainderUnsigned(dpid.value(), among.size()));
+  private static PartitionId chooseByDpid(DatapathId dpid, List<PartitionId> candidates) {
+    return candidates.get((int) Long.remainderUnsigned(dpid.value(), candidates.size()));
   }
 }

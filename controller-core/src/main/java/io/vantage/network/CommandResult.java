@@ -14,9 +14,12 @@ public sealed interface CommandResult {
   /** The counter now has this value. */
   record CounterValue(long value) implements CommandResult {}
 
-  /** The item did not have the expected version. Nothing was changed. */
+  /**
+   * The entry, group, meter or configuration value did not have the expected version. Nothing was
+   * changed.
+   */
   record Stale(String reason) implements CommandResult {}
 
-  /** The command violates a rule of the state machine. Nothing was changed. */
+  /** The command is not valid in the current state. Nothing was changed. */
   record Rejected(String reason) implements CommandResult {}
 }

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A port that is not used because it, or its link, flaps. The switch's master stores this record in
- * the replicated state, so that alarms, the master at the other end of the link, and the next
- * master can read it.
+ * A port that is temporarily not used because the port or its link flaps (goes up and down
+ * repeatedly). The switch's master stores this record in the replicated state, where it is read by
+ * the alarms, by the master at the other end of the link, and by the switch's next master.
  *
  * @param renewedMillis the wall-clock time at which the master last wrote the record
  */
@@ -50,11 +50,13 @@ public record DampedPort(ConnectPoint port, long sinceMillis, long renewedMillis
     return Math.abs(nowMillis - renewedMillis) < VALID_MILLIS;
   }
 
+  /** Returns the command that stores this record. */
   public NetworkCommand put(NetworkView view) {
     String value = Base64.getEncoder().encodeToString(CODEC.encode(this));
     return new PutState(view.partitionOf(key(port)), key(port), value, PutState.ANY_VERSION);
   }
 
+  /** Returns the command that removes this record. */
   public NetworkCommand remove(NetworkView view) {
     return new RemoveState(view.partitionOf(key(port)), key(port), PutState.ANY_VERSION);
   }

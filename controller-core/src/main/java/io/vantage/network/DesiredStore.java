@@ -27,8 +27,8 @@ import java.util.function.Function;
 
 /**
  * Stores the desired flow rules, groups or meters of the switches in one partition. Every change of
- * a desired value gets a new revision from the partition's counter. A report changes only the state
- * of the revision that it refers to.
+ * a desired value gets a new revision from the partition's counter. A {@link Report} from the
+ * switch's master changes an entry's state only if the entry still has the reported revision.
  *
  * <p>Only the apply thread writes. A reader sees each entry atomically, but several entries may be
  * from different moments.
@@ -53,7 +53,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
       String name,
       Function<V, DatapathId> dpid,
       Function<V, K> key,
-      Maker<V, E> entry,
+      EntryFactory<V, E> entry,
       Function<E, V> value,
       Comparator<E> order,
       BiFunction<Change, E, NetworkEvent> event) {
@@ -88,7 +88,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
 
   /** Creates an entry. */
   @FunctionalInterface
-  interface Maker<V, E> {
+  interface EntryFactory<V, E> {
     E entry(V value, FlowState state, FailureCause cause, String reason, long revision);
   }
 
@@ -108,10 +108,13 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
    * iterates does the sorting.
    */
   Iterable<E> capture() {
-    Map<DatapathId, List<E>> now = new TreeMap<>();
-    entries.forEach((dpid, here) -> now.put(dpid, new ArrayList<>(here.values())));
+    Map<DatapathId, List<E>> copy = new TreeMap<>();
+    entries.forEach(
+        (dpid, entriesOfSwitch) -> copy.put(dpid, new ArrayList<>(entriesOfSwitch.values())));
     return Iterables.concat(
-        Iterables.transform(now.values(), here -> here.stream().sorted(kind.order()).toList()));
+        Iterables.transform(
+            copy.values(),
+            entriesOfSwitch -> entriesOfSwitch.stream().sorted(kind.order()).toList()));
   }
 
   /** Returns the revision of an entry, or 0 if there is none. */
@@ -125,15 +128,15 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     rejectUnless(known, "%s for unknown switch %s", kind.name(), dpid);
     for (V value : values) {
       DatapathId other = kind.dpid().apply(value);
-      boolean same = other.equals(dpid);
-      rejectUnless(same, "a command for switch %s holds one for switch %s", dpid, other);
+      boolean isSameSwitch = other.equals(dpid);
+      rejectUnless(isSameSwitch, "a command for switch %s holds one for switch %s", dpid, other);
     }
-    Map<K, E> here = entries.computeIfAbsent(dpid, d -> new ConcurrentHashMap<>());
+    Map<K, E> entriesOfSwitch = entries.computeIfAbsent(dpid, d -> new ConcurrentHashMap<>());
     for (V value : values) {
-      E old = here.get(kind.key().apply(value));
-      if (old == null || !isInPlace(old) || !kind.value().apply(old).equals(value)) {
+      E old = entriesOfSwitch.get(kind.key().apply(value));
+      if (old == null || !isInstalledOrPending(old) || !kind.value().apply(old).equals(value)) {
         put(
-            here,
+            entriesOfSwitch,
             value,
             FlowState.PENDING_ADD,
             FailureCause.NONE,
@@ -145,22 +148,22 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
 
   /**
    * Returns whether the switch has the entry or will get it. A rule with a timeout may have
-   * expired, so it is written again, which also restarts its timeouts.
+   * expired, so such a rule is written again, which also restarts its timeouts.
    */
-  private static boolean isInPlace(DesiredEntry entry) {
+  private static boolean isInstalledOrPending(DesiredEntry entry) {
     boolean mayHaveExpired = entry instanceof FlowEntry flow && flow.rule().hasTimeout();
     return entry.state() == FlowState.PENDING_ADD
         || entry.state() == FlowState.ADDED && !mayHaveExpired;
   }
 
   void remove(DatapathId dpid, List<K> keys) {
-    Map<K, E> here = of(dpid);
+    Map<K, E> entriesOfSwitch = of(dpid);
     for (K key : keys) {
-      E old = here.get(key);
+      E old = entriesOfSwitch.get(key);
       if (old != null && old.state() != FlowState.PENDING_REMOVE) {
         V value = kind.value().apply(old);
         put(
-            here,
+            entriesOfSwitch,
             value,
             FlowState.PENDING_REMOVE,
             FailureCause.NONE,
@@ -171,22 +174,22 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
   }
 
   void report(DatapathId dpid, List<Report<K>> reports) {
-    Map<K, E> here = of(dpid);
+    Map<K, E> entriesOfSwitch = of(dpid);
     for (Report<K> report : reports) {
-      E old = here.get(report.key());
+      E old = entriesOfSwitch.get(report.key());
       if (old == null || old.revision() != report.revision()) {
         continue;
       }
       if (report.state() == FlowState.PENDING_REMOVE) {
-        here.remove(report.key());
+        entriesOfSwitch.remove(report.key());
         partition.events.accept(kind.event().apply(Change.REMOVED, old));
       } else {
-        report(here, old, report);
+        report(entriesOfSwitch, old, report);
       }
     }
   }
 
-  private void report(Map<K, E> here, E old, Report<K> report) {
+  private void report(Map<K, E> entriesOfSwitch, E old, Report<K> report) {
     boolean failed = report.state() == FlowState.FAILED;
     if (old.state() == FlowState.PENDING_REMOVE && !failed) {
       return;
@@ -194,14 +197,19 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     FailureCause cause = failed ? report.cause() : FailureCause.NONE;
     String reason = failed ? report.reason() : "";
     if (old.state() != report.state() || old.cause() != cause || !old.reason().equals(reason)) {
-      put(here, kind.value().apply(old), report.state(), cause, reason, old.revision());
+      put(entriesOfSwitch, kind.value().apply(old), report.state(), cause, reason, old.revision());
     }
   }
 
   private void put(
-      Map<K, E> here, V value, FlowState state, FailureCause cause, String reason, long revision) {
+      Map<K, E> entriesOfSwitch,
+      V value,
+      FlowState state,
+      FailureCause cause,
+      String reason,
+      long revision) {
     E entry = kind.entry().entry(value, state, cause, reason, revision);
-    here.put(kind.key().apply(value), entry);
+    entriesOfSwitch.put(kind.key().apply(value), entry);
     partition.events.accept(kind.event().apply(Change.PUT, entry));
   }
 

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves leadership away from a drained replica, for example during maintenance. A drained replica
- * hands over every partition that it leads or is later elected for. When it is undrained, it takes
- * back the partitions that it led before. The {@link DrainState} records both.
+ * may not lead, so it hands over every partition that it leads now or wins later. After it is
+ * undrained, the replica takes back the partitions that it led before. The {@link DrainState}
+ * records both.
  *
  * <p>A replica whose state stays stale also hands over the partition {@code system}, because apps
  * that serve the whole cluster run on that partition's leader.
@@ -36,12 +37,12 @@ public final class Drain {
    * The number of attempts to take a partition back. A replica that has just started may have to
    * catch up before it can lead.
    */
-  private static final int TRIES = 20;
+  private static final int MAX_TAKE_BACK_ATTEMPTS = 20;
 
-  private static final int CHECKS_PER_TRY = 10;
+  private static final int CHECKS_PER_ATTEMPT = 10;
 
   /** A stale state usually recovers within this many checks. */
-  private static final int FIRST_STALE_CHECKS = 50;
+  private static final int INITIAL_MAX_STALE_CHECKS = 50;
 
   private final Cluster cluster;
   private final Network network;
@@ -49,7 +50,7 @@ public final class Drain {
   private final Set<PartitionId> transferring = ConcurrentHashMap.newKeySet();
 
   /** Partitions whose preferred successor did not take over. */
-  private final Set<PartitionId> declined = ConcurrentHashMap.newKeySet();
+  private final Set<PartitionId> declinedBySuccessor = ConcurrentHashMap.newKeySet();
 
   private int attempts;
 
@@ -57,9 +58,10 @@ public final class Drain {
   private int staleChecks;
 
   /**
-   * The limit of stale checks. It doubles with each handover, because all replicas may be stale.
+   * The number of stale checks after which {@code system} is handed over. It doubles with each
+   * handover, because all replicas may be stale.
    */
-  private int maxStaleChecks = FIRST_STALE_CHECKS;
+  private int maxStaleChecks = INITIAL_MAX_STALE_CHECKS;
 
   /** The number of checks since this replica began to take partitions back. */
   private int takeBackChecks;
@@ -78,12 +80,12 @@ public final class Drain {
   /**
    * Starts the leadership transfers that are due. Call it periodically, from one thread.
    *
-   * @param joined whether this replica's view is up to date. An old view may still show it as
-   *     drained.
+   * @param isViewCurrent whether this replica's view is up to date. An old view may still show it
+   *     as drained.
    */
-  public void reconcile(boolean joined) {
-    leaveSystemIfStale();
-    if (joined) {
+  public void reconcile(boolean isViewCurrent) {
+    handOverSystemIfStale();
+    if (isViewCurrent) {
       followDrainState();
     }
   }
@@ -94,12 +96,12 @@ public final class Drain {
    */
   public static CompletableFuture<Receipt> begin(
       ReplicaId replica, Cluster cluster, Network network) {
-    List<PartitionId> led =
+    List<PartitionId> ledPartitions =
         cluster.partitions().values().stream()
             .filter(log -> log.leadership().isLedBy(replica))
             .map(PartitionLog::id)
             .toList();
-    return network.change(() -> new DrainReplica(replica, cluster.ids(), led));
+    return network.change(() -> new DrainReplica(replica, cluster.ids(), ledPartitions));
   }
 
   /**
@@ -110,14 +112,17 @@ public final class Drain {
     return network.change(() -> new UndrainReplica(replica));
   }
 
-  /** Keeps a partition where a user has moved it, so that no undrained replica takes it back. */
+  /**
+   * Forgets who led a partition before a drain. Call this after a user has chosen the partition's
+   * leader, so that no undrained replica takes the partition back.
+   */
   public static CompletableFuture<Receipt> keep(PartitionId partition, Network network) {
     return network.change(() -> new ForgetFormerLeader(partition, false));
   }
 
   /** Completes when the view shows all drains that were committed before this call. */
   public static CompletableFuture<Receipt> catchUp(Network network) {
-    return network.change(NetworkCommand.Barrier::new);
+    return network.change(NetworkCommand.LogBarrier::new);
   }
 
   /** Returns the replicas that are not drained. */
@@ -126,11 +131,11 @@ public final class Drain {
     return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
   }
 
-  private void leaveSystemIfStale() {
+  private void handOverSystemIfStale() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     boolean stale = !cluster.isOperational();
     staleChecks = stale && system.isSettledLeader() ? staleChecks + 1 : 0;
-    maxStaleChecks = stale ? maxStaleChecks : FIRST_STALE_CHECKS;
+    maxStaleChecks = stale ? maxStaleChecks : INITIAL_MAX_STALE_CHECKS;
     if (staleChecks > maxStaleChecks) {
       staleChecks = 0;
       maxStaleChecks *= 2;
@@ -145,9 +150,9 @@ public final class Drain {
       cluster.partitions().values().forEach(this::handOver);
     } else if (formerlyLed.isEmpty()) {
       takeBackChecks = 0;
-    } else if (takeBackChecks++ % CHECKS_PER_TRY == 0) {
-      boolean last = takeBackChecks > TRIES * CHECKS_PER_TRY;
-      formerlyLed.forEach(partition -> takeBack(partition, last));
+    } else if (takeBackChecks++ % CHECKS_PER_ATTEMPT == 0) {
+      boolean isLastAttempt = takeBackChecks > MAX_TAKE_BACK_ATTEMPTS * CHECKS_PER_ATTEMPT;
+      formerlyLed.forEach(partition -> takeBack(partition, isLastAttempt));
     }
   }
 
@@ -159,7 +164,7 @@ public final class Drain {
     if (!others.isEmpty() && log.isSettledLeader() && transferring.add(log.id())) {
       ReplicaId target =
           log.preferredSuccessors().stream()
-              .filter(id -> others.contains(id) && !declined.contains(log.id()))
+              .filter(id -> others.contains(id) && !declinedBySuccessor.contains(log.id()))
               .findFirst()
               .orElseGet(() -> others.get(attempts++ % others.size()));
       log.transfer(target, transferTimeout).thenAccept(outcome -> handedOver(log.id(), outcome));
@@ -168,10 +173,10 @@ public final class Drain {
 
   private void handedOver(PartitionId partition, TransferOutcome outcome) {
     if (outcome instanceof TransferOutcome.Moved) {
-      declined.remove(partition);
+      declinedBySuccessor.remove(partition);
       LOG.info("{} has handed over: {}", cluster.local(), outcome);
     } else {
-      declined.add(partition);
+      declinedBySuccessor.add(partition);
     }
     transferring.remove(partition);
   }
@@ -179,9 +184,9 @@ public final class Drain {
   /**
    * Asks for the leadership of a partition that this replica led before it was drained.
    *
-   * @param last whether this is the last attempt
+   * @param isLastAttempt whether this is the last attempt
    */
-  private void takeBack(PartitionId partition, boolean last) {
+  private void takeBack(PartitionId partition, boolean isLastAttempt) {
     if (transferring.add(partition)) {
       cluster
           .partition(partition)
@@ -190,7 +195,7 @@ public final class Drain {
               outcome -> {
                 if (!(outcome instanceof TransferOutcome.Aborted)) {
                   LOG.info("{} leads again: {}", cluster.local(), outcome);
-                } else if (last) {
+                } else if (isLastAttempt) {
                   LOG.warn("{} could not take back {}: {}", cluster.local(), partition, outcome);
                 } else {
                   return CompletableFuture.completedFuture(null);

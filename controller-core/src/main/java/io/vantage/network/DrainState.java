@@ -45,7 +45,7 @@ public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeade
     }
     // If several leaders of a partition are drained in turn, the first one gets it back.
     List<FormerLeader> leaders = new ArrayList<>(formerLeaders);
-    for (PartitionId partition : command.led()) {
+    for (PartitionId partition : command.ledPartitions()) {
       if (leaders.stream().noneMatch(each -> each.partition.equals(partition))) {
         leaders.add(new FormerLeader(partition, replica));
       }

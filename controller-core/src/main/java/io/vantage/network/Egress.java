@@ -32,9 +32,9 @@ import java.util.TreeSet;
  * output:3  -->  group: set metadata to port 3, resubmit  -->  segments  -->  egress table
  * }</pre>
  *
- * <p>This applies to a port while its {@link #group} is installed and the {@link #entry} rule is
- * desired, which is only the case if segments are configured. Mirror rules are exempt, because a
- * copy is meant to leave its segment.
+ * <p>Outputs to a port are replaced only while the port's {@link #group} is installed and the
+ * {@link #entry} rule exists. The segments app, which isolates groups of hosts, adds both once it
+ * is configured. Mirror rules are exempt, because a copy is meant to leave its segment.
  *
  * @param table the egress table
  * @param ports the ports whose frames pass through it
@@ -42,18 +42,18 @@ import java.util.TreeSet;
 public record Egress(int table, SortedSet<Integer> ports) {
   public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
 
-  /** The owner whose rules are exempt. */
+  /** The name of the mirror app, whose rules bypass the egress table. */
   public static final String MIRROR = "mirror";
 
   /** Matches frames on their way to the egress table. */
   public static final MatchField LEAVING =
       Field.METADATA.is(TableLayout.EGRESS_BIT, TableLayout.EGRESS_BIT);
 
-  /** Returns the desired egress of a switch. */
+  /** Returns the egress table and ports that a switch should use now. */
   public static Egress of(NetworkView view, DatapathId id) {
-    boolean entered =
+    boolean hasEntryRule =
         view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
-    SwitchInfo sw = entered ? view.topology().switches().get(id) : null;
+    SwitchInfo sw = hasEntryRule ? view.topology().switches().get(id) : null;
     if (sw == null) {
       return NONE;
     }
@@ -83,7 +83,8 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   /**
-   * Returns whether egress groups of a switch are being removed. Its rules may still refer to them.
+   * Returns whether egress groups of a switch are being removed. The switch's rules may still refer
+   * to those groups.
    */
   public static boolean isShrinking(NetworkView view, DatapathId dpid) {
     return view.groups(dpid).stream()
@@ -118,6 +119,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return new Group(dpid, groupId(port), Group.Type.INDIRECT, List.of(bucket), owner);
   }
 
+  /** Returns the ID of a port's egress group. Its low 16 bits are those of the port number. */
   private static int groupId(int port) {
     return TableLayout.EGRESS_GROUPS | (port & 0xffff);
   }

@@ -11,8 +11,8 @@ import java.util.Comparator;
  */
 public record HostKey(MacAddress mac, int vlan) implements Comparable<HostKey> {
   /**
-   * Orders the sightings of one host, so that the greatest one wins. A later sighting is greater.
-   * If the times are equal, the sighting at the smaller location is greater.
+   * Orders the reports of where one host was seen, so that the maximum is the report to trust. That
+   * is the latest report or, if the times are equal, the one with the smallest location.
    */
   static final Comparator<Host> BY_SIGHTING =
       Comparator.comparingLong(Host::sinceMillis)

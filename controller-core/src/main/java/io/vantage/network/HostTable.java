@@ -44,10 +44,10 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     this.byLocation = byLocation;
   }
 
-  /** Returns a table with the newest sighting of each host. */
-  static HostTable of(Collection<Host> sightings) {
+  /** Returns a table with the newest entry of each host. */
+  static HostTable of(Collection<Host> hosts) {
     HostTable table = EMPTY;
-    for (Host host : sightings.stream().sorted(HostKey.BY_SIGHTING).toList()) {
+    for (Host host : hosts.stream().sorted(HostKey.BY_SIGHTING).toList()) {
       table = table.with(host);
     }
     return table;
@@ -78,18 +78,18 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   }
 
   private static <T> TreePMap<T, TreePSet<HostKey>> plus(
-      TreePMap<T, TreePSet<HostKey>> index, Set<T> terms, HostKey key) {
-    for (T term : terms) {
-      index = index.plus(term, index.getOrDefault(term, TreePSet.empty()).plus(key));
+      TreePMap<T, TreePSet<HostKey>> index, Set<T> indexKeys, HostKey key) {
+    for (T indexKey : indexKeys) {
+      index = index.plus(indexKey, index.getOrDefault(indexKey, TreePSet.empty()).plus(key));
     }
     return index;
   }
 
   private static <T> TreePMap<T, TreePSet<HostKey>> minus(
-      TreePMap<T, TreePSet<HostKey>> index, Set<T> terms, HostKey key) {
-    for (T term : terms) {
-      TreePSet<HostKey> others = index.get(term).minus(key);
-      index = others.isEmpty() ? index.minus(term) : index.plus(term, others);
+      TreePMap<T, TreePSet<HostKey>> index, Set<T> indexKeys, HostKey key) {
+    for (T indexKey : indexKeys) {
+      TreePSet<HostKey> others = index.get(indexKey).minus(key);
+      index = others.isEmpty() ? index.minus(indexKey) : index.plus(indexKey, others);
     }
     return index;
   }

@@ -19,7 +19,8 @@ final class LinkTable extends ForwardingSortedSet<Link> {
   /**
    * Creates a table.
    *
-   * @param reversed returns the reverse of each link
+   * @param reversed supplies the same links with their direction reversed, for searches by
+   *     destination
    */
   LinkTable(SortedSet<Link> links, Supplier<SortedSet<Link>> reversed) {
     this.links = links;

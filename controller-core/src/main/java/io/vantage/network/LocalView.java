@@ -38,7 +38,12 @@ public final class LocalView implements NetworkView {
           .thenComparing(comparingInt((FlowEntry entry) -> entry.rule().priority()).reversed())
           .thenComparingLong(FlowEntry::revision);
 
+  /**
+   * Merges the topologies of all partitions, and knows which partition's copy of a switch to read
+   * while the switch moves.
+   */
   final SwitchCopies copies;
+
   private final Listeners listeners;
   private final SortedMap<PartitionId, NetworkStateMachine> machines;
   private final AtomicReference<Partitions> partitionInfo;
@@ -48,12 +53,13 @@ public final class LocalView implements NetworkView {
   /**
    * The data partitions that this replica has opened.
    *
-   * @param first the number of partitions that the cluster started with, which hold the state of
-   *     apps
-   * @param configured that number according to this replica's settings
-   * @param known whether {@code first} was confirmed by the cluster
+   * @param initialCount the number of partitions that the cluster started with. Only these
+   *     partitions hold the state of apps
+   * @param configuredCount the initial number of partitions according to this replica's settings
+   * @param isConfirmed whether {@code initialCount} was confirmed by the cluster
    */
-  private record Partitions(List<PartitionId> data, int first, int configured, boolean known) {}
+  private record Partitions(
+      List<PartitionId> data, int initialCount, int configuredCount, boolean isConfirmed) {}
 
   /**
    * Creates an empty view.
@@ -71,12 +77,12 @@ public final class LocalView implements NetworkView {
     subscriber = listeners::add;
   }
 
-  private LocalView(LocalView same, Function<NetworkListener, Subscription> subscriber) {
-    this.listeners = same.listeners;
-    this.machines = same.machines;
-    this.partitionInfo = same.partitionInfo;
-    this.system = same.system;
-    this.copies = same.copies;
+  private LocalView(LocalView original, Function<NetworkListener, Subscription> subscriber) {
+    this.listeners = original.listeners;
+    this.machines = original.machines;
+    this.partitionInfo = original.partitionInfo;
+    this.system = original.system;
+    this.copies = original.copies;
     this.subscriber = subscriber;
   }
 
@@ -89,16 +95,17 @@ public final class LocalView implements NetworkView {
   /** Sets the cluster's partitions, which must all be open. */
   void setPartitions(PartitionCount count) {
     partitionInfo.set(
-        new Partitions(count.ids(), count.initial(), partitionInfo.get().configured, true));
+        new Partitions(count.ids(), count.initial(), partitionInfo.get().configuredCount, true));
   }
 
   /**
-   * Returns whether a command names the wrong partition, because it was built from wrong settings
-   * before {@link #setPartitions} was called.
+   * Returns whether a command names the wrong partition, which happens if the command was built
+   * from this replica's settings before {@link #setPartitions} was called.
    */
   boolean isMisaddressed(NetworkCommand.ForKey command) {
-    Partitions now = partitionInfo.get();
-    return now.first != now.configured && !partitionOf(command.key()).equals(command.partition());
+    Partitions current = partitionInfo.get();
+    return current.initialCount != current.configuredCount
+        && !partitionOf(command.key()).equals(command.partition());
   }
 
   /**
@@ -174,11 +181,11 @@ public final class LocalView implements NetworkView {
     PartitionId assigned = assignments().get(dpid);
     if (assigned != null && !dataPartitions().contains(assigned)) {
       // The partition was just added, and is not open on this replica yet.
-      return foundAt(dpid);
-    } else if (assigned != null && machines.get(assigned).state().topology.hasTraceOf(dpid)) {
+      return partitionContaining(dpid);
+    } else if (assigned != null && machines.get(assigned).state().topology.hasStateOf(dpid)) {
       return Optional.of(assigned);
     }
-    return foundAt(dpid).or(() -> Optional.ofNullable(assigned));
+    return partitionContaining(dpid).or(() -> Optional.ofNullable(assigned));
   }
 
   @Override
@@ -192,11 +199,11 @@ public final class LocalView implements NetworkView {
   /**
    * Returns the partition whose state contains the switch. This is needed because partitions are
    * applied independently, so the assignment may arrive earlier or later than the switch's state. A
-   * caller that has awaited a command must still see its effect.
+   * caller that has awaited a command must see its effect in either case.
    */
-  private Optional<PartitionId> foundAt(DatapathId dpid) {
+  private Optional<PartitionId> partitionContaining(DatapathId dpid) {
     return machines.entrySet().stream()
-        .filter(entry -> entry.getValue().state().topology.hasTraceOf(dpid))
+        .filter(entry -> entry.getValue().state().topology.hasStateOf(dpid))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -207,8 +214,8 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public long generationBase(DatapathId dpid) {
-    return read(dpid, 0L, state -> state.topology.generations.getOrDefault(dpid, 0L));
+  public long generationOffset(DatapathId dpid) {
+    return read(dpid, 0L, state -> state.topology.generationOffsets.getOrDefault(dpid, 0L));
   }
 
   @Override
@@ -228,7 +235,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public Optional<StateEntry> state(StateKey key) {
-    return partitionInfo.get().known
+    return partitionInfo.get().isConfirmed
         ? stateMachine(partitionOf(key)).state().states.get(key)
         : machines.values().stream()
             .flatMap(machine -> machine.state().states.get(key).stream())
@@ -237,7 +244,7 @@ public final class LocalView implements NetworkView {
 
   @Override
   public PartitionId partitionOf(StateKey key) {
-    return key.partitionAmong(partitionInfo.get().first);
+    return key.partitionAmong(partitionInfo.get().initialCount);
   }
 
   @Override
@@ -272,15 +279,15 @@ public final class LocalView implements NetworkView {
    * Reads from the partition that has the switch on this replica. It retries if the switch is moved
    * during the read.
    */
-  private <T> T read(DatapathId dpid, T unknown, Function<PartitionState, T> reader) {
+  private <T> T read(DatapathId dpid, T valueIfUnknown, Function<PartitionState, T> reader) {
     while (true) {
       Optional<SwitchCopies.Holder> holder = copies.holder(dpid);
       T value =
           holder
-              .flatMap(SwitchCopies.Holder::kept)
+              .flatMap(SwitchCopies.Holder::releasedCopy)
               .or(() -> partitionOf(dpid).map(partition -> machines.get(partition).state()))
               .map(reader)
-              .orElse(unknown);
+              .orElse(valueIfUnknown);
       if (copies.holder(dpid).equals(holder)) {
         return value;
       }

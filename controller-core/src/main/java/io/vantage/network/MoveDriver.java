@@ -56,9 +56,9 @@ public final class MoveDriver implements AutoCloseable {
   private static final long ATTEMPTS_PER_TERM = 1 << 24;
 
   /**
-   * An upper bound on the elections in the old partition during a move. The new master's generation
-   * ID is higher by this much, so leaders of the old partition can serve the switch until the new
-   * master takes over, but not afterwards.
+   * An upper bound on the number of elections in the old partition during a move. This number is
+   * added to the OpenFlow generation ID of the new master. So leaders of the old partition can
+   * serve the switch until the new master takes over, but not afterwards.
    */
   private static final long LATER_TERMS = 1 << 24;
 
@@ -70,13 +70,14 @@ public final class MoveDriver implements AutoCloseable {
   private final NetworkView.Subscription subscription;
   private final ScheduledFuture<?> periodicCheck;
   private final AtomicLong attempts = new AtomicLong();
-  private final Set<DatapathId> busy = ConcurrentHashMap.newKeySet();
-  private final Map<Long, Long> seen = new ConcurrentHashMap<>();
-  private final Map<Long, Long> frozen = new ConcurrentHashMap<>();
+  private final Set<DatapathId> switchesBeingDriven = ConcurrentHashMap.newKeySet();
+  private final Map<Long, Long> startNanosByMove = new ConcurrentHashMap<>();
+  private final Map<Long, Long> freezeNanosByMove = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /**
-   * Starts immediately to follow leadership and moves.
+   * Creates a driver, which starts at once and acts whenever this replica leads the system
+   * partition.
    *
    * @param nanoTime returns nanoseconds since an arbitrary origin
    */
@@ -112,7 +113,7 @@ public final class MoveDriver implements AutoCloseable {
       return;
     }
     for (SwitchMove move : view.moves().values()) {
-      if (busy.add(move.dpid())) {
+      if (switchesBeingDriven.add(move.dpid())) {
         drive(move);
       }
     }
@@ -132,7 +133,7 @@ public final class MoveDriver implements AutoCloseable {
     }
     phase.whenComplete(
         (done, error) -> {
-          busy.remove(move.dpid());
+          switchesBeingDriven.remove(move.dpid());
           if (error == null) {
             resumeMoves();
           } else {
@@ -144,8 +145,9 @@ public final class MoveDriver implements AutoCloseable {
 
   private CompletableFuture<?> prepare(SwitchMove move) {
     long now = nanoTime.getAsLong();
-    Duration left = PREPARE_TIMEOUT.minusNanos(now - seen.computeIfAbsent(move.id(), id -> now));
-    if (left.isNegative()) {
+    Duration remaining =
+        PREPARE_TIMEOUT.minusNanos(now - startNanosByMove.computeIfAbsent(move.id(), id -> now));
+    if (remaining.isNegative()) {
       return decide(
           move, false, "it could not be prepared within " + PREPARE_TIMEOUT.toSeconds() + " s");
     }
@@ -153,7 +155,7 @@ public final class MoveDriver implements AutoCloseable {
     ScheduledFuture<?> timeout =
         timers.schedule(
             () -> prepared.completeExceptionally(new TimeoutException("no answer in time")),
-            left.toNanos(),
+            remaining.toNanos(),
             TimeUnit.NANOSECONDS);
     return prepared.whenComplete((done, error) -> timeout.cancel(false));
   }
@@ -164,12 +166,12 @@ public final class MoveDriver implements AutoCloseable {
     long attempt = leadership.term() * ATTEMPTS_PER_TERM + attempts.incrementAndGet();
     return propose(move.to(), part(move, attempt, 0, false, SwitchImage.EMPTY))
         .thenCompose(ready -> freeze(move))
-        .thenCompose(still -> copy(move, attempt));
+        .thenCompose(frozenState -> copy(move, attempt));
   }
 
   private CompletableFuture<?> freeze(SwitchMove move) {
-    frozen.putIfAbsent(move.id(), nanoTime.getAsLong());
-    return apply(move.from(), new NetworkCommand.FreezeSwitch(move.dpid(), move.id()));
+    freezeNanosByMove.putIfAbsent(move.id(), nanoTime.getAsLong());
+    return proposeAndAwait(move.from(), new NetworkCommand.FreezeSwitch(move.dpid(), move.id()));
   }
 
   private CompletableFuture<?> copy(SwitchMove move, long attempt) {
@@ -192,7 +194,7 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   private CompletableFuture<?> decide(SwitchMove move, boolean commit, String reason) {
-    return apply(
+    return proposeAndAwait(
         PartitionId.SYSTEM, new NetworkCommand.DecideMove(move.dpid(), move.id(), commit, reason));
   }
 
@@ -212,14 +214,15 @@ public final class MoveDriver implements AutoCloseable {
    */
   private CompletableFuture<?> activate(SwitchMove move) {
     MoveState old = view.stateMachine(move.from()).state().moves.of(move.dpid());
-    if (old.move() > move.id() || old instanceof MoveState.Gone && old.move() == move.id()) {
+    if (old.moveId() > move.id() || old instanceof MoveState.Gone && old.moveId() == move.id()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (!(old instanceof MoveState.Frozen still && still.move() == move.id())) {
+    if (!(old instanceof MoveState.Frozen frozenState && frozenState.moveId() == move.id())) {
       return freeze(move).thenCompose(caughtUp -> activate(move));
     }
     NetworkCommand.ActivateSwitch activation =
-        new NetworkCommand.ActivateSwitch(move.dpid(), move.id(), still.generation() + LATER_TERMS);
+        new NetworkCommand.ActivateSwitch(
+            move.dpid(), move.id(), frozenState.generation() + LATER_TERMS);
     return propose(move.to(), activation)
         .exceptionallyCompose(
             error ->
@@ -229,7 +232,7 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   private long pauseNanos(SwitchMove move) {
-    Long since = frozen.get(move.id());
+    Long since = freezeNanosByMove.get(move.id());
     return since == null ? 0 : nanoTime.getAsLong() - since;
   }
 
@@ -241,11 +244,12 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   private CompletableFuture<?> end(SwitchMove move, long pauseNanos) {
-    return apply(PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), pauseNanos))
+    return proposeAndAwait(
+            PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), pauseNanos))
         .thenAccept(
-            over -> {
-              seen.remove(move.id());
-              frozen.remove(move.id());
+            ended -> {
+              startNanosByMove.remove(move.id());
+              freezeNanosByMove.remove(move.id());
               LOG.info(
                   "Move of switch {} from {} to {}: {}; commands waited for {} ms {}",
                   move.dpid(),
@@ -265,7 +269,7 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   /** Proposes a command and waits until this replica's view shows its effect. */
-  private CompletableFuture<Void> apply(PartitionId partition, NetworkCommand command) {
+  private CompletableFuture<Void> proposeAndAwait(PartitionId partition, NetworkCommand command) {
     return propose(partition, command)
         .thenCompose(
             receipt -> cluster.partition(partition).awaitApplied(receipt.index(), PREPARE_TIMEOUT));

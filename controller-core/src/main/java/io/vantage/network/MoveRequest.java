@@ -19,16 +19,17 @@ public final class MoveRequest implements NetworkListener {
   private final Network network;
   private final DatapathId dpid;
   private final PartitionId to;
-  private final CompletableFuture<MoveEnded> end = new CompletableFuture<>();
+  private final CompletableFuture<MoveEnded> result = new CompletableFuture<>();
 
   /** Moves of the switch that have ended since this request, by log index. */
-  private final ConcurrentSkipListMap<Long, MoveEnded> ended = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, MoveEnded> endedMovesByIndex =
+      new ConcurrentSkipListMap<>();
 
-  /** Index of the command that started or joined the move. */
-  private volatile long begun = Long.MAX_VALUE;
+  /** Index of the command that started the move, or found the same move in progress. */
+  private volatile long beginIndex = Long.MAX_VALUE;
 
-  /** Index of the newest change of a move of the switch, or -1. */
-  private volatile long changed = -1;
+  /** The log index at which a move of the switch last began or was decided, or -1. */
+  private volatile long lastChangeIndex = -1;
 
   public MoveRequest(Network network, DatapathId dpid, PartitionId to) {
     this.network = network;
@@ -53,53 +54,55 @@ public final class MoveRequest implements NetworkListener {
         .submit(new NetworkCommand.BeginMove(dpid, to))
         .thenCompose(
             receipt -> {
-              begun = receipt.index();
-              settle();
+              beginIndex = receipt.index();
+              completeIfEnded();
               return network.await(receipt, timeout);
             })
         .whenComplete(
             (applied, error) -> {
               if (error != null) {
-                end.completeExceptionally(MoveDriver.unwrap(error));
-              } else if (changed < begun) {
+                result.completeExceptionally(MoveDriver.unwrap(error));
+              } else if (lastChangeIndex < beginIndex) {
                 // The command changed nothing, or its event came before we knew its index.
                 completeFromView();
               }
             });
-    return end.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+    return result
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete((done, error) -> subscription.close());
   }
 
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    if (event instanceof MoveEnded over && over.move().dpid().equals(dpid)) {
-      ended.put(index, over);
-      settle();
+    if (event instanceof MoveEnded ended && ended.move().dpid().equals(dpid)) {
+      endedMovesByIndex.put(index, ended);
+      completeIfEnded();
     } else if (event instanceof MoveChanged change && change.move().dpid().equals(dpid)) {
-      changed = index;
+      lastChangeIndex = index;
     } else if (event instanceof NetworkEvent.PartitionRestored && partition.isSystem()) {
-      changed = -1;
-      if (index >= begun) {
+      lastChangeIndex = -1;
+      if (index >= beginIndex) {
         completeFromView();
       }
     }
   }
 
-  private void settle() {
-    Map.Entry<Long, MoveEnded> next = ended.higherEntry(begun);
+  private void completeIfEnded() {
+    Map.Entry<Long, MoveEnded> next = endedMovesByIndex.higherEntry(beginIndex);
     if (next != null) {
-      end.complete(next.getValue());
+      result.complete(next.getValue());
     }
   }
 
   /** Completes the request from the view, unless the move is still in progress. */
   private void completeFromView() {
     if (!network.view().moves().containsKey(dpid)) {
-      PartitionId at = network.view().assignments().get(dpid);
-      boolean arrived = at.equals(to);
+      PartitionId currentPartition = network.view().assignments().get(dpid);
+      boolean arrived = currentPartition.equals(to);
       Phase phase = arrived ? Phase.COMMITTED : Phase.ABORTED;
       String reason = arrived ? "" : "the move is over and the switch did not arrive";
-      end.complete(new MoveEnded(new SwitchMove(dpid, 0, at, to, phase, reason), 0));
+      result.complete(
+          new MoveEnded(new SwitchMove(dpid, 0, currentPartition, to, phase, reason), 0));
     }
   }
 }

@@ -7,15 +7,15 @@ import java.util.List;
 
 /**
  * The state of a switch in one partition, with respect to moves. A partition accepts commands for a
- * switch only in the state {@link Held}, and only if they name the same move. So a command that was
- * sent before a move never takes effect after it.
+ * switch only in the state {@link Owned}, and only if they carry the ID of the move that brought
+ * the switch here. So a command that was sent before a move never takes effect after it.
  *
  * <pre>{@code
- * old partition:  Held ----freeze----> Frozen ---release---> Gone
+ * old partition:  Owned ---freeze----> Frozen ---release---> Gone
  *                  ^                      |
  *                  +-------unfreeze-------+
  *
- * new partition:       ----stage-----> Staged ---activate--> Held
+ * new partition:       ----stage-----> Staged ---activate--> Owned
  *                                         |
  *                                         +------unstage---> Gone
  * }</pre>
@@ -24,41 +24,48 @@ import java.util.List;
  * Snapshots.Staged}.
  */
 sealed interface MoveState {
+  /** The move ID of a switch that has never been moved. Real move IDs start at 1. */
+  long NEVER_MOVED = 0;
+
   DatapathId dpid();
 
-  /** Returns the newest move that this partition knows to have begun or ended. */
-  long move();
+  /** Returns the ID of the switch's newest move that this partition knows of. */
+  long moveId();
 
-  /** The switch belongs to this partition. If it has never been moved, the move is 0. */
-  record Held(DatapathId dpid, long move) implements MoveState {}
+  /**
+   * The switch belongs to this partition. The move ID is {@link #NEVER_MOVED} if the switch has
+   * always been here.
+   */
+  record Owned(DatapathId dpid, long moveId) implements MoveState {}
 
   /**
    * The switch is about to leave, and its state no longer changes.
    *
-   * @param generation the last generation ID that a role request may have carried before the freeze
+   * @param generation the highest OpenFlow generation ID that a role request may have carried
+   *     before the freeze
    */
-  record Frozen(DatapathId dpid, long move, long generation) implements MoveState {}
+  record Frozen(DatapathId dpid, long moveId, long generation) implements MoveState {}
 
   /**
    * The switch's state is being copied to this partition.
    *
    * @param parts the parts of the newest attempt that have arrived. There is at least one.
    */
-  record Staged(DatapathId dpid, long move, List<StageSwitch> parts) implements MoveState {
+  record Staged(DatapathId dpid, long moveId, List<StageSwitch> parts) implements MoveState {
     long attempt() {
       return parts.get(0).attempt();
     }
 
-    boolean isWhole() {
+    boolean hasAllParts() {
       return parts.get(parts.size() - 1).last();
     }
 
     Staged plus(StageSwitch part) {
       return new Staged(
-          dpid, move, ImmutableList.<StageSwitch>builder().addAll(parts).add(part).build());
+          dpid, moveId, ImmutableList.<StageSwitch>builder().addAll(parts).add(part).build());
     }
   }
 
   /** The switch has left, or did not arrive. */
-  record Gone(DatapathId dpid, long move) implements MoveState {}
+  record Gone(DatapathId dpid, long moveId) implements MoveState {}
 }

@@ -29,16 +29,22 @@ public interface Network {
    *   <li>{@link io.vantage.cluster.OverloadedException} or {@link
    *       java.util.concurrent.TimeoutException} if the cluster cannot commit it in time
    * </ul>
+   *
+   * @return a receipt with the partition and the log index of the commit
    */
   CompletableFuture<Receipt> submit(NetworkCommand command);
 
-  /** Completes when this replica's view shows the effect of the receipt's command. */
+  /**
+   * Completes when this replica's view shows the effect of a command.
+   *
+   * @param receipt the result of {@link #submit} for that command
+   */
   CompletableFuture<Void> await(Receipt receipt, Duration timeout);
 
   /**
    * Commits a command like {@link #submit}, and completes when this replica's view shows its
-   * effect. If a conditional command such as {@link NetworkCommand.ReplaceConfiguration} loses
-   * against a concurrent change, it is built again from the updated view and retried.
+   * effect. If a conditional command such as {@link NetworkCommand.ReplaceConfiguration} fails
+   * because of a concurrent change, the command is built again from the updated view and retried.
    *
    * @param command builds the command. It may be called several times, on any thread. If it throws,
    *     the change fails.
@@ -51,11 +57,11 @@ public interface Network {
       return CompletableFuture.failedFuture(e);
     }
     return submitted
-        .thenCompose(commit -> await(commit, VIEW_TIMEOUT).thenApply(done -> commit))
+        .thenCompose(receipt -> await(receipt, VIEW_TIMEOUT).thenApply(done -> receipt))
         .exceptionallyCompose(
             error ->
                 Throwables.getRootCause(error) instanceof StaleVersionException stale
-                    ? await(stale.refusal(), VIEW_TIMEOUT).thenCompose(done -> change(command))
+                    ? await(stale.rejectedAt(), VIEW_TIMEOUT).thenCompose(done -> change(command))
                     : CompletableFuture.failedFuture(error));
   }
 }

@@ -29,7 +29,10 @@ import java.util.Set;
  * partitions involved in a move, {@link ForPartition} commands to the partition they name.
  */
 public sealed interface NetworkCommand {
-  /** Returns the first level that has this command. Below that level, every replica refuses it. */
+  /**
+   * Returns the lowest feature level that supports this command. While the cluster is below that
+   * level, every replica refuses the command.
+   */
   default FeatureLevel since() {
     return FeatureLevel.FIRST;
   }
@@ -50,7 +53,7 @@ public sealed interface NetworkCommand {
     DatapathId dpid();
 
     /** Returns the ID of the {@link SwitchMove}. */
-    long move();
+    long moveId();
   }
 
   /** A command for the app state in a data partition. */
@@ -81,7 +84,7 @@ public sealed interface NetworkCommand {
   /** Removes an entry of an app's state if it has the expected version. See {@link PutState}. */
   record RemoveState(PartitionId partition, StateKey key, long expected) implements ForKey {}
 
-  /** Adds to a counter, which starts at 0. */
+  /** Adds to a counter of an app. A counter starts at 0. */
   record AddToCounter(PartitionId partition, StateKey key, long delta) implements ForKey {}
 
   /** Removes all of an app's state from a partition. */
@@ -107,25 +110,31 @@ public sealed interface NetworkCommand {
   record ReplaceConfiguration(String key, String expected, Optional<String> value)
       implements ForSystem {}
 
-  /** Changes nothing. Once a view shows it, the view has all earlier system commands too. */
-  record Barrier() implements ForSystem {}
+  /**
+   * A no-op in the system partition's log. A replica that has applied it has applied all earlier
+   * system commands too. It is unrelated to OpenFlow barriers.
+   */
+  record LogBarrier() implements ForSystem {}
 
   /**
-   * Marks a replica as drained. It is rejected if no other replica could lead afterwards.
+   * Forbids a replica to lead partitions, for example before maintenance. The command is rejected
+   * if no other replica could lead afterwards.
    *
    * @param replicas all replicas of the cluster
-   * @param led the partitions that the replica leads now, and takes back when it is undrained
+   * @param ledPartitions the partitions that the replica leads now, and takes back when it is
+   *     undrained
    */
-  record DrainReplica(ReplicaId replica, List<ReplicaId> replicas, List<PartitionId> led)
+  record DrainReplica(ReplicaId replica, List<ReplicaId> replicas, List<PartitionId> ledPartitions)
       implements ForSystem {}
 
   /** Allows a drained replica to lead again. */
   record UndrainReplica(ReplicaId replica) implements ForSystem {}
 
   /**
-   * Forgets which replica led a partition before a drain, so that it does not take it back.
+   * Forgets which replica led a partition before a drain, so that this replica does not become the
+   * partition's leader again when it is undrained.
    *
-   * @param unlessDrained whether to change nothing if that replica is drained
+   * @param unlessDrained if true, the command has no effect while that replica is drained
    */
   record ForgetFormerLeader(PartitionId partition, boolean unlessDrained) implements ForSystem {}
 
@@ -137,7 +146,7 @@ public sealed interface NetworkCommand {
    *
    * @param reason why the move is aborted, or an empty string
    */
-  record DecideMove(DatapathId dpid, long move, boolean commit, String reason)
+  record DecideMove(DatapathId dpid, long moveId, boolean commit, String reason)
       implements ForSystem {}
 
   /**
@@ -145,10 +154,10 @@ public sealed interface NetworkCommand {
    *
    * @param pauseNanos how long commands for the switch had to wait, if known
    */
-  record EndMove(DatapathId dpid, long move, long pauseNanos) implements ForSystem {}
+  record EndMove(DatapathId dpid, long moveId, long pauseNanos) implements ForSystem {}
 
   /** Tells the old partition to stop changing the switch's state. */
-  record FreezeSwitch(DatapathId dpid, long move) implements ForMove {}
+  record FreezeSwitch(DatapathId dpid, long moveId) implements ForMove {}
 
   /**
    * Sends a part of the switch's state to the new partition.
@@ -157,32 +166,34 @@ public sealed interface NetworkCommand {
    * @param part the number of the part, counted from 0 without gaps
    */
   record StageSwitch(
-      DatapathId dpid, long move, long attempt, int part, boolean last, SwitchImage image)
+      DatapathId dpid, long moveId, long attempt, int part, boolean last, SwitchImage image)
       implements ForMove {}
 
   /**
    * Tells the new partition to put the copied state into effect.
    *
-   * @param generation the last generation ID that a role request of the old partition may carry
+   * @param generation the highest OpenFlow generation ID that a role request of the old partition
+   *     may carry
    */
-  record ActivateSwitch(DatapathId dpid, long move, long generation) implements ForMove {}
+  record ActivateSwitch(DatapathId dpid, long moveId, long generation) implements ForMove {}
 
   /** Tells the new partition that the switch will not arrive. */
-  record UnstageSwitch(DatapathId dpid, long move) implements ForMove {}
+  record UnstageSwitch(DatapathId dpid, long moveId) implements ForMove {}
 
   /** Tells the old partition that the switch stays. */
-  record UnfreezeSwitch(DatapathId dpid, long move) implements ForMove {}
+  record UnfreezeSwitch(DatapathId dpid, long moveId) implements ForMove {}
 
   /** Tells the old partition that the switch has arrived in the new one. */
-  record ReleaseSwitch(DatapathId dpid, long move) implements ForMove {}
+  record ReleaseSwitch(DatapathId dpid, long moveId) implements ForMove {}
 
   /**
-   * A command for a switch that has been moved. It takes effect only in the partition that got the
-   * switch by this move, and only until the next move begins.
+   * A command for a switch that has been moved. It takes effect only in the partition that received
+   * the switch in the move with this ID, and only until the next move begins.
    */
-  record AfterMove(long move, ForSwitch command) implements ForSwitch {
+  record AfterMove(long moveId, ForSwitch command) implements ForSwitch {
     public AfterMove {
-      checkArgument(move > 0 && !(command instanceof AfterMove), "move %s of %s", move, command);
+      checkArgument(
+          moveId > 0 && !(command instanceof AfterMove), "move %s of %s", moveId, command);
     }
 
     @Override
@@ -205,12 +216,13 @@ public sealed interface NetworkCommand {
    */
   record IfRevision(long revision, ForSwitch command) implements ForSwitch {
     public IfRevision {
-      boolean fits =
+      boolean isGroupOrMeterCommand =
           command instanceof PutGroup
               || command instanceof RemoveGroup
               || command instanceof PutMeter
               || command instanceof RemoveMeter;
-      checkArgument(revision >= 0 && fits, "revision %s for %s", revision, command);
+      checkArgument(
+          revision >= 0 && isGroupOrMeterCommand, "revision %s for %s", revision, command);
     }
 
     @Override
@@ -258,7 +270,7 @@ public sealed interface NetworkCommand {
 
   /**
    * Adds a link to the partition of the switch where it starts. The first link at a port removes
-   * the hosts at that port, because they were really seen through the link.
+   * the hosts at that port, because those hosts are behind the link, and not attached to the port.
    */
   record UpdateLink(Link link) implements ForSwitch {
     @Override
@@ -371,8 +383,8 @@ public sealed interface NetworkCommand {
   }
 
   /**
-   * Makes the switch's next generation IDs greater than {@code observed}, which the switch has
-   * reported. See {@link NetworkView#generationBase}.
+   * Makes the OpenFlow generation IDs of future role requests greater than {@code observed}, which
+   * the switch has reported. See {@link NetworkView#generationOffset}.
    */
   record RaiseGeneration(DatapathId dpid, long observed) implements ForSwitch {}
 

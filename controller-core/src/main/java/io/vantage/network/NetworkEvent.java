@@ -48,10 +48,12 @@ public sealed interface NetworkEvent {
 
   record MeterChanged(Change change, MeterEntry entry) implements NetworkEvent {}
 
-  /** A switch was assigned to a partition, or a partition holds it after a move. */
+  /**
+   * A switch was assigned to a partition, or a partition owns it after a move or an aborted move.
+   */
   record SwitchAssigned(DatapathId dpid, PartitionId partition) implements NetworkEvent {}
 
-  /** A move has begun or has been decided. */
+  /** The move of a switch to another partition has begun, or has been committed or aborted. */
   record MoveChanged(SwitchMove move) implements NetworkEvent {}
 
   /**

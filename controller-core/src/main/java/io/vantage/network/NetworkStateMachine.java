@@ -23,10 +23,12 @@ public final class NetworkStateMachine implements StateMachine {
 
   final PartitionId partition;
   private final Listeners listeners;
+
+  /** Tells readers which partition's copy of a switch to use while the switch moves. */
   private final SwitchCopies copies;
 
   /** Events of the command being applied, published once all of its changes are in place. */
-  private final List<NetworkEvent> pending = new ArrayList<>();
+  private final List<NetworkEvent> pendingEvents = new ArrayList<>();
 
   private volatile PartitionState state;
   private volatile FeatureLevel level = FeatureLevel.FIRST;
@@ -35,7 +37,7 @@ public final class NetworkStateMachine implements StateMachine {
     this.partition = partition;
     this.listeners = listeners;
     this.copies = copies;
-    this.state = new PartitionState(partition, copies, pending::add);
+    this.state = new PartitionState(partition, copies, pendingEvents::add);
   }
 
   PartitionState state() {
@@ -76,8 +78,8 @@ public final class NetworkStateMachine implements StateMachine {
       // No release can read the command at this level, so every replica skips it.
       throw new IllegalArgumentException(e.getMessage(), e);
     } finally {
-      pending.forEach(event -> listeners.publish(partition, index, event));
-      pending.clear();
+      pendingEvents.forEach(event -> listeners.publish(partition, index, event));
+      pendingEvents.clear();
     }
     return result instanceof CommandResult.Done ? DONE : NetworkTypes.CODEC.encode(result);
   }
@@ -107,17 +109,21 @@ public final class NetworkStateMachine implements StateMachine {
    */
   @Override
   public void restore(long index, InputStream in) throws IOException {
-    PartitionState restored = new PartitionState(partition, copies, pending::add);
+    PartitionState restored = new PartitionState(partition, copies, pendingEvents::add);
     Snapshots.read(restored, in);
     PartitionState old = state;
     restored.moves.bySwitch.forEach(
         (dpid, moveState) -> {
-          if (moveState instanceof MoveState.Gone && old.topology.hasTraceOf(dpid)) {
-            copies.keep(dpid, partition, old);
+          if (moveState instanceof MoveState.Gone && old.topology.hasStateOf(dpid)) {
+            copies.keepReleasedCopy(dpid, partition, old);
           }
         });
     state = restored;
-    restored.moves.bySwitch.values().forEach(now -> copies.offer(partition, now));
+    restored
+        .moves
+        .bySwitch
+        .values()
+        .forEach(restoredMove -> copies.onMoveStateChanged(partition, restoredMove));
     copies.changedHolders();
     listeners.publish(partition, index, new NetworkEvent.PartitionRestored(partition));
   }

@@ -54,8 +54,8 @@ public interface NetworkView {
   Optional<PartitionId> partitionOf(DatapathId dpid);
 
   /**
-   * Returns whether the switch's old partition has released it, while this replica has not yet
-   * applied its arrival in the new partition.
+   * Returns whether a moving switch is between two partitions on this replica: the old partition
+   * has released the switch, and the new partition has not activated it yet.
    */
   boolean isReleased(DatapathId dpid);
 
@@ -65,11 +65,11 @@ public interface NetworkView {
   Map<DatapathId, SwitchMove> moves();
 
   /**
-   * Returns the offset that is added to the Raft term to form the switch's generation ID. It is
-   * raised if the switch reports a greater ID than the cluster would send, for example after the
-   * cluster's data was wiped.
+   * Returns the offset that is added to the Raft term to form the generation ID in OpenFlow role
+   * requests to the switch. The offset is raised if the switch reports a greater ID than the
+   * cluster would send, for example after the cluster's data was wiped.
    */
-  long generationBase(DatapathId dpid);
+  long generationOffset(DatapathId dpid);
 
   Map<String, String> configuration();
 

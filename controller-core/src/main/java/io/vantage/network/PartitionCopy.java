@@ -8,7 +8,7 @@ import io.vantage.model.GroupEntry;
 import io.vantage.model.MeterEntry;
 import io.vantage.network.DesiredState.KnownSwitch;
 import io.vantage.network.MoveState.Frozen;
-import io.vantage.network.MoveState.Held;
+import io.vantage.network.MoveState.Owned;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -40,12 +40,12 @@ record PartitionCopy(
     Map<DatapathId, MoveState> moveStates = new HashMap<>(state.moves.bySwitch);
     Map<DatapathId, Contents> switches = new HashMap<>();
     state.topology.switches.forEach(
-        (id, here) -> {
+        (id, switchState) -> {
           moveStates.put(id, state.moves.of(id));
           switches.put(
               id,
               new Contents(
-                  new KnownSwitch(here.sw().withConnected(false), state.partition),
+                  new KnownSwitch(switchState.sw().withConnected(false), state.partition),
                   List.copyOf(state.meters.of(id).values()),
                   List.copyOf(state.groups.of(id).values()),
                   List.copyOf(state.flows.of(id).values())));
@@ -73,7 +73,7 @@ record PartitionCopy(
       if (owner.isEmpty()) {
         return Optional.empty();
       }
-      // absent if it was removed
+      // A switch that was removed has no contents.
       owner.map(copy -> copy.switches.get(id)).ifPresent(switches::add);
     }
     Map<StateKey, String> entries = new TreeMap<>();
@@ -96,22 +96,25 @@ record PartitionCopy(
   }
 
   /**
-   * Returns the copy that has the latest state of a switch. That is a partition that holds the
-   * switch, or else one that froze it for the newest move. If the switch had been held elsewhere
-   * since the freeze, another copy would show it as held, or show a later move.
+   * Returns the copy that has the latest state of a switch. That is the copy of a partition that
+   * owns the switch, or else of the partition that froze the switch for the newest move. A frozen
+   * state is still current, because otherwise another copy would own the switch or show a later
+   * move.
    */
   private static Optional<PartitionCopy> owner(DatapathId id, List<PartitionCopy> copies) {
     List<PartitionCopy> newestFirst =
         copies.stream()
             .filter(copy -> copy.moveStates.containsKey(id))
-            .sorted(Comparator.comparingLong(copy -> -copy.moveStates.get(id).move()))
+            .sorted(Comparator.comparingLong(copy -> -copy.moveStates.get(id).moveId()))
             .toList();
-    long newest = newestFirst.get(0).moveStates.get(id).move();
+    long newestMoveId = newestFirst.get(0).moveStates.get(id).moveId();
     return Stream.concat(
-            newestFirst.stream().filter(copy -> copy.moveStates.get(id) instanceof Held),
+            newestFirst.stream().filter(copy -> copy.moveStates.get(id) instanceof Owned),
             newestFirst.stream()
                 .filter(
-                    copy -> copy.moveStates.get(id) instanceof Frozen it && it.move() == newest))
+                    copy ->
+                        copy.moveStates.get(id) instanceof Frozen frozen
+                            && frozen.moveId() == newestMoveId))
         .findFirst();
   }
 

@@ -14,7 +14,7 @@ import io.vantage.model.Meter;
 import io.vantage.model.MeterEntry;
 import io.vantage.network.MoveState.Frozen;
 import io.vantage.network.MoveState.Gone;
-import io.vantage.network.MoveState.Held;
+import io.vantage.network.MoveState.Owned;
 import io.vantage.network.MoveState.Staged;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.DrainReplica;
@@ -66,8 +66,10 @@ final class PartitionState {
   /** Every command with its type ID. */
   final List<Type> types = new ArrayList<>();
 
+  /** Tells readers which partition's copy of a switch to use while the switch moves. */
   private final SwitchCopies copies;
-  private final Map<Class<?>, Consumer<NetworkCommand>> rules = new HashMap<>();
+
+  private final Map<Class<?>, Consumer<NetworkCommand>> handlers = new HashMap<>();
 
   /** The term in which the leader appended the command that is being applied. */
   private long term;
@@ -82,9 +84,10 @@ final class PartitionState {
     flows = new DesiredStore<>(DesiredStore.Kind.FLOWS, this);
     groups = new DesiredStore<>(DesiredStore.Kind.GROUPS, this);
     meters = new DesiredStore<>(DesiredStore.Kind.METERS, this);
-    addRulesForSwitches();
-    addRulesForMoves();
-    addRulesForAll();
+    registerSwitchCommands();
+    registerMoveCommands();
+    registerSystemCommands();
+    registerAppStateCommands();
   }
 
   /** Returns an empty state that belongs to no view and publishes no events. */
@@ -92,95 +95,105 @@ final class PartitionState {
     return new PartitionState(PartitionId.SYSTEM, new SwitchCopies(), event -> {});
   }
 
-  private void addRulesForSwitches() {
-    on(20, NetworkCommand.ConnectSwitch.class, c -> topology.connect(c.description(), c.ports()));
-    on(23, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
-    on(21, NetworkCommand.DisconnectSwitch.class, c -> topology.disconnect(c.dpid()));
-    on(22, NetworkCommand.RemoveSwitch.class, c -> remove(c.dpid()));
-    on(24, NetworkCommand.UpdatePorts.class, topology::updatePorts);
-    on(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
-    on(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
-    on(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
-    on(28, NetworkCommand.RemoveHost.class, topology::removeHost);
-    on(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
-    on(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
-    on(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
-    on(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
-    on(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
-    on(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.dpid(), List.of(c.id())));
-    on(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.dpid(), c.reports()));
-    on(35, NetworkCommand.PutMeter.class, c -> meters.add(c.dpid(), List.of(c.meter())));
-    on(36, NetworkCommand.RemoveMeter.class, c -> meters.remove(c.dpid(), List.of(c.id())));
-    on(37, NetworkCommand.ReportMeters.class, c -> meters.report(c.dpid(), c.reports()));
-    on(38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
-    on(47, IfRevision.class, this::applyIf);
+  private void registerSwitchCommands() {
+    register(
+        20, NetworkCommand.ConnectSwitch.class, c -> topology.connect(c.description(), c.ports()));
+    register(23, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
+    register(21, NetworkCommand.DisconnectSwitch.class, c -> topology.disconnect(c.dpid()));
+    register(22, NetworkCommand.RemoveSwitch.class, c -> remove(c.dpid()));
+    register(24, NetworkCommand.UpdatePorts.class, topology::updatePorts);
+    register(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
+    register(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
+    register(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
+    register(28, NetworkCommand.RemoveHost.class, topology::removeHost);
+    register(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
+    register(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
+    register(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
+    register(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
+    register(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
+    register(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.dpid(), List.of(c.id())));
+    register(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.dpid(), c.reports()));
+    register(35, NetworkCommand.PutMeter.class, c -> meters.add(c.dpid(), List.of(c.meter())));
+    register(36, NetworkCommand.RemoveMeter.class, c -> meters.remove(c.dpid(), List.of(c.id())));
+    register(37, NetworkCommand.ReportMeters.class, c -> meters.report(c.dpid(), c.reports()));
+    register(
+        38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
+    register(47, IfRevision.class, this::applyIfRevisionMatches);
   }
 
-  private void addRulesForMoves() {
-    on(40, NetworkCommand.FreezeSwitch.class, moves::freeze);
-    on(41, NetworkCommand.StageSwitch.class, moves::stage);
-    on(42, NetworkCommand.ActivateSwitch.class, moves::activate);
-    on(43, UnstageSwitch.class, c -> moves.cancel(new Gone(c.dpid(), c.move())));
-    on(44, UnfreezeSwitch.class, c -> moves.cancel(new Held(c.dpid(), c.move())));
-    on(45, NetworkCommand.ReleaseSwitch.class, moves::release);
-    on(46, NetworkCommand.AfterMove.class, c -> applyHere(c.command()));
+  private void registerMoveCommands() {
+    register(40, NetworkCommand.FreezeSwitch.class, moves::freeze);
+    register(41, NetworkCommand.StageSwitch.class, moves::stage);
+    register(42, NetworkCommand.ActivateSwitch.class, moves::activate);
+    register(43, UnstageSwitch.class, c -> moves.cancel(new Gone(c.dpid(), c.moveId())));
+    register(44, UnfreezeSwitch.class, c -> moves.cancel(new Owned(c.dpid(), c.moveId())));
+    register(45, NetworkCommand.ReleaseSwitch.class, moves::release);
+    register(46, NetworkCommand.AfterMove.class, c -> dispatch(c.command()));
   }
 
-  private void addRulesForAll() {
-    on(10, NetworkCommand.AssignSwitch.class, c -> system.assign(c.dpid(), c.partition()));
-    on(11, SetConfiguration.class, c -> system.configure(c.key(), Optional.of(c.value())));
-    on(12, InitializeConfiguration.class, c -> system.initialize(c.key(), c.value()));
-    on(13, RemoveConfiguration.class, c -> system.configure(c.key(), Optional.empty()));
-    on(14, NetworkCommand.BeginMove.class, c -> system.begin(c.dpid(), c.to()));
-    on(15, NetworkCommand.DecideMove.class, system::decide);
-    on(16, NetworkCommand.EndMove.class, system::end);
-    on(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
-    on(18, DrainReplica.class, c -> system.setDrainState(system.drainState().drain(c)));
-    on(
+  private void registerSystemCommands() {
+    register(10, NetworkCommand.AssignSwitch.class, c -> system.assign(c.dpid(), c.partition()));
+    register(11, SetConfiguration.class, c -> system.configure(c.key(), Optional.of(c.value())));
+    register(12, InitializeConfiguration.class, c -> system.initialize(c.key(), c.value()));
+    register(13, RemoveConfiguration.class, c -> system.configure(c.key(), Optional.empty()));
+    register(14, NetworkCommand.BeginMove.class, c -> system.begin(c.dpid(), c.to()));
+    register(15, NetworkCommand.DecideMove.class, system::decide);
+    register(16, NetworkCommand.EndMove.class, system::end);
+    register(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
+    register(18, DrainReplica.class, c -> system.setDrainState(system.drainState().drain(c)));
+    register(
         19,
         UndrainReplica.class,
         c -> system.setDrainState(system.drainState().undrain(c.replica())));
-    on(49, ForgetFormerLeader.class, c -> system.setDrainState(system.drainState().forget(c)));
-    on(75, NetworkCommand.Barrier.class, c -> {});
-    on(90, NetworkCommand.PutState.class, c -> states.put(c.key(), c.value(), c.expected()));
-    on(91, NetworkCommand.RemoveState.class, c -> states.remove(c.key(), c.expected()));
-    on(92, NetworkCommand.AddToCounter.class, c -> states.add(c.key(), c.delta()));
-    on(93, NetworkCommand.ForgetState.class, c -> states.forget(c.app()));
+    register(
+        49, ForgetFormerLeader.class, c -> system.setDrainState(system.drainState().forget(c)));
+    register(75, NetworkCommand.LogBarrier.class, c -> {});
   }
 
-  private <C extends NetworkCommand> void on(int id, Class<C> type, Consumer<C> rule) {
+  private void registerAppStateCommands() {
+    register(90, NetworkCommand.PutState.class, c -> states.put(c.key(), c.value(), c.expected()));
+    register(91, NetworkCommand.RemoveState.class, c -> states.remove(c.key(), c.expected()));
+    register(92, NetworkCommand.AddToCounter.class, c -> states.add(c.key(), c.delta()));
+    register(93, NetworkCommand.ForgetState.class, c -> states.forget(c.app()));
+  }
+
+  /** Registers a command's handler, and the type ID under which the command is stored. */
+  private <C extends NetworkCommand> void register(int id, Class<C> type, Consumer<C> handler) {
     types.add(new Type(id, type));
-    rules.put(type, command -> rule.accept(type.cast(command)));
+    handlers.put(type, command -> handler.accept(type.cast(command)));
   }
 
   CommandResult apply(NetworkCommand command, long inTerm) {
-    boolean elsewhere = command instanceof ForPartition sent && !sent.partition().equals(partition);
-    if (elsewhere || partition.isSystem() != command instanceof ForSystem) {
+    boolean isForOtherPartition =
+        command instanceof ForPartition addressed && !addressed.partition().equals(partition);
+    if (isForOtherPartition || partition.isSystem() != command instanceof ForSystem) {
       return new CommandResult.Rejected(
           command.getClass().getSimpleName() + " does not belong to partition " + partition);
     }
     term = inTerm;
-    long move = command instanceof NetworkCommand.AfterMove moved ? moved.move() : 0;
-    if (command instanceof ForSwitch sent && !moves.takes(sent.dpid(), move)) {
+    long moveId =
+        command instanceof NetworkCommand.AfterMove moved ? moved.moveId() : MoveState.NEVER_MOVED;
+    if (command instanceof ForSwitch addressed
+        && !moves.acceptsCommandsFor(addressed.dpid(), moveId)) {
       return new CommandResult.Moving();
     }
     try {
-      applyHere(command);
+      dispatch(command);
     } catch (StaleVersionException e) {
       return new CommandResult.Stale(e.getMessage());
     } catch (CommandRejectedException e) {
       return new CommandResult.Rejected(e.getMessage());
     }
     return command instanceof NetworkCommand.AddToCounter counter
-        ? new CommandResult.CounterValue(states.count(counter.key()))
+        ? new CommandResult.CounterValue(states.counterValue(counter.key()))
         : new CommandResult.Done();
   }
 
-  private void applyHere(NetworkCommand command) {
-    rules.get(command.getClass()).accept(command);
+  private void dispatch(NetworkCommand command) {
+    handlers.get(command.getClass()).accept(command);
   }
 
-  private void applyIf(IfRevision conditional) {
+  private void applyIfRevisionMatches(IfRevision conditional) {
     ForSwitch command = conditional.command();
     if (command instanceof NetworkCommand.PutGroup put) {
       requireRevision(conditional, groups, put.group().id());
@@ -191,7 +204,7 @@ final class PartitionState {
     } else if (command instanceof NetworkCommand.RemoveMeter remove) {
       requireRevision(conditional, meters, remove.id());
     }
-    applyHere(command);
+    dispatch(command);
   }
 
   private static void requireRevision(
@@ -203,7 +216,14 @@ final class PartitionState {
       throw new StaleVersionException(
           revision == 0
               ? "switch " + dpid + " has no " + what
-              : what + " of switch " + dpid + " has revision " + revision + " by now");
+              : what
+                  + " of switch "
+                  + dpid
+                  + " now has revision "
+                  + revision
+                  + ", but "
+                  + conditional.revision()
+                  + " was expected");
     }
   }
 
@@ -219,8 +239,9 @@ final class PartitionState {
   }
 
   /**
-   * Returns all records of a switch except its generation base, in the form that {@link #adopt}
-   * takes. It is not atomic, so call it on the apply thread or while the switch is frozen.
+   * Returns all records of a switch, in the form that {@link #adopt} takes. The offset of the
+   * switch's OpenFlow generation IDs is not included. This method is not atomic, so call it on the
+   * apply thread or while the switch is frozen.
    */
   List<Object> items(DatapathId id) {
     SwitchState sw = topology.switches.get(id);
@@ -235,7 +256,8 @@ final class PartitionState {
 
   /**
    * Adds a switch whose state was copied to this partition. There are no events, because the switch
-   * itself has not changed. Readers see the copy after {@link SwitchCopies#offer} is called.
+   * itself has not changed. Readers see the copy after {@link SwitchCopies#onMoveStateChanged} is
+   * called.
    */
   void adopt(Stream<Object> items) {
     Snapshots.Loader loader = new Snapshots.Loader(this);
@@ -248,7 +270,7 @@ final class PartitionState {
     PartitionState copy = detached();
     copy.adopt(items(dpid).stream());
     copy.topology.restore(
-        new Snapshots.Generation(dpid, topology.generations.getOrDefault(dpid, 0L)));
+        new Snapshots.Generation(dpid, topology.generationOffsets.getOrDefault(dpid, 0L)));
     return copy;
   }
 
@@ -261,17 +283,18 @@ final class PartitionState {
 
     MoveState of(DatapathId dpid) {
       MoveState known = bySwitch.get(dpid);
-      return known == null ? new Held(dpid, 0) : known;
+      return known == null ? new Owned(dpid, MoveState.NEVER_MOVED) : known;
     }
 
-    boolean takes(DatapathId dpid, long move) {
-      return of(dpid) instanceof Held held && held.move() == move;
+    /** Returns whether this partition owns the switch, and got it by the move with this ID. */
+    boolean acceptsCommandsFor(DatapathId dpid, long moveId) {
+      return of(dpid) instanceof Owned held && held.moveId() == moveId;
     }
 
     private void put(MoveState next) {
       restore(next);
-      copies.offer(partition, next);
-      if (next instanceof Held) {
+      copies.onMoveStateChanged(partition, next);
+      if (next instanceof Owned) {
         events.accept(new NetworkEvent.SwitchAssigned(next.dpid(), partition));
       }
     }
@@ -287,25 +310,28 @@ final class PartitionState {
     }
 
     private static Staged first(StageSwitch part) {
-      return new Staged(part.dpid(), part.move(), List.of(part));
+      return new Staged(part.dpid(), part.moveId(), List.of(part));
     }
 
     void freeze(FreezeSwitch freeze) {
-      MoveState now = of(freeze.dpid());
-      if (now instanceof Held && now.move() < freeze.move()) {
+      MoveState current = of(freeze.dpid());
+      if (current instanceof Owned && current.moveId() < freeze.moveId()) {
         long generation = topology.generation(freeze.dpid(), term);
-        put(new Frozen(freeze.dpid(), freeze.move(), generation));
+        put(new Frozen(freeze.dpid(), freeze.moveId(), generation));
       } else {
-        boolean done = now instanceof Frozen && now.move() == freeze.move();
-        check(freeze, done, "it is at " + now.move());
+        boolean isRepeated = current instanceof Frozen && current.moveId() == freeze.moveId();
+        check(freeze, isRepeated, "the switch's latest move here is " + current.moveId());
       }
     }
 
     void stage(StageSwitch stage) {
-      MoveState now = of(stage.dpid());
-      if (now instanceof Staged staged && staged.move() == stage.move()) {
+      MoveState current = of(stage.dpid());
+      if (current instanceof Staged staged && staged.moveId() == stage.moveId()) {
         int expected = staged.parts().size();
-        check(stage, stage.attempt() >= staged.attempt(), "it is at " + now.move());
+        check(
+            stage,
+            stage.attempt() >= staged.attempt(),
+            "the switch's latest move here is " + current.moveId());
         if (stage.attempt() == staged.attempt() && stage.part() <= expected) {
           if (stage.part() == expected) {
             put(staged.plus(stage));
@@ -313,54 +339,63 @@ final class PartitionState {
           return;
         }
       } else {
-        check(stage, stage.move() > now.move(), "it is at " + now.move());
+        check(
+            stage,
+            stage.moveId() > current.moveId(),
+            "the switch's latest move here is " + current.moveId());
       }
-      check(stage, stage.part() == 0, "its first part is missing");
+      check(stage, stage.part() == 0, "the first part of its copied state is missing");
       put(first(stage));
     }
 
     void activate(ActivateSwitch activate) {
       DatapathId dpid = activate.dpid();
-      MoveState now = of(dpid);
-      if (now instanceof Staged staged && staged.move() == activate.move() && staged.isWhole()) {
+      MoveState current = of(dpid);
+      if (current instanceof Staged staged
+          && staged.moveId() == activate.moveId()
+          && staged.hasAllParts()) {
         adopt(staged.parts().stream().flatMap(part -> part.image().items()));
         topology.raiseGeneration(dpid, activate.generation(), term);
-        put(new Held(dpid, activate.move()));
+        put(new Owned(dpid, activate.moveId()));
       } else {
-        boolean done = now instanceof Held && now.move() == activate.move();
-        check(activate, done || now.move() > activate.move(), "it is not all here");
+        boolean isRepeated = current instanceof Owned && current.moveId() == activate.moveId();
+        check(
+            activate,
+            isRepeated || current.moveId() > activate.moveId(),
+            "some parts of its copied state have not arrived");
       }
     }
 
     void release(ReleaseSwitch release) {
-      MoveState now = of(release.dpid());
-      if (now instanceof Frozen && now.move() == release.move()) {
-        copies.keep(release.dpid(), partition, PartitionState.this);
-        put(new Gone(release.dpid(), release.move()));
+      MoveState current = of(release.dpid());
+      if (current instanceof Frozen && current.moveId() == release.moveId()) {
+        copies.keepReleasedCopy(release.dpid(), partition, PartitionState.this);
+        put(new Gone(release.dpid(), release.moveId()));
         // No events are published, because the switch lives on in another partition.
         forgetDesired(release.dpid());
         topology.drop(release.dpid());
       } else {
-        check(release, now.move() >= release.move(), "it was never frozen");
+        check(release, current.moveId() >= release.moveId(), "it was never frozen");
       }
     }
 
     /**
-     * Cancels a step of a move. If that step has not arrived yet, it will be rejected as too late.
+     * Undoes the freezing or staging of a switch. If the command to freeze or stage arrives only
+     * afterwards, it is rejected as too late.
      */
     void cancel(MoveState next) {
-      MoveState now = of(next.dpid());
-      boolean inProgress = now instanceof Frozen || now instanceof Staged;
-      if (now.move() < next.move() || now.move() == next.move() && inProgress) {
+      MoveState current = of(next.dpid());
+      boolean inProgress = current instanceof Frozen || current instanceof Staged;
+      if (current.moveId() < next.moveId() || current.moveId() == next.moveId() && inProgress) {
         put(next);
       }
     }
 
-    private static void check(ForMove step, boolean isInTime, String why) {
+    private static void check(ForMove step, boolean isInTime, String reason) {
       if (!isInTime) {
         throw new CommandRejectedException(
             "%s of move %d comes at the wrong time for switch %s: %s"
-                .formatted(step.getClass().getSimpleName(), step.move(), step.dpid(), why));
+                .formatted(step.getClass().getSimpleName(), step.moveId(), step.dpid(), reason));
       }
     }
   }

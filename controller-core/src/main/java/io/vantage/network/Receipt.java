@@ -3,7 +3,7 @@ package io.vantage.network;
 import io.vantage.cluster.PartitionId;
 
 /**
- * Proves that a command was committed and took effect.
+ * The position of a committed command in its partition's log.
  *
  * @param index the commit index in {@code partition}, for {@link Network#await}
  * @param value the new value if the command changed a counter, and otherwise 0

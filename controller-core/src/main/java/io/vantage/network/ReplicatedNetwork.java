@@ -66,10 +66,10 @@ public final class ReplicatedNetwork implements Network {
     if (event instanceof NetworkEvent.SwitchAssigned assigned) {
       SwitchCommandQueue queue = queues.get(assigned.dpid());
       if (queue != null) {
-        queue.wake();
+        queue.resendWaiting();
       }
     } else if (event instanceof NetworkEvent.PartitionRestored) {
-      queues.values().forEach(SwitchCommandQueue::wake);
+      queues.values().forEach(SwitchCommandQueue::resendWaiting);
     }
   }
 
@@ -167,18 +167,18 @@ public final class ReplicatedNetwork implements Network {
   }
 
   /**
-   * Sends the commands for one switch to the partition that holds it, in the order in which they
-   * were submitted. While the switch is being moved, they wait here. Commands that were refused
-   * because of the move are sent again before any later ones. Thread-safe.
+   * Sends the commands for one switch to the partition that owns the switch, in the order in which
+   * they were submitted. While the switch is being moved, they wait here. Commands that were
+   * refused because of the move are sent again before any later ones. Thread-safe.
    */
   private final class SwitchCommandQueue {
     private final DatapathId dpid;
 
-    /** Waiting commands, by number. */
+    /** The waiting commands, by sequence number. */
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
 
-    private Address last = new Address(PartitionId.SYSTEM, 0);
-    private long submitted;
+    private Address lastAddress = new Address(PartitionId.SYSTEM, MoveState.NEVER_MOVED);
+    private long nextSequenceNumber;
 
     /**
      * The number of commands in flight. A refused command counts until this replica's view shows
@@ -191,8 +191,11 @@ public final class ReplicatedNetwork implements Network {
     private record Waiting(
         long number, NetworkCommand.ForSwitch command, CompletableFuture<Committed> result) {}
 
-    /** The destination of a command, and the move state that it relies on. */
-    private record Address(PartitionId partition, long move) {}
+    /**
+     * The partition to which a command is sent, and the ID of the move that brought the switch
+     * there.
+     */
+    private record Address(PartitionId partition, long moveId) {}
 
     SwitchCommandQueue(DatapathId dpid) {
       this.dpid = dpid;
@@ -201,26 +204,26 @@ public final class ReplicatedNetwork implements Network {
     /**
      * Sends a command, or holds it until the switch accepts commands again.
      *
-     * @param plain the encoded command, as it is sent if the switch has never been moved
+     * @param encoded the encoded command, as it is sent if the switch has never been moved
      */
-    CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] plain) {
-      Waiting own;
-      Runnable follow;
+    CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] encoded) {
+      Waiting submission;
+      Runnable handleResult;
       synchronized (this) {
-        own = new Waiting(submitted++, command, new CompletableFuture<>());
+        submission = new Waiting(nextSequenceNumber++, command, new CompletableFuture<>());
         Optional<Address> address = address();
         if (address.isEmpty() || mustWait(address.get())) {
-          hold(own);
-          return own.result;
+          hold(submission);
+          return submission.result;
         }
-        follow = send(own, address.get(), plain);
+        handleResult = send(submission, address.get(), encoded);
       }
-      follow.run();
-      return own.result;
+      handleResult.run();
+      return submission.result;
     }
 
-    /** Resends the waiting commands if the switch can take them by now. */
-    void wake() {
+    /** Resends the waiting commands if a partition accepts commands for the switch again. */
+    void resendWaiting() {
       List<Runnable> sent = new ArrayList<>();
       synchronized (this) {
         if (inFlight > 0 || waiting.isEmpty()) {
@@ -244,7 +247,7 @@ public final class ReplicatedNetwork implements Network {
      * resent by another thread, or commands in flight to an outdated address.
      */
     private boolean mustWait(Address address) {
-      return !waiting.isEmpty() || inFlight > 0 && (resending || !address.equals(last));
+      return !waiting.isEmpty() || inFlight > 0 && (resending || !address.equals(lastAddress));
     }
 
     /**
@@ -255,13 +258,14 @@ public final class ReplicatedNetwork implements Network {
       Optional<SwitchCopies.Holder> holder = view.copies.holder(dpid);
       if (holder.isPresent()) {
         return holder
-            .filter(SwitchCopies.Holder::held)
-            .map(held -> new Address(held.partition(), held.move()));
+            .filter(SwitchCopies.Holder::acceptsCommands)
+            .map(held -> new Address(held.partition(), held.moveId()));
       }
       PartitionId owner =
           view.partitionOf(dpid).orElseThrow(() -> new UnknownSwitchException(dpid));
-      boolean takes = view.stateMachine(owner).state().moves.takes(dpid, 0);
-      return takes ? Optional.of(new Address(owner, 0)) : Optional.empty();
+      boolean accepts =
+          view.stateMachine(owner).state().moves.acceptsCommandsFor(dpid, MoveState.NEVER_MOVED);
+      return accepts ? Optional.of(new Address(owner, MoveState.NEVER_MOVED)) : Optional.empty();
     }
 
     private void hold(Waiting command) {
@@ -283,21 +287,22 @@ public final class ReplicatedNetwork implements Network {
      * Proposes a command. Returns a task that handles the result, and must run outside the queue's
      * lock.
      */
-    private Runnable send(Waiting command, Address address, byte[] plain) {
+    private Runnable send(Waiting command, Address address, byte[] encoded) {
       if (inFlight == 0) {
-        last = address;
+        lastAddress = address;
       }
       inFlight++;
       byte[] update =
-          address.move == 0
-              ? plain
+          address.moveId == MoveState.NEVER_MOVED
+              ? encoded
               : NetworkTypes.CODEC.encode(
-                  new NetworkCommand.AfterMove(address.move, command.command));
+                  new NetworkCommand.AfterMove(address.moveId, command.command));
       CompletableFuture<Committed> proposal = cluster.partition(address.partition).propose(update);
-      return () -> proposal.whenComplete((committed, error) -> answered(command, committed, error));
+      return () ->
+          proposal.whenComplete((committed, error) -> onResponse(command, committed, error));
     }
 
-    private void answered(Waiting command, Committed committed, Throwable error) {
+    private void onResponse(Waiting command, Committed committed, Throwable error) {
       if (error == null && NetworkStateMachine.decodeResult(committed.result()) instanceof Moving) {
         synchronized (this) {
           hold(command);
@@ -307,22 +312,22 @@ public final class ReplicatedNetwork implements Network {
             .awaitApplied(committed.index(), waitTimeout)
             .whenComplete(
                 (applied, late) -> {
-                  settle();
-                  wake();
+                  decrementInFlight();
+                  resendWaiting();
                 });
         return;
       }
-      // This comes before the result, so that the caller's next command need not wait.
-      settle();
+      // Decrement before completing the result, so that the caller's next command need not wait.
+      decrementInFlight();
       if (error == null) {
         command.result.complete(committed);
       } else {
         command.result.completeExceptionally(error);
       }
-      wake();
+      resendWaiting();
     }
 
-    private synchronized void settle() {
+    private synchronized void decrementInFlight() {
       inFlight--;
       resending = resending && inFlight > 0;
     }

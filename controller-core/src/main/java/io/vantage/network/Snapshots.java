@@ -62,17 +62,20 @@ final class Snapshots {
 
   record Configuration(String key, String value) {}
 
+  /** The offset of a switch's generation IDs. See {@link NetworkView#generationOffset}. */
   record Generation(DatapathId dpid, long base) {}
 
   /**
-   * Precedes the moves in progress. It is absent if there has never been a move.
+   * The counter of move IDs. This record precedes the moves in progress, and is absent if there has
+   * never been a move.
    *
    * @param newest the ID of the newest move
    */
   record Moves(long newest) {}
 
   /**
-   * Precedes the entries of apps. It is absent if there has never been an entry.
+   * The counter of entry versions. This record precedes the entries of apps, and is absent if there
+   * has never been an entry.
    *
    * @param newest the newest version of an entry
    */
@@ -118,14 +121,14 @@ final class Snapshots {
   private static Iterable<Object> items(PartitionState state) {
     long newestMove = state.system.newestMove();
     DrainState drainState = state.system.drainState();
-    long newestVersion = state.states.newest();
+    long newestVersion = state.states.newestVersion();
     return concat(
         List.of(
             List.of(new Header(state.partition, state.revisions.get())),
             items(state.system.assignments(), Assignment::new),
             items(state.system.configuration(), Configuration::new),
             drainState.equals(DrainState.NONE) ? List.of() : List.of(drainState),
-            items(state.topology.generations, Generation::new),
+            items(state.topology.generationOffsets, Generation::new),
             newestMove > 0 ? List.of(new Moves(newestMove)) : List.of(),
             items(state.system.moves(), (dpid, move) -> move),
             concat(items(state.moves.bySwitch, (dpid, moveState) -> items(moveState))),
@@ -213,28 +216,28 @@ final class Snapshots {
 
     Loader(PartitionState state) {
       this.state = state;
-      on(61, Assignment.class, item -> assignments.put(item.dpid(), item.partition()));
-      on(62, Configuration.class, item -> configuration.put(item.key(), item.value()));
-      on(63, Generation.class, state.topology::restore);
-      on(53, Moves.class, item -> state.system.restore(item.newest()));
-      on(54, SwitchMove.class, move -> moves.put(move.dpid(), move));
-      on(55, MoveState.Held.class, state.moves::restore);
-      on(56, MoveState.Frozen.class, state.moves::restore);
-      on(57, MoveState.Gone.class, state.moves::restore);
-      on(58, Staged.class, item -> state.moves.restore(item.part()));
-      on(59, DrainState.class, state.system::setDrainState);
-      on(65, SwitchInfo.class, switches::add);
-      on(66, Port.class, port -> ports.put(port.dpid(), port.connectPoint(), port));
-      on(67, Link.class, link -> links.put(link.from().dpid(), link));
-      on(68, Host.class, state.topology::restore);
-      on(69, FlowEntry.class, state.flows::restore);
-      on(70, GroupEntry.class, state.groups::restore);
-      on(71, MeterEntry.class, state.meters::restore);
-      on(73, States.class, item -> state.states.restore(item.newest()));
-      on(95, StateEntry.class, state.states::restore);
+      register(61, Assignment.class, item -> assignments.put(item.dpid(), item.partition()));
+      register(62, Configuration.class, item -> configuration.put(item.key(), item.value()));
+      register(63, Generation.class, state.topology::restore);
+      register(53, Moves.class, item -> state.system.restore(item.newest()));
+      register(54, SwitchMove.class, move -> moves.put(move.dpid(), move));
+      register(55, MoveState.Owned.class, state.moves::restore);
+      register(56, MoveState.Frozen.class, state.moves::restore);
+      register(57, MoveState.Gone.class, state.moves::restore);
+      register(58, Staged.class, item -> state.moves.restore(item.part()));
+      register(59, DrainState.class, state.system::setDrainState);
+      register(65, SwitchInfo.class, switches::add);
+      register(66, Port.class, port -> ports.put(port.dpid(), port.connectPoint(), port));
+      register(67, Link.class, link -> links.put(link.from().dpid(), link));
+      register(68, Host.class, state.topology::restore);
+      register(69, FlowEntry.class, state.flows::restore);
+      register(70, GroupEntry.class, state.groups::restore);
+      register(71, MeterEntry.class, state.meters::restore);
+      register(73, States.class, item -> state.states.restore(item.newest()));
+      register(95, StateEntry.class, state.states::restore);
     }
 
-    private <T> void on(int id, Class<T> type, Consumer<T> loader) {
+    private <T> void register(int id, Class<T> type, Consumer<T> loader) {
       types.add(new Type(id, type));
       loaders.put(type, item -> loader.accept(type.cast(item)));
     }

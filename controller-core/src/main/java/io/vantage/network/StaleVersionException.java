@@ -2,22 +2,25 @@ package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
 
-/** Thrown if an item did not have the expected version. Nothing was changed. */
+/**
+ * Thrown if a conditional command is rejected, because its target did not have the expected
+ * version. Nothing was changed.
+ */
 public final class StaleVersionException extends CommandRejectedException {
-  private final transient Receipt refusal;
+  private final transient Receipt rejectedAt;
 
   /** Creates the exception inside the state machine, where the log position is not needed. */
   StaleVersionException(String reason) {
     this(reason, new Receipt(PartitionId.SYSTEM, 0));
   }
 
-  StaleVersionException(String reason, Receipt refusal) {
+  StaleVersionException(String reason, Receipt rejectedAt) {
     super(reason);
-    this.refusal = refusal;
+    this.rejectedAt = rejectedAt;
   }
 
-  /** Returns the position in the log where the command was refused. */
-  Receipt refusal() {
-    return refusal;
+  /** Returns the position in the log at which the command was rejected. */
+  Receipt rejectedAt() {
+    return rejectedAt;
   }
 }

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Holds commands in order until a replica with an empty disk has learned the cluster's partitions.
- * The partitions in its settings may be wrong, and an entry in the wrong partition would never be
- * found again. Thread-safe.
+ * The partitions in its settings may be wrong, and app state that is written to the wrong partition
+ * would never be found again. Thread-safe.
  */
 final class StartGate {
   private static final int MAX_WAITING = 10_000;
@@ -43,7 +43,9 @@ final class StartGate {
     this.waitTimeout = waitTimeout;
   }
 
-  /** Makes a proposal as soon as the gate is open, or fails if that takes too long. */
+  /**
+   * Runs a proposal as soon as the partitions are known. The future fails if that takes too long.
+   */
   CompletableFuture<Committed> pass(Supplier<CompletableFuture<Committed>> proposal) {
     if (!open) {
       synchronized (this) {

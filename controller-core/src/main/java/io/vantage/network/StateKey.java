@@ -5,7 +5,7 @@ import io.vantage.cluster.PartitionId;
 /**
  * The key of an entry in an app's replicated state.
  *
- * @param collection the app's map or counters to which the entry belongs
+ * @param collection {@code map.<name>} for an entry of a map, or {@code counter} for a counter
  */
 public record StateKey(String app, String collection, String key) implements Comparable<StateKey> {
   /** The app name for entries and rules that the controller itself owns. */
@@ -20,7 +20,7 @@ public record StateKey(String app, String collection, String key) implements Com
   /**
    * Checks the lengths.
    *
-   * @throws IllegalArgumentException naming the part that is too long
+   * @throws IllegalArgumentException if a part is longer than {@link #MAX_LENGTH}
    */
   public StateKey {
     check("app", app);
@@ -33,10 +33,10 @@ public record StateKey(String app, String collection, String key) implements Com
     return "map." + map;
   }
 
-  private static void check(String what, String text) {
+  private static void check(String partName, String text) {
     if (text.length() > MAX_LENGTH) {
       throw new IllegalArgumentException(
-          what + " of an entry has " + text.length() + " characters; at most " + MAX_LENGTH);
+          partName + " of an entry has " + text.length() + " characters; at most " + MAX_LENGTH);
     }
   }
 

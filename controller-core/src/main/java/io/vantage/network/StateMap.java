@@ -57,7 +57,7 @@ public record StateMap(Network network, String app, String name) {
         .exceptionallyCompose(
             failure ->
                 Throwables.getRootCause(failure) instanceof StaleVersionException stale
-                    ? awaitVisible(stale.refusal(), false)
+                    ? awaitVisible(stale.rejectedAt(), false)
                     : CompletableFuture.failedFuture(failure));
   }
 

@@ -29,7 +29,7 @@ final class StateStore {
   /** The size of each app's state. Only the apply thread uses it. */
   private final Map<String, Size> sizes = new HashMap<>();
 
-  private long newest;
+  private long newestVersion;
 
   /** The size of an app's entries. */
   private record Size(int entries, long characters) {
@@ -61,18 +61,18 @@ final class StateStore {
 
   /** Returns the entries of one collection of an app. */
   List<StateEntry> of(String app, String collection) {
-    return from(
+    return entriesFrom(
         new StateKey(app, collection, ""),
         key -> key.app().equals(app) && key.collection().equals(collection));
   }
 
-  private List<StateEntry> from(StateKey first, Predicate<StateKey> as) {
-    return entries.tailMap(first).values().stream().takeWhile(e -> as.test(e.key())).toList();
+  private List<StateEntry> entriesFrom(StateKey first, Predicate<StateKey> inRange) {
+    return entries.tailMap(first).values().stream().takeWhile(e -> inRange.test(e.key())).toList();
   }
 
   /** Returns the newest version assigned. */
-  long newest() {
-    return newest;
+  long newestVersion() {
+    return newestVersion;
   }
 
   void put(StateKey key, String value, long expected) {
@@ -83,23 +83,23 @@ final class StateStore {
         key.app(),
         MAX_ENTRIES_PER_APP,
         MAX_CHARACTERS_PER_APP);
-    StateEntry entry = new StateEntry(key, value, ++newest);
+    StateEntry entry = new StateEntry(key, value, ++newestVersion);
     restore(entry);
     events.accept(new NetworkEvent.StateChanged(Change.PUT, entry));
   }
 
   void remove(StateKey key, long expected) {
     requireVersion(key, expected);
-    StateEntry gone = entries.remove(key);
-    if (gone != null) {
-      newest++;
-      sizes.compute(key.app(), (app, size) -> size.plus(gone, -1));
-      events.accept(new NetworkEvent.StateChanged(Change.REMOVED, gone));
+    StateEntry removed = entries.remove(key);
+    if (removed != null) {
+      newestVersion++;
+      sizes.compute(key.app(), (app, size) -> size.plus(removed, -1));
+      events.accept(new NetworkEvent.StateChanged(Change.REMOVED, removed));
     }
   }
 
   void forget(String app) {
-    from(new StateKey(app, "", ""), key -> key.app().equals(app))
+    entriesFrom(new StateKey(app, "", ""), key -> key.app().equals(app))
         .forEach(entry -> remove(entry.key(), PutState.ANY_VERSION));
   }
 
@@ -113,13 +113,13 @@ final class StateStore {
   }
 
   /** Returns the value of a counter, which starts at 0. */
-  long count(StateKey key) {
+  long counterValue(StateKey key) {
     return get(key).map(entry -> Long.parseLong(entry.value())).orElse(0L);
   }
 
   void add(StateKey key, long delta) {
     try {
-      put(key, Long.toString(Math.addExact(count(key), delta)), PutState.ANY_VERSION);
+      put(key, Long.toString(Math.addExact(counterValue(key), delta)), PutState.ANY_VERSION);
     } catch (NumberFormatException e) {
       throw new CommandRejectedException("entry " + key.key() + " is not a counter");
     } catch (ArithmeticException e) {
@@ -135,12 +135,12 @@ final class StateStore {
 
   /** Returns the size of the app's state once the entry is in place. */
   private Size size(StateEntry entry) {
-    Size now = sizes.getOrDefault(entry.key().app(), Size.NONE);
+    Size current = sizes.getOrDefault(entry.key().app(), Size.NONE);
     StateEntry old = entries.get(entry.key());
-    return (old == null ? now : now.plus(old, -1)).plus(entry, 1);
+    return (old == null ? current : current.plus(old, -1)).plus(entry, 1);
   }
 
   void restore(long version) {
-    newest = version;
+    newestVersion = version;
   }
 }

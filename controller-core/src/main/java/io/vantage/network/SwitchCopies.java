@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 final class SwitchCopies {
   private final AtomicLong changes = new AtomicLong();
 
-  /** Counts the changes that may affect any switch or host. */
+  /** Counts how often a {@link Holder} has changed. Such a change may affect any switch or host. */
   private final AtomicLong holderChanges = new AtomicLong();
 
   private final Set<DatapathId> changedSwitches = new ConcurrentSkipListSet<>();
@@ -38,10 +38,13 @@ final class SwitchCopies {
   // Guarded by this.
   private final TopologyDraft draft = new TopologyDraft();
   private long holderChangesApplied;
-  private Map<DatapathId, Holder> moved = Map.of();
-  private List<PartitionState> kept = List.of();
+  private Map<DatapathId, Holder> appliedHolders = Map.of();
+  private List<PartitionState> releasedCopies = List.of();
 
-  /** The latest topology. It includes at least the changes that its version counts. */
+  /**
+   * The latest topology. Its version is a value of {@link #changes}, and it includes at least that
+   * many changes.
+   */
   private volatile Topology newest = draft.build(0);
 
   /**
@@ -59,8 +62,8 @@ final class SwitchCopies {
   }
 
   /**
-   * Marks everything as changed. Call it after another copy of a switch or partition has become the
-   * one to read.
+   * Marks all switches and hosts as changed. Call it when readers must use another copy of a
+   * switch, or when a partition was restored from a snapshot.
    */
   void changedHolders() {
     holderChanges.incrementAndGet();
@@ -95,11 +98,14 @@ final class SwitchCopies {
   private void update(Collection<NetworkStateMachine> machines) {
     Set<HostKey> hosts = drain(changedHosts);
     Set<DatapathId> switches = drain(changedSwitches);
-    long moves = holderChanges.get();
-    if (moves != holderChangesApplied) {
-      holderChangesApplied = moves;
-      moved = Map.copyOf(holders);
-      kept = moved.values().stream().flatMap(holder -> holder.kept().stream()).toList();
+    long holderChangeCount = holderChanges.get();
+    if (holderChangeCount != holderChangesApplied) {
+      holderChangesApplied = holderChangeCount;
+      appliedHolders = Map.copyOf(holders);
+      releasedCopies =
+          appliedHolders.values().stream()
+              .flatMap(holder -> holder.releasedCopy().stream())
+              .toList();
       hosts.addAll(draft.hosts());
       visible(machines, TopologyStore::hosts, SwitchCopies::switchOf)
           .forEach(host -> hosts.add(HostKey.of(host)));
@@ -139,13 +145,13 @@ final class SwitchCopies {
     Stream.Builder<T> visible = Stream.builder();
     for (NetworkStateMachine machine : machines) {
       for (T record : records.apply(machine.state().topology)) {
-        Holder holder = moved.get(dpid.apply(record));
+        Holder holder = appliedHolders.get(dpid.apply(record));
         if (holder == null || holder.isAt(machine.partition)) {
           visible.add(record);
         }
       }
     }
-    kept.forEach(copy -> records.apply(copy.topology).forEach(visible));
+    releasedCopies.forEach(copy -> records.apply(copy.topology).forEach(visible));
     return visible.build();
   }
 
@@ -154,17 +160,23 @@ final class SwitchCopies {
   /**
    * The partition whose copy of a switch is shown.
    *
-   * @param move the move by which the partition got the switch, or is losing it
-   * @param held whether the partition accepts commands for the switch
-   * @param kept the copy to read if the partition has released the switch
+   * @param moveId the ID of the move that brought the switch to this partition, or is taking it
+   *     away
+   * @param acceptsCommands whether the partition accepts commands for the switch
+   * @param releasedCopy the copy to read if the partition has released the switch
    */
-  record Holder(PartitionId partition, long move, boolean held, Optional<PartitionState> kept) {
+  record Holder(
+      PartitionId partition,
+      long moveId,
+      boolean acceptsCommands,
+      Optional<PartitionState> releasedCopy) {
     boolean isAt(PartitionId id) {
-      return partition.equals(id) && kept.isEmpty();
+      return partition.equals(id) && releasedCopy.isEmpty();
     }
 
     boolean isNewerThan(Holder other) {
-      return move > other.move || move == other.move && held && !other.held;
+      return moveId > other.moveId
+          || moveId == other.moveId && acceptsCommands && !other.acceptsCommands;
     }
   }
 
@@ -173,24 +185,30 @@ final class SwitchCopies {
     return holders.isEmpty() ? Optional.empty() : Optional.ofNullable(holders.get(dpid));
   }
 
-  /** Records a partition's new move state of a switch. The copy with the newest state is shown. */
-  void offer(PartitionId partition, MoveState now) {
-    boolean held = now instanceof MoveState.Held;
-    if (held && now.move() > 0 || now instanceof MoveState.Frozen) {
-      Holder next = new Holder(partition, now.move(), held, Optional.empty());
-      holders.merge(now.dpid(), next, (old, given) -> given.isNewerThan(old) ? given : old);
+  /**
+   * Records that a switch's move state has changed in a partition. Readers see the copy of the
+   * partition with the newest state.
+   */
+  void onMoveStateChanged(PartitionId partition, MoveState state) {
+    boolean acceptsCommands = state instanceof MoveState.Owned;
+    if (acceptsCommands && state.moveId() > 0 || state instanceof MoveState.Frozen) {
+      Holder next = new Holder(partition, state.moveId(), acceptsCommands, Optional.empty());
+      holders.merge(state.dpid(), next, (old, given) -> given.isNewerThan(old) ? given : old);
       changedHolders();
     }
   }
 
-  /** Keeps the copy of a switch that the partition is about to drop, if it is the newest. */
-  void keep(DatapathId dpid, PartitionId partition, PartitionState last) {
-    long move = last.moves.of(dpid).move();
+  /**
+   * Saves a copy of a switch that the partition is about to drop, unless another partition already
+   * has a newer copy.
+   */
+  void keepReleasedCopy(DatapathId dpid, PartitionId partition, PartitionState stateBeforeRelease) {
+    long moveId = stateBeforeRelease.moves.of(dpid).moveId();
     holders.compute(
         dpid,
         (id, old) ->
             old == null || old.isAt(partition)
-                ? new Holder(partition, move, false, Optional.of(last.copyOf(dpid)))
+                ? new Holder(partition, moveId, false, Optional.of(stateBeforeRelease.copyOf(dpid)))
                 : old);
     changedHolders();
   }

@@ -12,10 +12,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * All or part of what a partition stores about one switch, except its generation base.
+ * All or part of what a partition stores about one switch, except the offset of its OpenFlow
+ * generation IDs.
  *
- * @param sw the switch itself. It is present in only one part, and in none if the switch has never
- *     connected.
+ * @param sw the switch itself. A large image is split into parts, and only one part has this value.
+ *     No part has it if the switch has never connected.
  */
 public record SwitchImage(
     Optional<SwitchInfo> sw,
@@ -30,16 +31,16 @@ public record SwitchImage(
   /** Returns an image of the records from {@link PartitionState#items}, in the same order. */
   static SwitchImage of(List<?> items) {
     return new SwitchImage(
-        only(SwitchInfo.class, items).stream().findFirst(),
-        only(Port.class, items),
-        only(Link.class, items),
-        only(Host.class, items),
-        only(FlowEntry.class, items),
-        only(GroupEntry.class, items),
-        only(MeterEntry.class, items));
+        itemsOfType(SwitchInfo.class, items).stream().findFirst(),
+        itemsOfType(Port.class, items),
+        itemsOfType(Link.class, items),
+        itemsOfType(Host.class, items),
+        itemsOfType(FlowEntry.class, items),
+        itemsOfType(GroupEntry.class, items),
+        itemsOfType(MeterEntry.class, items));
   }
 
-  private static <T> List<T> only(Class<T> type, List<?> items) {
+  private static <T> List<T> itemsOfType(Class<T> type, List<?> items) {
     return items.stream().filter(type::isInstance).map(type::cast).toList();
   }
 

@@ -17,11 +17,11 @@ public record SwitchMove(
     PREPARING,
     /** The new partition owns the switch and takes over the copy. */
     COMMITTED,
-    /** The old partition still owns the switch and resumes. */
+    /** The old partition still owns the switch, and accepts commands for it again. */
     ABORTED
   }
 
-  SwitchMove decided(Phase decision, String why) {
-    return new SwitchMove(dpid, id, from, to, decision, why);
+  SwitchMove decided(Phase decision, String abortReason) {
+    return new SwitchMove(dpid, id, from, to, decision, abortReason);
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 record SwitchState(
     SwitchInfo sw, ImmutableSortedMap<ConnectPoint, Port> ports, ImmutableSortedSet<Link> links) {
   /** Returns whether the switch has this port and it is up. */
-  boolean hasUp(ConnectPoint location) {
+  boolean isPortUp(ConnectPoint location) {
     Port port = ports.get(location);
     return port != null && port.up();
   }

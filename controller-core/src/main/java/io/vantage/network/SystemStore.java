@@ -71,8 +71,8 @@ final class SystemStore {
     PartitionId from = assignments.get(dpid);
     SwitchMove known = moves.get(dpid);
     if (known != null) {
-      boolean same = known.to().equals(to) && known.phase() != Phase.ABORTED;
-      rejectUnless(same, "switch %s is being moved to partition %s", dpid, known.to());
+      boolean isRepeated = known.to().equals(to) && known.phase() != Phase.ABORTED;
+      rejectUnless(isRepeated, "switch %s is being moved to partition %s", dpid, known.to());
       return;
     }
     rejectUnless(from != null, "switch %s has no partition yet", dpid);
@@ -92,7 +92,7 @@ final class SystemStore {
   }
 
   void decide(NetworkCommand.DecideMove decide) {
-    SwitchMove move = ongoing(decide.dpid(), decide.move());
+    SwitchMove move = ongoing(decide.dpid(), decide.moveId());
     Phase decision = decide.commit() ? Phase.COMMITTED : Phase.ABORTED;
     if (move.phase() == Phase.PREPARING) {
       if (decide.commit()) {
@@ -100,13 +100,13 @@ final class SystemStore {
       }
       put(move.decided(decision, decide.reason()));
     } else {
-      boolean same = move.phase() == decision;
-      rejectUnless(same, "the move of switch %s is %s already", move.dpid(), move.phase());
+      boolean isRepeated = move.phase() == decision;
+      rejectUnless(isRepeated, "the move of switch %s is %s already", move.dpid(), move.phase());
     }
   }
 
   void end(NetworkCommand.EndMove end) {
-    SwitchMove move = ongoing(end.dpid(), end.move());
+    SwitchMove move = ongoing(end.dpid(), end.moveId());
     rejectUnless(move.phase() != Phase.PREPARING, "move %s is not decided yet", move.id());
     moves = with(new HashMap<>(moves), end.dpid(), Optional.empty());
     events.accept(new NetworkEvent.MoveEnded(move, end.pauseNanos()));

@@ -89,12 +89,15 @@ public record Topology(
   }
 
   /** Returns the same topology with only some of its links. */
-  public Topology only(Predicate<Link> which) {
-    SortedSet<Link> some = ImmutableSortedSet.copyOf(Sets.filter(links, which::test));
-    return new Topology(version, switches, ports, some, hosts);
+  public Topology only(Predicate<Link> filter) {
+    SortedSet<Link> filtered = ImmutableSortedSet.copyOf(Sets.filter(links, filter::test));
+    return new Topology(version, switches, ports, filtered, hosts);
   }
 
-  /** Returns the table for the rules of a stage on a switch, or 0 if the switch is unknown. */
+  /**
+   * Returns the number of the flow table for a {@link Stage} on a switch, or 0 if the switch is
+   * unknown.
+   */
   public int table(DatapathId dpid, Stage stage) {
     SwitchInfo known = switches.get(dpid);
     return known == null ? 0 : known.table(stage);

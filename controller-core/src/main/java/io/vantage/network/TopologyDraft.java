@@ -28,7 +28,7 @@ final class TopologyDraft {
   private final Map<DatapathId, SwitchState> states = new HashMap<>();
 
   /** All links in {@link #states}, by the switch where they end, even if a port is down. */
-  private final SetMultimap<DatapathId, Link> ending = HashMultimap.create();
+  private final SetMultimap<DatapathId, Link> linksByDestination = HashMultimap.create();
 
   private TreePMap<DatapathId, SwitchInfo> switches = TreePMap.empty();
   private TreePMap<ConnectPoint, Port> ports = TreePMap.empty();
@@ -47,26 +47,27 @@ final class TopologyDraft {
   }
 
   /** Sets or removes a switch with its ports and the links that start there. */
-  void set(DatapathId id, Optional<SwitchState> now) {
+  void set(DatapathId id, Optional<SwitchState> updated) {
     Optional<SwitchState> old =
-        Optional.ofNullable(now.isPresent() ? states.put(id, now.get()) : states.remove(id));
-    if (now.equals(old)) {
+        Optional.ofNullable(
+            updated.isPresent() ? states.put(id, updated.get()) : states.remove(id));
+    if (updated.equals(old)) {
       return;
     }
-    if (!now.map(SwitchState::sw).equals(old.map(SwitchState::sw))) {
-      switches = now.isPresent() ? switches.plus(id, now.get().sw()) : switches.minus(id);
+    if (!updated.map(SwitchState::sw).equals(old.map(SwitchState::sw))) {
+      switches = updated.isPresent() ? switches.plus(id, updated.get().sw()) : switches.minus(id);
     }
     setPorts(
         old.map(SwitchState::ports).orElse(ImmutableSortedMap.of()),
-        now.map(SwitchState::ports).orElse(ImmutableSortedMap.of()));
+        updated.map(SwitchState::ports).orElse(ImmutableSortedMap.of()));
     Set<Link> before = old.map(SwitchState::links).orElse(ImmutableSortedSet.of());
-    Set<Link> after = now.map(SwitchState::links).orElse(ImmutableSortedSet.of());
+    Set<Link> after = updated.map(SwitchState::links).orElse(ImmutableSortedSet.of());
     for (Link gone : Sets.difference(before, after)) {
-      ending.remove(gone.to().dpid(), gone);
+      linksByDestination.remove(gone.to().dpid(), gone);
       setVisible(gone, false);
     }
-    after.forEach(link -> ending.put(link.to().dpid(), link));
-    for (Link link : Iterables.concat(after, ending.get(id))) {
+    after.forEach(link -> linksByDestination.put(link.to().dpid(), link));
+    for (Link link : Iterables.concat(after, linksByDestination.get(id))) {
       setVisible(link, isUp(link.from()) && isUp(link.to()));
     }
   }
@@ -93,7 +94,7 @@ final class TopologyDraft {
    */
   private boolean isUp(ConnectPoint location) {
     SwitchState state = states.get(location.dpid());
-    return state == null || state.hasUp(location);
+    return state == null || state.isPortUp(location);
   }
 
   Set<DatapathId> switches() {

@@ -33,7 +33,10 @@ final class TopologyStore {
   private static final long NO_GENERATION = -1;
 
   final Map<DatapathId, SwitchState> switches = new ConcurrentHashMap<>();
-  final Map<DatapathId, Long> generations = new ConcurrentHashMap<>();
+
+  /** The offset that is added to the Raft term to form each switch's OpenFlow generation ID. */
+  final Map<DatapathId, Long> generationOffsets = new ConcurrentHashMap<>();
+
   private final ConcurrentSkipListMap<HostKey, Host> hosts = new ConcurrentSkipListMap<>();
   private final SwitchCopies changes;
   private final Consumer<NetworkEvent> events;
@@ -64,23 +67,24 @@ final class TopologyStore {
     return switches.containsKey(dpid);
   }
 
-  /** Returns whether a command for this switch has changed anything here. */
-  boolean hasTraceOf(DatapathId dpid) {
-    return switches.containsKey(dpid) || generations.containsKey(dpid);
+  /** Returns whether this partition stores anything about the switch. */
+  boolean hasStateOf(DatapathId dpid) {
+    return switches.containsKey(dpid) || generationOffsets.containsKey(dpid);
   }
 
   void connect(SwitchInfo described, Collection<Port> reported) {
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>();
     for (Port port : reported) {
       ConnectPoint location = port.connectPoint();
-      boolean own = port.dpid().equals(described.id());
-      rejectUnless(own, "port %s does not belong to switch %s", location, described.id());
+      boolean belongsToSwitch = port.dpid().equals(described.id());
+      rejectUnless(
+          belongsToSwitch, "port %s does not belong to switch %s", location, described.id());
       ports.put(location, port);
     }
-    SwitchState nothing =
+    SwitchState emptyState =
         new SwitchState(
             described.withConnected(false), ImmutableSortedMap.of(), ImmutableSortedSet.of());
-    SwitchState old = switches.getOrDefault(described.id(), nothing);
+    SwitchState old = switches.getOrDefault(described.id(), emptyState);
     if (reported.isEmpty()) {
       ports.putAll(old.ports());
     }
@@ -98,14 +102,14 @@ final class TopologyStore {
   }
 
   /** Returns a switch, or rejects the command with the given reason if the switch is unknown. */
-  private SwitchState known(DatapathId id, String reason, Object... arguments) {
+  private SwitchState requireSwitch(DatapathId id, String reason, Object... arguments) {
     SwitchState known = switches.get(id);
     rejectUnless(known != null, reason, arguments);
     return known;
   }
 
   void disconnect(DatapathId id) {
-    SwitchState old = known(id, "disconnection of unknown switch %s", id);
+    SwitchState old = requireSwitch(id, "disconnection of unknown switch %s", id);
     replace(old, old.sw().withConnected(false), old.ports(), old.links(), Set.of());
   }
 
@@ -125,7 +129,7 @@ final class TopologyStore {
 
   void updatePorts(NetworkCommand.UpdatePorts update) {
     DatapathId id = update.dpid();
-    SwitchState old = known(id, "ports of unknown switch %s", id);
+    SwitchState old = requireSwitch(id, "ports of unknown switch %s", id);
     TreeMap<ConnectPoint, Port> ports = new TreeMap<>(old.ports());
     Set<ConnectPoint> locations = new TreeSet<>();
     update.removed().forEach(number -> locations.add(new ConnectPoint(id, number)));
@@ -141,8 +145,8 @@ final class TopologyStore {
 
   void updateLink(Link link) {
     ConnectPoint from = link.from();
-    SwitchState old = known(from.dpid(), "link from unknown switch %s", from.dpid());
-    rejectUnless(old.hasUp(from), "link from port %s, which is down or unknown", from);
+    SwitchState old = requireSwitch(from.dpid(), "link from unknown switch %s", from.dpid());
+    rejectUnless(old.isPortUp(from), "link from port %s, which is down or unknown", from);
     replace(old, old.sw(), old.ports(), union(old.links(), Set.of(link)), Set.of());
     if (old.links().stream().noneMatch(other -> other.from().equals(from))) {
       removeHosts(host -> host.location().equals(from));
@@ -163,14 +167,14 @@ final class TopologyStore {
   void updateHost(Host reported) {
     ConnectPoint location = reported.location();
     DatapathId id = location.dpid();
-    SwitchState at = known(id, "host %s at unknown switch %s", reported.mac(), id);
+    SwitchState at = requireSwitch(id, "host %s at unknown switch %s", reported.mac(), id);
     Host old = hosts.get(HostKey.of(reported));
     boolean known = old != null && old.location().equals(location);
     boolean portExists = known || at.ports().containsKey(location);
     rejectUnless(portExists, "host %s at unknown port %s", reported.mac(), location);
-    Host host = old == null ? reported : reported.and(old.addresses());
+    Host host = old == null ? reported : reported.withAddedAddresses(old.addresses());
     if (known) {
-      host = host.since(Math.max(old.sinceMillis(), reported.sinceMillis()));
+      host = host.withSinceMillis(Math.max(old.sinceMillis(), reported.sinceMillis()));
     }
     if (old == null || HostKey.BY_SIGHTING.compare(host, old) >= 0) {
       put(host);
@@ -180,7 +184,7 @@ final class TopologyStore {
   void removeAddresses(NetworkCommand.RemoveAddresses remove) {
     Host old = hosts.get(new HostKey(remove.mac(), remove.vlan()));
     if (old != null && old.location().equals(remove.location())) {
-      put(old.with(difference(old.addresses(), remove.addresses())));
+      put(old.withAddresses(difference(old.addresses(), remove.addresses())));
     }
   }
 
@@ -203,21 +207,25 @@ final class TopologyStore {
   }
 
   void raiseGeneration(DatapathId dpid, long observed, long term) {
-    boolean newer = observed != NO_GENERATION && generation(dpid, term) - observed <= 0;
-    if (newer) { // generations wrap around
-      generations.put(dpid, observed + 1 - term);
+    // Compare by subtraction, because generation IDs wrap around.
+    boolean mustRaise = observed != NO_GENERATION && generation(dpid, term) - observed <= 0;
+    if (mustRaise) {
+      generationOffsets.put(dpid, observed + 1 - term);
     }
   }
 
-  /** Returns the last generation ID that a role request may have carried up to {@code term}. */
+  /**
+   * Returns the highest OpenFlow generation ID that a role request may have carried up to {@code
+   * term}.
+   */
   long generation(DatapathId dpid, long term) {
-    return generations.getOrDefault(dpid, 0L) + term;
+    return generationOffsets.getOrDefault(dpid, 0L) + term;
   }
 
   /** Removes a switch without events, because it has moved to another partition. */
   void drop(DatapathId dpid) {
     switches.remove(dpid);
-    generations.remove(dpid);
+    generationOffsets.remove(dpid);
     hosts.values().removeIf(host -> host.location().dpid().equals(dpid));
   }
 
@@ -232,7 +240,7 @@ final class TopologyStore {
   }
 
   void restore(Snapshots.Generation generation) {
-    generations.put(generation.dpid(), generation.base());
+    generationOffsets.put(generation.dpid(), generation.base());
   }
 
   /**
@@ -248,41 +256,43 @@ final class TopologyStore {
       Map<ConnectPoint, Port> ports,
       Set<Link> links,
       Set<ConnectPoint> locations) {
-    SwitchState now =
+    SwitchState updated =
         new SwitchState(
             sw,
             ImmutableSortedMap.copyOf(ports),
             links.stream()
                 .filter(link -> keepsLinks(old.ports().get(link.from()), ports.get(link.from())))
                 .collect(ImmutableSortedSet.toImmutableSortedSet(Link::compareTo)));
-    if (now.equals(old)) {
+    if (updated.equals(old)) {
       return;
     }
-    switches.put(sw.id(), now);
+    switches.put(sw.id(), updated);
     changes.changed(sw.id());
     if (!old.sw().equals(sw)) {
       events.accept(new NetworkEvent.SwitchChanged(Change.PUT, sw));
     }
-    difference(old.links(), now.links())
+    difference(old.links(), updated.links())
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
-    publishPortChanges(old.ports(), now.ports(), locations);
-    difference(now.links(), old.links())
+    publishPortChanges(old.ports(), updated.ports(), locations);
+    difference(updated.links(), old.links())
         .forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.PUT, link)));
   }
 
   /**
-   * Returns whether a port keeps its links. It must be up and have the same MAC address as before,
-   * which is not the case after an emulated network is restarted.
+   * Returns whether a port keeps its links. The port must be up and have the same MAC address as
+   * before. The address changes, for example, when an emulated network is restarted.
    */
-  private static boolean keepsLinks(Port before, Port now) {
-    return now != null && now.up() && (before == null || before.mac().equals(now.mac()));
+  private static boolean keepsLinks(Port before, Port updated) {
+    return updated != null
+        && updated.up()
+        && (before == null || before.mac().equals(updated.mac()));
   }
 
   private void publishPortChanges(
-      Map<ConnectPoint, Port> old, Map<ConnectPoint, Port> now, Set<ConnectPoint> locations) {
+      Map<ConnectPoint, Port> old, Map<ConnectPoint, Port> updated, Set<ConnectPoint> locations) {
     for (ConnectPoint location : locations) {
       Port before = old.get(location);
-      Port port = now.get(location);
+      Port port = updated.get(location);
       if (port == null && before != null) {
         events.accept(new PortChanged(Change.REMOVED, before));
       } else if (port != null && !port.equals(before)) {
@@ -292,8 +302,8 @@ final class TopologyStore {
   }
 
   /** Removes hosts in order, so that every replica emits the same events. */
-  private void removeHosts(Predicate<Host> which) {
-    hosts.values().stream().filter(which).forEach(this::forget);
+  private void removeHosts(Predicate<Host> filter) {
+    hosts.values().stream().filter(filter).forEach(this::forget);
   }
 
   private void forget(Host host) {

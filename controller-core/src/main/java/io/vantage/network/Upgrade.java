@@ -20,14 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finishes a rolling upgrade by raising the {@link FeatureLevel}. Until then, any replica can be
- * rolled back to the previous release. The leader of the system partition does this automatically
- * when all replicas have supported a higher level for {@link #GRACE}, unless the upgrade is on
- * hold.
+ * rolled back to the previous release. The leader of the system partition raises the level
+ * automatically when all replicas have supported a higher level for {@link #GRACE}, unless the
+ * upgrade is on hold.
  */
 public final class Upgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
 
-  /** Configuration key of the level at which the cluster is held. */
+  /**
+   * The configuration key that puts the upgrade on hold. Its value is the feature level to stay at.
+   */
   public static final String KEY = "upgrade-hold";
 
   /** Time between two calls of {@link #check}. */
@@ -100,7 +102,9 @@ public final class Upgrade {
         .thenCompose(
             all ->
                 Async.allOf(
-                    cluster.partitions().values().stream().map(Upgrade::requireEqual).toList()))
+                    cluster.partitions().values().stream()
+                        .map(Upgrade::requireEqualStates)
+                        .toList()))
         .thenCompose(equal -> cluster.raiseLevel(FeatureLevel.SUPPORTED))
         .thenCompose(
             raised -> Async.until(() -> !cluster.level().isBelow(FeatureLevel.SUPPORTED), INTERVAL))
@@ -122,7 +126,7 @@ public final class Upgrade {
     return obstacles.stream().reduce((a, b) -> a + "; " + b);
   }
 
-  private static CompletableFuture<Void> requireEqual(PartitionLog log) {
+  private static CompletableFuture<Void> requireEqualStates(PartitionLog log) {
     return log.compareStates()
         .thenAccept(
             hashes -> {
@@ -132,7 +136,7 @@ public final class Upgrade {
             });
   }
 
-  private static void refuse(String why) {
-    throw new CommandRejectedException("cannot raise the level: " + why);
+  private static void refuse(String reason) {
+    throw new CommandRejectedException("cannot raise the level: " + reason);
   }
 }

@@ -11,15 +11,15 @@ import java.util.Optional;
  * #start}. A larger app creates an object there, which holds the context and the state in final
  * fields.
  *
- * <p>An installed app has its own thread, on which all its code is called, one call at a time. A
- * call that takes longer than 100 ms is <em>late</em>, and packets skip the app until it returns. A
- * call may block on a future that the context has returned, as in {@code map.put(key,
- * value).join()}. It must not block on a dependent stage such as {@code thenApply} or {@code
- * allOf}, because that stage needs the same thread. Built-in apps get their packets on the event
- * loops of the switches instead.
+ * <p>An installed app (one that is loaded from a jar, and not built in) has its own thread, on
+ * which all its code is called, one call at a time. A call that takes longer than 100 ms is
+ * <em>late</em>, and packets skip the app until it returns. A call may block on a future that the
+ * context has returned, as in {@code map.put(key, value).join()}. It must not block on a dependent
+ * stage such as {@code thenApply} or {@code allOf}, because that stage needs the same thread.
+ * Built-in apps get their packets on the event loops of the switches instead.
  */
 public interface App {
-  /** The version of the app API. The jar of an app declares the version that it was built for. */
+  /** The version of the app API. The jar of an app declares which version it was built for. */
   int API = 1;
 
   /**
@@ -28,8 +28,9 @@ public interface App {
   String name();
 
   /**
-   * Returns whether the app handles every packet, as a forwarding app does. Such a built-in app is
-   * offered packets after the built-in apps that handle only some.
+   * Returns whether the app handles every packet-in that is offered to it, as a forwarding app
+   * does. Such an app would leave no packets for the apps after it. So if it is built in or remote,
+   * it is offered packets after the other apps.
    */
   default boolean isFallbackPacketHandler() {
     return false;

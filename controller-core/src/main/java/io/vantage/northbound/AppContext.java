@@ -61,8 +61,9 @@ public interface AppContext {
   /**
    * Registers the app's settings, which are the same on all replicas and can be changed while the
    * app runs. The settings are a record whose components are the keys. Its compact constructor
-   * should validate the values and throw an {@link IllegalArgumentException} that names the rule.
-   * Rejected settings are not applied. Call this at most once, in {@link App#start}.
+   * should validate the values and throw an {@link IllegalArgumentException} that says which value
+   * is wrong, and why. Rejected settings are not applied. Call this at most once, in {@link
+   * App#start}.
    *
    * @param defaults values that apply where nothing is set
    * @param onChange called immediately with the current settings, then on the app's own thread
@@ -80,8 +81,9 @@ public interface AppContext {
   boolean isEdge(ConnectPoint port);
 
   /**
-   * Returns whether the port's links cross an unmanaged switch, which learns addresses by itself.
-   * Always false for switches that this replica does not lead.
+   * Returns whether the port reaches other switches through an unmanaged switch, which is an
+   * ordinary Ethernet switch without OpenFlow. Always false for switches that this replica does not
+   * lead.
    */
   boolean isShared(ConnectPoint port);
 
@@ -93,11 +95,17 @@ public interface AppContext {
   boolean leads(DatapathId dpid);
 
   /**
-   * Returns whether this replica leads the system partition. Use it for work that only one instance
-   * of the app should do. Call it each time, because the leadership moves.
+   * Returns whether this replica leads the system partition, which holds the state of the whole
+   * cluster. Use it for work that only one instance of the app should do. Call it each time,
+   * because the leadership moves.
    *
-   * <p>It is also false until the replica has caught up after its start, while the app's stored
-   * settings cannot be read, and once the app has been stopped in the cluster's configuration.
+   * <p>The result is also false in three cases:
+   *
+   * <ul>
+   *   <li>The replica has not caught up after its start.
+   *   <li>The app's stored settings cannot be read.
+   *   <li>The app has been stopped in the cluster's configuration.
+   * </ul>
    */
   boolean leadsCluster();
 
@@ -126,8 +134,9 @@ public interface AppContext {
 
   /**
    * Adds flow rules to any switches. The future completes when all rules are committed, and only
-   * then are they sent to the switches. Each switch gets one commit with a receipt, or several if
-   * it has many rules. A failure is logged, and some of the rules may have been added anyway.
+   * then are they sent to the switches. There is one commit and one receipt per switch, or several
+   * for a switch with many rules. A failure is logged, and some of the rules may have been added
+   * anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 
@@ -190,8 +199,9 @@ public interface AppContext {
    * Sends a frame that the app has created, such as an ARP probe, directly out of edge ports. It
    * crosses no link and no flow table, so use {@link Switch#flood} for the frames of hosts.
    *
-   * @param except the frame leaves by all other edge ports in the broadcast domain of this port.
-   *     With {@link ConnectPoint#NOWHERE}, it leaves by the edge ports of all switches
+   * @param except a port to leave out. The frame leaves by all other edge ports in the same
+   *     broadcast domain. With {@link ConnectPoint#NOWHERE}, the frame leaves by the edge ports of
+   *     all switches
    */
   void broadcast(byte[] frame, ConnectPoint except);
 

@@ -14,5 +14,5 @@ public interface AppCounter {
    * Adds to the counter, and completes with the new value. If all callers add positive numbers,
    * each gets a unique value.
    */
-  CompletableFuture<Long> add(long summand);
+  CompletableFuture<Long> add(long delta);
 }

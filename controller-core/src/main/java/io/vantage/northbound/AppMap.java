@@ -42,16 +42,16 @@ public interface AppMap<V> {
 
   /**
    * Puts a value if the entry still has this version (compare-and-set). Version 0 means that the
-   * entry must not exist. The future completes with whether the value was put. If it was not, the
-   * newer version is then visible on this replica.
+   * entry must not exist. The future completes with whether the value was put. After a result of
+   * false, the newer version is visible on this replica.
    */
   CompletableFuture<Boolean> putIf(String key, V value, long version);
 
   /**
-   * Changes an entry atomically: of simultaneous updates, on whichever replicas, each sees the
-   * result of the one before (they are linearizable). Updates of one key by this instance take
-   * effect in the order of the calls. To count: {@code visits.update(host, n ->
-   * Optional.of(n.orElse(0) + 1))}.
+   * Changes an entry atomically. Concurrent updates are linearizable: each update sees the result
+   * of the previous one, even if they come from different replicas. Updates of one key by this
+   * instance take effect in the order of the calls. For example, to count visits: {@code
+   * visits.update(host, n -> Optional.of(n.orElse(0) + 1))}.
    *
    * <p>The future fails if the function throws. It fails with {@link
    * io.vantage.cluster.OverloadedException} if 1,024 updates are waiting, or after 10 s of
@@ -59,8 +59,8 @@ public interface AppMap<V> {
    * java.util.concurrent.TimeoutException}, the update has taken effect once or not at all.
    *
    * @param change gets the current value, if any, and returns the new one, or empty to remove the
-   *     entry. It runs on another thread, may see an outdated value, and then runs again, so it
-   *     must have no side effects
+   *     entry. The function must have no side effects, because it runs again if the value was
+   *     outdated. It runs on another thread
    * @return the value that was committed
    */
   CompletableFuture<Optional<V>> update(String key, UnaryOperator<Optional<V>> change);

@@ -9,11 +9,11 @@ import java.util.List;
  */
 public interface CheckedSettings {
   /**
-   * A problem that keeps the settings from having the intended effect.
+   * A problem because of which the settings do not work as intended.
    *
    * @param text a message for users that names the setting, the problem and its consequence
-   * @param harmful whether the setting can only do harm. A change that introduces a harmful finding
-   *     is refused, and all other findings are warnings
+   * @param harmful true for an error, and false for a warning. A change of the settings that
+   *     introduces an error is refused
    */
   record Finding(String text, boolean harmful) {}
 

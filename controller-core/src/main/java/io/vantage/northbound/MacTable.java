@@ -6,8 +6,9 @@ import io.netty.util.collection.LongObjectHashMap;
  * Maps MAC addresses to ports, as a learning switch does. A key is a MAC address with the VLAN ID
  * above its 48 bits.
  *
- * <p>The table has two generations. When the current one is full, it replaces the previous one, so
- * addresses that are put regularly stay. Only new entries allocate memory. Not thread-safe.
+ * <p>The table has two generations. When the current generation is full, the previous generation is
+ * discarded and a new one begins. So an address stays in the table as long as it is put regularly.
+ * Only new entries allocate memory. Not thread-safe.
  */
 public final class MacTable {
   /** The result for an unknown address. No real port has this number. */

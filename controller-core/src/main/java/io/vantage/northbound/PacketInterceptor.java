@@ -26,8 +26,8 @@ public interface PacketInterceptor {
   /**
    * Inspects a frame before it is sent out of a switch.
    *
-   * @param actions what an app wants to do with the frame. These are mostly outputs, or their
-   *     {@link io.vantage.network.Egress} groups
+   * @param actions what an app wants to do with the frame. These are mostly output actions, or the
+   *     {@link io.vantage.network.Egress} groups that replace them
    * @return the actions to apply instead. An empty list drops the frame
    */
   default List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {

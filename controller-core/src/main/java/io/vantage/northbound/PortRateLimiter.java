@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PortRateLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(PortRateLimiter.class);
-  private static final int PURGE_EVERY = 65_536;
+  private static final int PURGE_EVERY_N_PORTS = 65_536;
   private static final int MAX_LOGGED_PORTS = 10;
 
   private final String description;
@@ -24,7 +24,7 @@ public final class PortRateLimiter {
   private final ExpiringSet<ConnectPoint> recentlyLogged;
 
   /** The time at which the bucket of each port will be full again. */
-  private final Map<ConnectPoint, Long> fullAt = new HashMap<>();
+  private final Map<ConnectPoint, Long> bucketFullAtNanos = new HashMap<>();
 
   /**
    * Creates a rate limiter.
@@ -63,12 +63,14 @@ public final class PortRateLimiter {
 
   private synchronized boolean takeToken(ConnectPoint port) {
     long now = nanoTime.getAsLong();
-    long debt = Math.max(0, fullAt.getOrDefault(port, now) - now) + intervalNanos;
-    if (debt > burst * intervalNanos) {
+    long nanosUntilFull =
+        Math.max(0, bucketFullAtNanos.getOrDefault(port, now) - now) + intervalNanos;
+    if (nanosUntilFull > burst * intervalNanos) {
       return false;
     }
-    if (fullAt.put(port, now + debt) == null && fullAt.size() % PURGE_EVERY == 0) {
-      fullAt.values().removeIf(time -> time - now <= 0);
+    if (bucketFullAtNanos.put(port, now + nanosUntilFull) == null
+        && bucketFullAtNanos.size() % PURGE_EVERY_N_PORTS == 0) {
+      bucketFullAtNanos.values().removeIf(time -> time - now <= 0);
     }
     return true;
   }

@@ -32,7 +32,8 @@ public interface Switch {
   /**
    * Floods a packet-in on this switch without a loop. It leaves by all edge ports and all ports of
    * the spanning tree, except its ingress port. A packet from a link outside the tree is dropped,
-   * because it is a copy. A port that has just come up gets the packet once discovery has settled.
+   * because it is a copy. A port that has just come up gets the packet once link discovery knows
+   * whether the port has a link.
    *
    * @return false if the packet is lost, as for {@link #packetOut(PacketIn, List)}
    */
@@ -47,21 +48,22 @@ public interface Switch {
 
   /**
    * Starts to flood a unicast packet whose destination is unknown. An app that forwards along
-   * shortest paths must use this method and {@link #continueFlood}. Otherwise, if the destination
-   * becomes known while copies are in transit, it would get several of them.
+   * shortest paths must use this method and {@link #continueFlood}. Otherwise the destination could
+   * receive the packet several times, if it becomes known while copies are in transit.
    */
   void floodUnicast(PacketIn packet);
 
   /**
    * Floods a packet further if it is a copy that {@link #floodUnicast} has sent from any switch.
    *
-   * @return false if it is no such copy, so that the caller must handle it
+   * @return false if the packet is not such a copy. The caller must then handle the packet
    */
   boolean continueFlood(PacketIn packet);
 
   /**
-   * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: not replicated, not
-   * repaired, and gone with the next reconnection or change of leader unless it expires sooner.
+   * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: the rule is neither
+   * replicated nor reinstalled if it gets lost. It is removed when the switch reconnects or the
+   * leader changes, unless it expires sooner.
    *
    * @return false if the switch is gone, its bounded queue is full, or it has too many unconfirmed
    *     rules
@@ -76,8 +78,8 @@ public interface Switch {
    *
    * @param mask selects from the 48 cookie bits that apps can use. A mask of 0 removes the rules of
    *     all apps
-   * @return false if the switch is gone or its queue is full. For an OpenFlow 1.0 switch, whose
-   *     rules must be listed first, also false while an earlier call is in progress
+   * @return false if the switch is gone or its queue is full. An OpenFlow 1.0 switch must list its
+   *     rules first, so the result is also false while an earlier call is in progress
    */
   boolean removeEphemeral(long cookie, long mask);
 }

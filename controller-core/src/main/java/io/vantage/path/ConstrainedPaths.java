@@ -28,11 +28,11 @@ import java.util.stream.Stream;
  * counts as one millisecond of latency, and only connected switches carry paths.
  *
  * <p>A link at the port where a path begins or ends is never used, because a packet cannot leave
- * through its ingress port. If a port has several links, as on a hub, only the smallest one is
- * used.
+ * through its ingress port. If a port has several links, as on a hub, only the first one in the
+ * order of {@link Link} is used.
  */
 public final class ConstrainedPaths {
-  private static final long KBPS_OF_MBPS = 1000;
+  private static final long KBPS_PER_MBPS = 1000;
 
   private final Topology topology;
   private final Reservations reserved;
@@ -55,7 +55,7 @@ public final class ConstrainedPaths {
   public ConstrainedPaths(Topology topology, Reservations reserved, Predicate<Link> allowed) {
     this.topology = topology;
     this.reserved = reserved;
-    this.links = usable(topology).stream().filter(allowed).toList();
+    this.links = usableLinks(topology).stream().filter(allowed).toList();
   }
 
   /**
@@ -63,14 +63,14 @@ public final class ConstrainedPaths {
    *
    * @param search returns the candidates, with the preferred one first
    * @param length returns the number of links in a candidate's longest path
-   * @param none the error message if there is no candidate even without constraints
+   * @param noPathMessage the error message if there is no candidate even without constraints
    */
   private record Query<T>(
       Set<ConnectPoint> endpoints,
       Constraints constraints,
       Function<Mesh, Stream<T>> search,
       ToIntFunction<T> length,
-      String none) {
+      String noPathMessage) {
     boolean hasResultIn(Mesh mesh) {
       return search.apply(mesh).findAny().isPresent();
     }
@@ -156,7 +156,8 @@ public final class ConstrainedPaths {
       Path path = new Path(from, to, List.of());
       return Stream.of(new PathPair(path, path)).filter(pair -> mesh.has(from.dpid()));
     }
-    return Stream.of(true, false).flatMap(apart -> mesh.disjoint(from, to, apart).stream());
+    return Stream.of(true, false)
+        .flatMap(nodeDisjoint -> mesh.disjoint(from, to, nodeDisjoint).stream());
   }
 
   private <T> T solve(Query<T> query) {
@@ -184,29 +185,30 @@ public final class ConstrainedPaths {
           .formatted(
               requested.maxLatency().orElseThrow().toNanos() / 1e6, (double) best.getAsInt());
     } else if (!query.hasResultIn(mesh(query.endpoints(), Constraints.NONE, 0))) {
-      return query.none();
+      return query.noPathMessage();
     } else if (!query.hasResultIn(mesh(query.endpoints(), requested, 0))) {
       return "every path uses a switch or link that must be avoided";
     }
     return "%d Mbit/s were requested, but at most %d are left"
-        .formatted(requested.bandwidthMbps(), widestMbps(query));
+        .formatted(requested.bandwidthMbps(), maxBandwidthMbps(query));
   }
 
   /** Returns the greatest bandwidth for which the query has a result. */
-  private long widestMbps(Query<?> query) {
+  private long maxBandwidthMbps(Query<?> query) {
     Constraints requested = query.constraints();
-    long[] levels = links.stream().mapToLong(this::leftKbps).distinct().sorted().toArray();
-    int possible = 0; // the lowest level admits all links
-    int impossible = levels.length;
+    long[] bandwidthsKbps =
+        links.stream().mapToLong(this::remainingKbps).distinct().sorted().toArray();
+    int possible = 0; // All links have at least the lowest bandwidth.
+    int impossible = bandwidthsKbps.length;
     while (impossible - possible > 1) {
       int middle = (possible + impossible) >>> 1;
-      if (query.hasResultIn(mesh(query.endpoints(), requested, levels[middle]))) {
+      if (query.hasResultIn(mesh(query.endpoints(), requested, bandwidthsKbps[middle]))) {
         possible = middle;
       } else {
         impossible = middle;
       }
     }
-    return levels[possible] / KBPS_OF_MBPS;
+    return bandwidthsKbps[possible] / KBPS_PER_MBPS;
   }
 
   private Mesh mesh(Set<ConnectPoint> endpoints, Constraints constraints, long kbps) {
@@ -214,11 +216,11 @@ public final class ConstrainedPaths {
         Sets.filter(topology.connected(), constraints::admits),
         links.stream()
             .filter(link -> !endpoints.contains(link.from()) && !endpoints.contains(link.to()))
-            .filter(link -> constraints.admits(link) && leftKbps(link) >= kbps)
+            .filter(link -> constraints.admits(link) && remainingKbps(link) >= kbps)
             .toList());
   }
 
-  private static List<Link> usable(Topology topology) {
+  private static List<Link> usableLinks(Topology topology) {
     Set<DatapathId> connected = topology.connected();
     Map<ConnectPoint, ConnectPoint> peers = new HashMap<>();
     List<Link> usable = new ArrayList<>();
@@ -241,11 +243,11 @@ public final class ConstrainedPaths {
   }
 
   /** Returns the capacity that a link has left. Its slower port limits the capacity. */
-  private long leftKbps(Link link) {
+  private long remainingKbps(Link link) {
     long capacity = Math.min(speedKbps(link.from()), speedKbps(link.to()));
     return capacity == Long.MAX_VALUE
         ? Long.MAX_VALUE
-        : Math.max(0, capacity - reserved.of(link) * KBPS_OF_MBPS);
+        : Math.max(0, capacity - reserved.of(link) * KBPS_PER_MBPS);
   }
 
   private long speedKbps(ConnectPoint location) {
@@ -259,7 +261,7 @@ public final class ConstrainedPaths {
   }
 
   private static long kbps(Constraints constraints) {
-    return constraints.bandwidthMbps() * KBPS_OF_MBPS;
+    return constraints.bandwidthMbps() * KBPS_PER_MBPS;
   }
 
   private static Set<ConnectPoint> endpoints(ConnectPoint from, ConnectPoint to) {

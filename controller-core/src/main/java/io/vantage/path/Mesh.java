@@ -25,7 +25,7 @@ import org.jgrapht.traverse.BreadthFirstIterator;
  * built on first use, and cached. Thread-safe.
  *
  * <p>Links are added in ascending order, and a breadth-first search visits them in that order. So
- * among the shortest paths, it always finds the one with the smallest links.
+ * among the shortest paths, the search always finds the one whose links come first in that order.
  */
 final class Mesh {
   final Graph<DatapathId, Link> graph = new DirectedPseudograph<>(Link.class);
@@ -59,19 +59,19 @@ final class Mesh {
    */
   Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
     DatapathId first = from.dpid();
-    DatapathId at = to.dpid();
-    if (!has(first) || !has(at)) {
+    DatapathId current = to.dpid();
+    if (!has(first) || !has(current)) {
       return Optional.empty();
     }
     Link[] lastLinks = trees.computeIfAbsent(first, this::tree);
     ArrayDeque<Link> links = new ArrayDeque<>();
-    while (!at.equals(first)) {
-      Link last = lastLinks[positions.get(at)];
+    while (!current.equals(first)) {
+      Link last = lastLinks[positions.get(current)];
       if (last == null) {
         return Optional.empty();
       }
       links.addFirst(last);
-      at = last.from().dpid();
+      current = last.from().dpid();
     }
     return Optional.of(new Path(from, to, List.copyOf(links)));
   }
@@ -99,8 +99,8 @@ final class Mesh {
   /**
    * Finds two link-disjoint paths between two different switches, with the fewest links in total.
    * It uses Bhandari's form of Suurballe's algorithm, in which the second search may undo steps of
-   * the first. The paths never use opposite directions of one cable, because both would be shorter
-   * without it.
+   * the first. The paths never use opposite directions of one cable, because swapping their tails
+   * at that cable would give a shorter pair.
    *
    * @param nodeDisjoint whether the paths must not share any switch except the first and the last
    */
@@ -110,7 +110,7 @@ final class Mesh {
     }
     Map<DefaultWeightedEdge, Link> links = new HashMap<>();
     Graph<Vertex, DefaultWeightedEdge> steps = steps(nodeDisjoint, links);
-    Set<Link> taken = new TreeSet<>();
+    Set<Link> chosenLinks = new TreeSet<>();
     for (int search = 0; search < 2; search++) {
       GraphPath<Vertex, DefaultWeightedEdge> path =
           BellmanFordShortestPath.findPathBetween(
@@ -120,8 +120,8 @@ final class Mesh {
       }
       for (DefaultWeightedEdge step : path.getEdgeList()) {
         Link link = links.get(step);
-        if (link != null && !taken.remove(link)) { // null for a step within a switch
-          taken.add(link);
+        if (link != null && !chosenLinks.remove(link)) { // null for a step within a switch
+          chosenLinks.add(link);
         }
         Vertex start = steps.getEdgeSource(step);
         Vertex end = steps.getEdgeTarget(step);
@@ -129,7 +129,7 @@ final class Mesh {
         steps.removeEdge(step);
       }
     }
-    return Optional.of(split(taken, from, to));
+    return Optional.of(split(chosenLinks, from, to));
   }
 
   /** Returns the search graph, and records the link of each edge in {@code links}. */
@@ -162,10 +162,10 @@ final class Mesh {
    * Splits the links of two disjoint paths into the best possible path and the rest. There is a
    * choice wherever the two paths meet in a switch.
    */
-  private PathPair split(Set<Link> taken, ConnectPoint from, ConnectPoint to) {
-    Path best = new Mesh(positions.keySet(), taken).shortest(from, to).orElseThrow();
-    best.links().forEach(taken::remove);
-    Path other = new Mesh(positions.keySet(), taken).shortest(from, to).orElseThrow();
+  private PathPair split(Set<Link> chosenLinks, ConnectPoint from, ConnectPoint to) {
+    Path best = new Mesh(positions.keySet(), chosenLinks).shortest(from, to).orElseThrow();
+    best.links().forEach(chosenLinks::remove);
+    Path other = new Mesh(positions.keySet(), chosenLinks).shortest(from, to).orElseThrow();
     return new PathPair(best, other);
   }
 }

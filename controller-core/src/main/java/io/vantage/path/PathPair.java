@@ -20,13 +20,13 @@ public record PathPair(Path primary, Path backup) {
   }
 
   public Disjoint disjoint() {
-    return Collections.disjoint(crossed(primary), crossed(backup))
+    return Collections.disjoint(intermediateSwitches(primary), intermediateSwitches(backup))
         ? Disjoint.SWITCHES
         : Disjoint.LINKS;
   }
 
   /** Returns the switches between the first and the last. */
-  private static List<DatapathId> crossed(Path path) {
+  private static List<DatapathId> intermediateSwitches(Path path) {
     return path.links().stream().skip(1).map(link -> link.from().dpid()).toList();
   }
 }

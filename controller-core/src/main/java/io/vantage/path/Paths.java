@@ -45,8 +45,9 @@ public final class Paths {
   }
 
   /**
-   * Returns a port's LAN, which is the port itself and all ports that it has links with. They are
-   * joined by a cable or an unmanaged switch.
+   * Returns the port itself and all switch ports that it has links with. This class calls such a
+   * set a LAN. A plain cable gives two ports. More than two ports mean that an unmanaged switch
+   * joins them.
    */
   public SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
     return routes().portsOnSameLan(port);
@@ -82,9 +83,10 @@ public final class Paths {
   }
 
   /**
-   * Returns whether a host's packets may enter a LAN by this port, which must be the port nearest
-   * to the host. An unmanaged switch learns the host on that port. If packets for the host arrived
-   * by the same port, the unmanaged switch would drop them.
+   * Returns whether packets from the host at {@code location} may be sent out of {@code port}. If
+   * the port leads to an unmanaged switch, this is allowed only for the LAN's port that is nearest
+   * to the host. The unmanaged switch learns the host behind the sending port, and would drop
+   * packets for the host that arrive from there too.
    */
   public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
     return portsOnSameLan(port).size() <= 2
@@ -106,10 +108,13 @@ public final class Paths {
     return routes().spanningTree.get();
   }
 
-  /** Returns whether links join two switches, so that their hosts share a broadcast domain. */
+  /**
+   * Returns whether there is a path between two switches, so that their hosts share a broadcast
+   * domain.
+   */
   public boolean areJoined(DatapathId one, DatapathId other) {
-    Map<DatapathId, DatapathId> networks = routes().networks.get();
-    return networks.getOrDefault(one, one).equals(networks.getOrDefault(other, other));
+    Map<DatapathId, DatapathId> components = routes().components.get();
+    return components.getOrDefault(one, one).equals(components.getOrDefault(other, other));
   }
 
   /** Returns whether no link starts or ends at the port. */
@@ -118,12 +123,12 @@ public final class Paths {
   }
 
   Routes routes() {
-    Topology now = topology.get();
+    Topology current = topology.get();
     Routes known = newest;
-    if (known != null && known.isOf(now)) {
+    if (known != null && known.isValidFor(current)) {
       return known;
     }
-    Routes built = new Routes(now);
+    Routes built = new Routes(current);
     newest = built;
     return built;
   }
@@ -136,9 +141,9 @@ public final class Paths {
     private final Supplier<Routes> floodTree = Suppliers.memoize(this::floodTree);
     private final Supplier<SpanningTree> spanningTree = Suppliers.memoize(this::spanningTree);
 
-    /** For each switch with a link, one switch that stands for its whole network. */
-    private final Supplier<Map<DatapathId, DatapathId>> networks =
-        Suppliers.memoize(this::networks);
+    /** Maps each switch with a link to one representative switch of its connected component. */
+    private final Supplier<Map<DatapathId, DatapathId>> components =
+        Suppliers.memoize(this::components);
 
     Routes(Topology topology) {
       this.topology = topology;
@@ -153,26 +158,26 @@ public final class Paths {
       lansByPort.computeIfAbsent(port, one -> new TreeSet<>(Set.of(one))).add(other);
     }
 
-    /** Returns a port and those that it has links with. */
+    /** Returns a port and all ports that it has links with. */
     SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
       SortedSet<ConnectPoint> known = lansByPort.get(port);
       return known == null ? new TreeSet<>(Set.of(port)) : Collections.unmodifiableSortedSet(known);
     }
 
     /** Returns whether another topology has the same switches, ports and links. */
-    boolean isOf(Topology other) {
+    boolean isValidFor(Topology other) {
       return topology == other
           || topology.links() == other.links()
               && topology.ports() == other.ports()
               && topology.switches() == other.switches();
     }
 
-    private Map<DatapathId, DatapathId> networks() {
+    private Map<DatapathId, DatapathId> components() {
       Set<DatapathId> linked =
           lansByPort.keySet().stream().map(ConnectPoint::dpid).collect(Collectors.toSet());
-      UnionFind<DatapathId> networks = new UnionFind<>(linked);
-      topology.links().forEach(link -> networks.union(link.from().dpid(), link.to().dpid()));
-      return Maps.toMap(linked, networks::find);
+      UnionFind<DatapathId> components = new UnionFind<>(linked);
+      topology.links().forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
+      return Maps.toMap(linked, components::find);
     }
 
     /**

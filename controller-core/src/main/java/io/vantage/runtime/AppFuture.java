@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Wraps a future that is returned to an isolated app. Dependent stages run on the app's thread, and
- * not on the thread that applies commits. The app's thread may also block on this future, because
- * {@code join} and {@code get} wait for the original one.
+ * Wraps a future that is returned to an isolated app, which is an app with its own thread.
+ * Dependent stages run on the app's thread, and not on the thread that applies commits. The app's
+ * thread may also block on this future, because {@code join} and {@code get} wait for the original
+ * one.
  */
 final class AppFuture<T> extends CompletableFuture<T> {
   private final CompletableFuture<T> source;

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * Runs one instance of an app on this replica. It catches the exceptions of the app's code, counts
  * them, and logs them at a limited rate.
  *
- * <p>An isolated app is called only on its own thread. Other apps get packets on the event loops of
- * the switches, and events on the threads of the partitions.
+ * <p>An app is called isolated if all its code runs on its own thread, as with apps that are
+ * installed from a jar. Other apps get packets on the event loops of the switches, and events on
+ * the threads of the partitions.
  */
 final class AppRuntime implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
@@ -39,11 +40,17 @@ final class AppRuntime implements AutoCloseable {
   private final Apps apps;
 
   final LongAdder packets = new LongAdder();
+
+  /** The packets that skipped this app, because it was too slow or its queue was full. */
   final LongAdder passedBy = new LongAdder();
+
   final LongAdder events = new LongAdder();
   final LongAdder missedEvents = new LongAdder();
   private final LongAdder failures = new LongAdder();
-  private final LongAdder late = new LongAdder();
+
+  /** The calls that took longer than {@link AppThread#LATE_AFTER_NANOS}. */
+  private final LongAdder lateCalls = new LongAdder();
+
   private final LongAdder busyNanos = new LongAdder();
   private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
   private final WarningLimiter log =
@@ -57,14 +64,14 @@ final class AppRuntime implements AutoCloseable {
   /** The app, or empty once it is suspended, so that its memory can be freed. */
   private volatile Optional<App> app;
 
-  private volatile Optional<String> suspended = Optional.empty();
+  private volatile Optional<String> suspensionReason = Optional.empty();
 
   AppRuntime(
       App app,
       Apps.Isolation isolation,
       Apps apps,
       TimeSource time,
-      Function<AppRuntime, RuntimeContext> contexts) {
+      Function<AppRuntime, RuntimeContext> contextFactory) {
     this.app = Optional.of(app);
     this.name = app.name();
     this.isolation = isolation;
@@ -75,7 +82,7 @@ final class AppRuntime implements AutoCloseable {
     String appPackage = app.getClass().getPackageName();
     this.classPrefix = appPackage.isEmpty() ? app.getClass().getName() : appPackage + ".";
     this.thread = new AppThread(this, time);
-    this.context = contexts.apply(this);
+    this.context = contextFactory.apply(this);
   }
 
   /** Returns whether the app is enabled in the cluster's configuration. */
@@ -96,7 +103,7 @@ final class AppRuntime implements AutoCloseable {
 
   /** Counts a packet that a remote app has not answered in time. */
   void countLatePacket() {
-    late.increment();
+    lateCalls.increment();
     passedBy.increment();
   }
 
@@ -106,7 +113,7 @@ final class AppRuntime implements AutoCloseable {
   }
 
   boolean isSuspended() {
-    return suspended.isPresent();
+    return suspensionReason.isPresent();
   }
 
   /**
@@ -126,7 +133,7 @@ final class AppRuntime implements AutoCloseable {
    *
    * @return false if this thread was interrupted before that
    */
-  private boolean call(String what, Consumer<App> code, Duration timeout) {
+  private boolean call(String purpose, Consumer<App> code, Duration timeout) {
     if (!isolated) {
       app.ifPresent(code);
       return true;
@@ -135,10 +142,11 @@ final class AppRuntime implements AutoCloseable {
       thread.call(() -> app.ifPresent(code), timeout);
       return true;
     } catch (ExecutionException e) {
-      throw new AppFailedException(name, "failed to " + what + ": " + e.getCause(), e.getCause());
+      throw new AppFailedException(
+          name, "failed to " + purpose + ": " + e.getCause(), e.getCause());
     } catch (TimeoutException e) {
       throw new AppFailedException(
-          name, "did not " + what + " within " + timeout.toSeconds() + " s", e);
+          name, "did not " + purpose + " within " + timeout.toSeconds() + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -161,8 +169,8 @@ final class AppRuntime implements AutoCloseable {
 
   /** Stops calling the app, but keeps it in the list of apps. */
   synchronized void suspend(String reason) {
-    if (suspended.isEmpty()) {
-      suspended = Optional.of(reason);
+    if (suspensionReason.isEmpty()) {
+      suspensionReason = Optional.of(reason);
       context.close();
       context.settings = Optional.empty();
       closeThread();
@@ -242,7 +250,7 @@ final class AppRuntime implements AutoCloseable {
     return false;
   }
 
-  /** Offers a packet to the next app, because this app is late. */
+  /** Offers a packet to the next app, because this app is too slow. */
   void skip(AppThread.Waiting waiting) {
     passedBy.increment();
     passOn(waiting);
@@ -251,14 +259,14 @@ final class AppRuntime implements AutoCloseable {
   /**
    * Calls the app's code, measures the time, and catches what it throws.
    *
-   * @param what the reason, such as "a task"
+   * @param purpose the reason, such as "a task"
    */
-  void callSafely(String what, Runnable code) {
+  void callSafely(String purpose, Runnable code) {
     long start = time.nanoTime().getAsLong();
     try {
       code.run();
     } catch (RuntimeException | Error e) {
-      handleThrown(what, e);
+      handleThrown(purpose, e);
     } finally {
       recordDuration(time.nanoTime().getAsLong() - start);
     }
@@ -268,12 +276,12 @@ final class AppRuntime implements AutoCloseable {
    * Handles what the app's code has thrown. A JVM error, such as lack of memory, is rethrown unless
    * the app is isolated, because only then is the app known to be the cause.
    */
-  private void handleThrown(String what, Throwable thrown) {
+  private void handleThrown(String purpose, Throwable thrown) {
     boolean isJvmError = thrown instanceof Error && !isProgrammingError(thrown);
     if (isJvmError && !isolated) {
       throw (Error) thrown;
     }
-    recordFailure(what, thrown);
+    recordFailure(purpose, thrown);
     if (thrown instanceof OutOfMemoryError) {
       suspend("it ran out of memory");
     }
@@ -290,7 +298,7 @@ final class AppRuntime implements AutoCloseable {
     busyNanos.add(nanos);
     longestNanos.accumulate(nanos);
     if (nanos > AppThread.LATE_AFTER_NANOS) {
-      late.increment();
+      lateCalls.increment();
     }
   }
 
@@ -339,11 +347,11 @@ final class AppRuntime implements AutoCloseable {
         missedEvents.sum(),
         failures.sum(),
         lastFailure,
-        late.sum() + (currentNanos > AppThread.LATE_AFTER_NANOS ? 1 : 0),
+        lateCalls.sum() + (currentNanos > AppThread.LATE_AFTER_NANOS ? 1 : 0),
         busyNanos.sum() + currentNanos,
         Math.max(longestNanos.get(), currentNanos),
         currentNanos,
         thread.allocatedBytes(),
-        suspended);
+        suspensionReason);
   }
 }

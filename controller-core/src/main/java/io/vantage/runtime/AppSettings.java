@@ -22,8 +22,8 @@ final class AppSettings<C extends Record> implements NetworkListener {
   private C current;
 
   /**
-   * Whether the stored settings could be read. This may be false after an upgrade of the app, which
-   * must then not replace its rules with those of its default settings.
+   * Whether the stored settings could be read. This may be false after an upgrade of the app. The
+   * app must then keep its flow rules, and not replace them with rules for the default settings.
    */
   volatile boolean readable;
 
@@ -56,7 +56,10 @@ final class AppSettings<C extends Record> implements NetworkListener {
     }
   }
 
-  /** Delivers the settings to the app. If they cannot be read, it keeps its current ones. */
+  /**
+   * Delivers the settings to the app. If the stored settings cannot be read, the app gets its
+   * current settings again.
+   */
   void apply() {
     app.callSafely("its settings", this::deliver);
   }

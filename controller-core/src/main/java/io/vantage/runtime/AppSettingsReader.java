@@ -5,7 +5,8 @@ public interface AppSettingsReader {
   /**
    * Returns a record with the values in the text, and the defaults for missing ones.
    *
-   * @throws IllegalArgumentException naming the key and the rule that it violates
+   * @throws IllegalArgumentException if a value is invalid. The message names the key and the
+   *     problem
    */
   <C extends Record> C read(String text, C defaults);
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
  * Counts what an app has done on this replica since it started here.
  *
  * @param packets packets that were offered to the app
- * @param passedBy packets that skipped the app because it was late or its queue was full
+ * @param passedBy packets that skipped the app because it was too slow or its queue was full
  * @param events network events that were delivered to the app
  * @param missedEvents events that were dropped because the app's queue was full
  * @param failures exceptions that the app's code has thrown

@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs the code of one app on a thread of its own. Every app runs its scheduled tasks here. An
- * isolated app also gets its packets and events here, so that it can block neither a switch nor the
- * log.
+ * isolated app, such as one installed from a jar, also gets its packets and events here. So such an
+ * app cannot block a switch's event loop or a partition's apply thread.
  *
  * <p>All queues are bounded. Packets also have a maximum waiting time (see {@link
  * #releaseLatePackets}). Events that do not fit are dropped, and the listener later gets a {@code
@@ -54,15 +54,17 @@ final class AppThread {
    * The packet that the app is handling. It is null if there is none, or if the packet has been
    * released to the next app.
    */
-  private final AtomicReference<Waiting> current = new AtomicReference<>();
+  private final AtomicReference<Waiting> currentPacket = new AtomicReference<>();
 
   /** Whether a task that handles the next packet is queued. There is never more than one. */
   private final AtomicBoolean isNextScheduled = new AtomicBoolean();
 
-  /** The free capacity for events and, below, for tasks. */
-  private final Semaphore events = new Semaphore(MAX_EVENTS);
+  /** The free capacity of the event queue. */
+  private final Semaphore eventPermits = new Semaphore(MAX_EVENTS);
 
-  private final Semaphore tasks = new Semaphore(MAX_TASKS);
+  /** The free capacity of the task queue. */
+  private final Semaphore taskPermits = new Semaphore(MAX_TASKS);
+
   private volatile long busySinceNanos = IDLE;
   private volatile long threadId;
 
@@ -139,12 +141,12 @@ final class AppThread {
   }
 
   private void handle(Waiting packet) {
-    current.set(packet);
+    currentPacket.set(packet);
     boolean handled = false;
     try {
       handled = app.handleQueued(packet);
     } finally {
-      boolean notReleased = current.compareAndSet(packet, null);
+      boolean notReleased = currentPacket.compareAndSet(packet, null);
       if (notReleased && !handled) {
         app.passOn(packet);
       }
@@ -169,12 +171,13 @@ final class AppThread {
   }
 
   /**
-   * Offers the packets of a late app to the next app: the one that it is handling, and those that
-   * have waited too long. The late app's result for the first one is ignored.
+   * Passes packets on to the next app if this app is too slow. That applies to the packet that is
+   * being handled, and to all packets that have waited too long. This app's result for the packet
+   * that is being handled is then ignored.
    */
   void releaseLatePackets() {
-    Waiting running = current.get();
-    if (running != null && isLate() && current.compareAndSet(running, null)) {
+    Waiting running = currentPacket.get();
+    if (running != null && isLate() && currentPacket.compareAndSet(running, null)) {
       app.skip(running);
     }
     while (isLate() || isOldestPacketLate()) {
@@ -192,24 +195,25 @@ final class AppThread {
    * @param listener is called on this thread, and must not throw
    */
   NetworkView.Subscription subscribe(NetworkView view, NetworkListener listener) {
-    Set<PartitionId> missed = ConcurrentHashMap.newKeySet();
+    Set<PartitionId> partitionsWithDroppedEvents = ConcurrentHashMap.newKeySet();
     return view.subscribe(
         (partition, index, event) -> {
           // After a dropped event, later ones are dropped too, because the listener will read the
           // view again.
-          if (!missed.contains(partition) && events.tryAcquire()) {
+          if (!partitionsWithDroppedEvents.contains(partition) && eventPermits.tryAcquire()) {
             execute(
                 () -> {
-                  events.release();
+                  eventPermits.release();
                   listener.onEvent(partition, index, event);
                 });
             return;
           }
           app.missedEvents.increment();
-          if (missed.add(partition)) {
+          if (partitionsWithDroppedEvents.add(partition)) {
             execute(
                 () -> {
-                  missed.remove(partition); // first, so that no later event is dropped
+                  partitionsWithDroppedEvents.remove(
+                      partition); // first, so that no later event is dropped
                   listener.onEvent(partition, 0, new NetworkEvent.PartitionRestored(partition));
                 });
           }
@@ -220,7 +224,7 @@ final class AppThread {
    * Runs code soon, unless this thread is closed first. The caller must limit the number of calls.
    */
   void execute(Runnable code) {
-    Async.tryExecute(worker, () -> timed(code));
+    Async.tryExecute(worker, () -> runTimed(code));
   }
 
   /**
@@ -231,8 +235,8 @@ final class AppThread {
   void schedule(Duration delay, Runnable task) {
     Runnable once =
         () -> {
-          tasks.release();
-          timed(task);
+          taskPermits.release();
+          runTimed(task);
         };
     scheduleIfRoom(() -> worker.schedule(once, delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -245,30 +249,32 @@ final class AppThread {
   void every(Duration period, Runnable task) {
     long nanos = period.toNanos();
     scheduleIfRoom(
-        () -> worker.scheduleWithFixedDelay(() -> timed(task), nanos, nanos, TimeUnit.NANOSECONDS));
+        () ->
+            worker.scheduleWithFixedDelay(
+                () -> runTimed(task), nanos, nanos, TimeUnit.NANOSECONDS));
   }
 
   private void scheduleIfRoom(Runnable scheduling) {
-    if (!tasks.tryAcquire()) {
+    if (!taskPermits.tryAcquire()) {
       throw new OverloadedException(MAX_TASKS + " tasks of app " + app.name + " wait already");
     }
     try {
       scheduling.run();
     } catch (RejectedExecutionException e) {
-      tasks.release();
+      taskPermits.release();
     }
   }
 
   /**
    * Runs code on the app's thread and waits until it is done.
    *
-   * @throws TimeoutException if it is not done by the deadline
+   * @throws TimeoutException if it is not done within the timeout
    * @throws ExecutionException if it failed
    */
   void call(Runnable code, Duration timeout)
       throws TimeoutException, ExecutionException, InterruptedException {
     try {
-      worker.submit(() -> timed(code)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      worker.submit(() -> runTimed(code)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       throw new ExecutionException("the app has been stopped", e);
     }
@@ -279,7 +285,8 @@ final class AppThread {
     var unused = Uninterruptibles.awaitTerminationUninterruptibly(worker, timeout);
   }
 
-  private void timed(Runnable code) {
+  private void runTimed(Runnable code) {
+    // Set the lowest bit, so that the value never equals IDLE.
     busySinceNanos = nanoTime.getAsLong() | 1;
     try {
       code.run();
@@ -296,7 +303,7 @@ final class AppThread {
   List<Waiting> close() {
     worker.shutdownNow();
     List<Waiting> remaining = new ArrayList<>();
-    Optional.ofNullable(current.getAndSet(null)).ifPresent(remaining::add);
+    Optional.ofNullable(currentPacket.getAndSet(null)).ifPresent(remaining::add);
     packets.drainTo(remaining);
     return remaining;
   }

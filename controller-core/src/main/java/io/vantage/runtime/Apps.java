@@ -18,10 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the apps that run on this replica, and offers packets to them in this order: installed and
- * remote apps by name, so that they can override the built-in apps, then built-in apps in the order
- * of their start. Remote and built-in apps that {@linkplain App#isFallbackPacketHandler take all
- * packets} come last, the remote ones first.
+ * Holds the apps that run on this replica, and offers packets to them in this order:
+ *
+ * <ol>
+ *   <li>installed and remote apps, by name, so that they can override the built-in apps
+ *   <li>built-in apps, in the order of their start
+ *   <li>remote apps that are {@linkplain App#isFallbackPacketHandler fallback handlers}
+ *   <li>built-in apps that are fallback handlers
+ * </ol>
  *
  * <p>Apps can start and stop while packets flow. Thread-safe.
  */
@@ -45,7 +49,7 @@ public final class Apps implements AutoCloseable {
   private final PacketRouter router;
   private final FloodRules floodRules;
   private final TimeSource time;
-  private final Function<AppRuntime, RuntimeContext> contexts;
+  private final Function<AppRuntime, RuntimeContext> contextFactory;
   private Map<AppRuntime, Allocation> allocations = Map.of();
   private boolean closed;
   private volatile List<AppRuntime> running = List.of();
@@ -80,12 +84,12 @@ public final class Apps implements AutoCloseable {
       PacketRouter router,
       FloodRules floodRules,
       TimeSource time,
-      Function<AppRuntime, RuntimeContext> contexts) {
+      Function<AppRuntime, RuntimeContext> contextFactory) {
     this.switches = switches;
     this.router = router;
     this.floodRules = floodRules;
     this.time = time;
-    this.contexts = contexts;
+    this.contextFactory = contextFactory;
   }
 
   /** Returns the key of an app's settings in the configuration that the cluster shares. */
@@ -100,7 +104,7 @@ public final class Apps implements AutoCloseable {
    * @throws AppFailedException if it does not start. The apps that were running then continue
    */
   public synchronized void start(App app, Isolation isolation) {
-    AppRuntime next = new AppRuntime(app, isolation, this, time, contexts);
+    AppRuntime next = new AppRuntime(app, isolation, this, time, contextFactory);
     try {
       if (closed) {
         throw new AppFailedException(next.name, "cannot start because the replica is stopping");
@@ -137,8 +141,8 @@ public final class Apps implements AutoCloseable {
   }
 
   /**
-   * Offers a packet to the apps after a remote app that has not handled it. May be called on any
-   * thread.
+   * Offers a packet that a remote app has not handled to the apps that follow that app. May be
+   * called on any thread.
    *
    * @param late whether the app has not answered in time
    */
@@ -160,7 +164,10 @@ public final class Apps implements AutoCloseable {
     runtime(app).ifPresent(each -> each.recordRemoteFailure(during, error));
   }
 
-  /** Returns whether an isolated app is running. Only those can be suspended when memory is low. */
+  /**
+   * Returns whether an isolated app (one with its own thread) is running. Only such apps can be
+   * suspended when memory is low.
+   */
   boolean hasIsolated() {
     return running.stream().anyMatch(app -> app.isolated && !app.isSuspended());
   }
@@ -175,10 +182,12 @@ public final class Apps implements AutoCloseable {
     Map<AppRuntime, Allocation> next = new HashMap<>();
     for (AppRuntime app : running) {
       if (app.isolated && !app.isSuspended()) {
-        long now = app.thread.allocatedBytes();
-        Allocation before = allocations.getOrDefault(app, new Allocation(now, 0));
+        long totalBytes = app.thread.allocatedBytes();
+        Allocation before = allocations.getOrDefault(app, new Allocation(totalBytes, 0));
         next.put(
-            app, new Allocation(now, ALLOCATION_DECAY * before.recent() + now - before.total()));
+            app,
+            new Allocation(
+                totalBytes, ALLOCATION_DECAY * before.recent() + totalBytes - before.total()));
       }
     }
     boolean noneStopped = next.keySet().containsAll(allocations.keySet());
@@ -189,7 +198,7 @@ public final class Apps implements AutoCloseable {
   /**
    * The memory that an app allocates.
    *
-   * @param recent bytes, with older ones weighted less
+   * @param recent the recently allocated bytes, as a sum in which older allocations count less
    */
   private record Allocation(long total, double recent) {}
 

@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Remembers which hosts are checking whether an IPv4 address is free (address conflict detection,
- * RFC 5227). The controller must not ask for that address meanwhile, because the host would take
- * the request for a conflict. Thread-safe.
+ * RFC 5227). The controller must not send ARP requests for that address meanwhile, because the host
+ * would mistake them for a conflict. Thread-safe.
  */
 final class ConflictDetection {
   private static final int MAX_CHECKS = 4096;

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the apps of this replica, and delivers to them the packet-ins of the switches that it is
- * master of. The southbound side reports mastership and packet-ins. This class also creates and
- * connects all other parts of the package.
+ * Runs the apps of this replica, and delivers to them the packet-ins of the switches whose master
+ * is this replica. The southbound side reports mastership and packet-ins. This class also creates
+ * and connects all other parts of the package.
  *
  * <p>It is thread-safe, but the packet-ins of a switch must arrive on that switch's event loop,
  * where the built-in apps handle them directly.
@@ -151,7 +151,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     every(RETRY_MILLIS, "check the memory", this::checkMemory);
     every(RELEASE_MILLIS, "release the packets of late apps", apps::releaseLatePackets);
     every(HOST_CHECK_MILLIS, "age out hosts", aging::tick);
-    every(HOST_CHECK_MILLIS, "limit the number of hosts per port", hosts::trim);
+    every(HOST_CHECK_MILLIS, "limit the number of hosts per port", hosts::enforceHostLimit);
   }
 
   private boolean areAllPartitionsLed() {
@@ -160,7 +160,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   }
 
   private void updateSpanningTree() {
-    var unused = floodTree.open();
+    var unused = floodTree.openPorts();
     flooder.rules().removeOutdated();
   }
 
@@ -171,13 +171,14 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     Egress.changedBy(event).map(switches.handles::get).ifPresent(SwitchHandle::egressChanged);
   }
 
-  private void every(long millis, String what, Runnable code) {
+  private void every(long millis, String taskName, Runnable code) {
     Runnable attempt =
         () -> {
           try {
             code.run();
-          } catch (RuntimeException | Error e) { // an exception would cancel the periodic task
-            log.warn("cannot {}", what, e);
+          } catch (RuntimeException | Error e) {
+            // An exception would cancel the periodic task.
+            log.warn("cannot {}", taskName, e);
           }
         };
     timer.scheduleWithFixedDelay(attempt, millis, millis, TimeUnit.MILLISECONDS);
@@ -195,9 +196,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   }
 
   /**
-   * Passes on a frame that a switch has refused to send, because it has a new master. A frame that
-   * the controller created is sent through that master, and one that it forwarded is handled there
-   * as a packet-in again. Must be called on the event loop of the switch.
+   * Passes on a frame that a switch has refused to send, because the switch has a new master. A
+   * frame that the controller created is sent out through the new master. A frame that came from a
+   * packet-in is handled by the new master as a packet-in again. Must be called on the event loop
+   * of the switch.
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut refused) {
@@ -229,16 +231,16 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * Records that this replica leads the switch's partition and is its master on this connection.
    *
    * @param confirmed the leadership for which the switch has confirmed this replica as its master.
-   *     Apps act on the switch only while it lasts
+   *     Apps act on the switch only while that leadership lasts
    */
   @Override
   public void mastered(SwitchChannel channel, Leadership confirmed) {
-    SwitchHandle now = newHandle(channel, confirmed);
-    SwitchHandle before = switches.handles.put(channel.dpid(), now);
+    SwitchHandle handle = newHandle(channel, confirmed);
+    SwitchHandle before = switches.handles.put(channel.dpid(), handle);
     if (before != null) {
       before.retire();
     }
-    now.egressChanged();
+    handle.egressChanged();
     router.retry();
   }
 
@@ -248,7 +250,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         channel,
         () -> partition.leadsIn(confirmed.term()),
         view,
-        new PortLists(channel.dpid(), edges, floodTree::open),
+        new PortLists(channel.dpid(), edges, floodTree::openPorts),
         new SenderFilter(edges, nanoTime, this::offer),
         flooder,
         interceptors,
@@ -259,8 +261,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   @Override
   public void unmastered(SwitchChannel channel) {
     SwitchHandle handle = switches.handles.get(channel.dpid());
-    if (handle != null
-        && handle.channel == channel) { // otherwise the switch has already reconnected
+    if (handle != null && handle.channel == channel) {
+      // Otherwise the switch has already reconnected.
       handle.retire();
     }
   }
@@ -281,8 +283,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   /**
    * Decides whether a packet must be forwarded if another replica leads its switch. A switch that
    * has no roles yet sends its packets to every replica, and an OpenFlow 1.0 switch always does, so
-   * the leader has them already. Only two kinds of replica hold a packet that no other replica has:
-   * a recent master, and a replica whose leader has no connection to the switch.
+   * the leader has them already. A packet is forwarded only in two cases: this replica was the
+   * master until recently, or the leader has no connection to the switch.
    */
   private OtherLeaderAction otherLeaderAction(SwitchChannel channel, SwitchHandle latest) {
     boolean wasMaster =
@@ -290,8 +292,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             && latest != null
             && latest.channel == channel
             && latest.isOrWasJustMaster();
-    boolean leaderHasIt = !wasMaster && view.topology().connected().contains(channel.dpid());
-    return leaderHasIt ? OtherLeaderAction.DROP : OtherLeaderAction.FORWARD;
+    boolean leaderHasPacket = !wasMaster && view.topology().connected().contains(channel.dpid());
+    return leaderHasPacket ? OtherLeaderAction.DROP : OtherLeaderAction.FORWARD;
   }
 
   /**
@@ -313,7 +315,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
 
   private void checkMemory() {
     if (!apps.sampleAllocation()) {
-      memory.awaitFreed();
+      memory.pauseChecks();
     }
     if (apps.hasIsolated() && memory.isMemoryLow()) {
       apps.suspendTopAllocator(

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery) {
   /**
    * Returns whether the port is up and discovery has found no link on it. If an unmanaged switch
-   * joins several ports, the designated one among them also counts as an edge port, because the
-   * hosts on that switch are learned there.
+   * joins several ports, their {@linkplain Paths#designatedPort designated port} also counts as an
+   * edge port, because the hosts on that switch are learned there.
    */
   boolean isEdge(ConnectPoint port) {
     return isUp(port)
@@ -54,8 +54,12 @@ record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery
     return isUp(port) && !discovery.isSettled(port);
   }
 
-  /** Returns whether flooded frames pass the port, given the open ports of the spanning tree. */
-  boolean floods(ConnectPoint port, SpanningTree tree) {
+  /**
+   * Returns whether flooded frames may pass the port.
+   *
+   * @param tree the ports of the spanning tree that are not blocked
+   */
+  boolean carriesFloods(ConnectPoint port, SpanningTree tree) {
     return isUp(port)
         && discovery.isSettled(port)
         && (paths.isEdge(port)

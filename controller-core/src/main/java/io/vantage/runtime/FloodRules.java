@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Moves broadcast and multicast streams into the switches. When a second frame of a stream reaches
- * the controller within a second, the switch gets an ephemeral rule that floods the following ones.
- * A switch loses these rules whenever its flood ports change. Thread-safe.
+ * Installs flow rules for broadcast and multicast streams, so that switches flood them without the
+ * controller. When a second frame of a stream reaches the controller within a second, the switch
+ * gets an ephemeral rule that floods the following ones. These rules are removed whenever the ports
+ * to which the switch floods change. Thread-safe.
  */
 final class FloodRules {
   private static final long COOKIE = 0x666c_6f6f_64L;
@@ -39,19 +40,17 @@ final class FloodRules {
   private static final int FIRST_ETHER_TYPE = 0x600;
 
   private final NetworkView view;
-  private final ExpiringSet<FlowKey> seen;
-  private final ExpiringSet<FlowKey> installing;
+  private final ExpiringSet<FlowKey> recentStreams;
+  private final ExpiringSet<FlowKey> rulesBeingInstalled;
   private final PortRateLimiter rateLimiter;
 
-  /**
-   * The switches that have flood rules, each with the flood ports for which its rules were made.
-   */
+  /** For each switch that has flood rules, the output actions that its rules were built from. */
   private final Map<SwitchHandle, List<Action>> floodPorts = new LinkedHashMap<>();
 
   FloodRules(NetworkView view, LongSupplier nanoTime) {
     this.view = view;
-    this.seen = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), nanoTime);
-    this.installing = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), nanoTime);
+    this.recentStreams = new ExpiringSet<>(MAX_STREAMS, Duration.ofSeconds(1), nanoTime);
+    this.rulesBeingInstalled = new ExpiringSet<>(MAX_STREAMS, Duration.ofMillis(200), nanoTime);
     this.rateLimiter =
         new PortRateLimiter("rules for multicast streams", 200, Duration.ofMillis(20), nanoTime);
   }
@@ -64,9 +63,9 @@ final class FloodRules {
       return;
     }
     FlowKey stream = rule.get().build().key();
-    if (!seen.contains(stream)) {
-      seen.add(stream);
-    } else if (installing.add(stream) && rateLimiter.tryAcquire(packet.receivedAt())) {
+    if (!recentStreams.contains(stream)) {
+      recentStreams.add(stream);
+    } else if (rulesBeingInstalled.add(stream) && rateLimiter.tryAcquire(packet.receivedAt())) {
       install(rule.get(), packet, sw);
     }
   }
@@ -111,9 +110,11 @@ final class FloodRules {
   }
 
   private synchronized void install(FlowRule.Builder rule, PacketIn packet, SwitchHandle sw) {
-    List<Action> all = sw.ports.flood();
+    List<Action> all = sw.ports.floodActions();
     List<Action> outputs =
-        sw.ports.blocks(packet.inPort()) ? List.of() : sw.ports.flood(packet.inPort());
+        sw.ports.blocksFloodsFrom(packet.inPort())
+            ? List.of()
+            : sw.ports.floodActions(packet.inPort());
     // If the ports have changed, the outdated rules must go first.
     if (floodPorts.computeIfAbsent(sw, first -> all).equals(all)
         && sw.fitsInRule(packet.data(), outputs)) {
@@ -136,7 +137,8 @@ final class FloodRules {
             entry -> {
               SwitchHandle sw = entry.getKey();
               return !sw.isActive()
-                  || (!entry.getValue().equals(sw.ports.flood()) && sw.removeEphemeral(COOKIE, -1));
+                  || (!entry.getValue().equals(sw.ports.floodActions())
+                      && sw.removeEphemeral(COOKIE, -1));
             });
   }
 }

@@ -21,13 +21,13 @@ final class FloodTree {
   static final Duration FORWARD_DELAY = Duration.ofSeconds(1);
 
   /**
-   * A younger link has not carried flooded frames yet, because discovery takes a second to decide
-   * on a port.
+   * A link that is younger than this has not carried flooded frames yet, so its removal needs no
+   * forward delay. Link discovery takes a second to classify a new port.
    */
   private static final Duration MIN_AGE_IN_USE = Duration.ofMillis(500);
 
   private final Supplier<SpanningTree> trees;
-  private final BooleanSupplier allPartitionsLed;
+  private final BooleanSupplier allPartitionsHaveLeaders;
   private final LongSupplier nanoTime;
 
   /** The open ports, with the time since which each may have been in use. */
@@ -37,9 +37,12 @@ final class FloodTree {
   private SpanningTree open = target;
   private long blockedAtNanos;
 
-  FloodTree(Supplier<SpanningTree> trees, BooleanSupplier allPartitionsLed, LongSupplier nanoTime) {
+  FloodTree(
+      Supplier<SpanningTree> trees,
+      BooleanSupplier allPartitionsHaveLeaders,
+      LongSupplier nanoTime) {
     this.trees = trees;
-    this.allPartitionsLed = allPartitionsLed;
+    this.allPartitionsHaveLeaders = allPartitionsHaveLeaders;
     this.nanoTime = nanoTime;
     this.blockedAtNanos = nanoTime.getAsLong() - FORWARD_DELAY.toNanos();
   }
@@ -48,7 +51,7 @@ final class FloodTree {
    * Returns the open ports, as the same instance until they change. Must also be called
    * periodically, because the forward delay starts when this method notices a change.
    */
-  synchronized SpanningTree open() {
+  synchronized SpanningTree openPorts() {
     SpanningTree latest = trees.get();
     if (latest == target && open == target) {
       return open;
@@ -59,7 +62,7 @@ final class FloodTree {
       target = latest;
       blockPortsThatLeft(now);
     }
-    if (wasDelayed && !allPartitionsLed.getAsBoolean()) {
+    if (wasDelayed && !allPartitionsHaveLeaders.getAsBoolean()) {
       blockedAtNanos = now; // switches without a master may still flood along the old tree
     }
     if (now - blockedAtNanos >= FORWARD_DELAY.toNanos()) {
@@ -81,7 +84,10 @@ final class FloodTree {
     open = new SpanningTree(Set.copyOf(openSince.keySet()), target.leaves());
   }
 
-  /** Returns whether a port has left the tree, or a forward delay has run, since the given time. */
+  /**
+   * Returns whether the tree was changing at any moment since the given time. A change lasts from
+   * the blocking of a port to the end of the forward delay.
+   */
   synchronized boolean hasChangedSince(long nanos) {
     return blockedAtNanos + FORWARD_DELAY.toNanos() - nanos > 0;
   }

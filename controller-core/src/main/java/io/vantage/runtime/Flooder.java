@@ -11,13 +11,13 @@ import java.util.List;
  */
 record Flooder(Edges edges, PacketRouter router, FloodRules rules, UnicastFloods unicastFloods) {
   boolean flood(PacketIn packet, SwitchHandle sw) {
-    if (sw.ports.blocks(packet.inPort())) {
+    if (sw.ports.blocksFloodsFrom(packet.inPort())) {
       return sw.packetOut(packet, List.of()); // frees the switch's buffer
     }
-    boolean sent = sw.packetOut(packet, sw.ports.flood(packet.inPort()));
+    boolean sent = sw.packetOut(packet, sw.ports.floodActions(packet.inPort()));
     if (sent) {
       sw.ports
-          .undecided(packet.receivedAt())
+          .undecidedPorts(packet.receivedAt())
           .forEach(port -> router.floodWhenDecided(port, packet.data()));
     }
     return sent;
@@ -37,7 +37,7 @@ record Flooder(Edges edges, PacketRouter router, FloodRules rules, UnicastFloods
     ConnectPoint ingress = packet.receivedAt();
     boolean getsCopies =
         !edges.paths().isEdge(ingress)
-            && (!sw.ports.blocks(packet.inPort()) || edges.isShared(ingress));
+            && (!sw.ports.blocksFloodsFrom(packet.inPort()) || edges.isShared(ingress));
     boolean isCopy = getsCopies && unicastFloods.takeCopy(packet);
     if (isCopy) {
       floodOrRedeliver(packet, sw);

@@ -27,11 +27,13 @@ final class HostAging {
   static final Duration ROUND = Duration.ofSeconds(10);
 
   private static final int MAX_PROBES_PER_TICK = 100;
+
+  /** An address is removed after this many consecutive rounds without a reply. */
   private static final int SILENT_ROUNDS = 3;
 
   /**
-   * The number of rounds after which a host is removed that cannot be probed, because it has no
-   * address or its port is down.
+   * A host that cannot be probed is removed after this many rounds. That applies to a host without
+   * an address, and to a host whose port is down.
    */
   private static final int UNPROBED_ROUNDS = 30;
 
@@ -45,8 +47,8 @@ final class HostAging {
   /** The number of consecutive rounds without a reply. */
   private final ConcurrentMap<Key, Integer> missedRounds = new ConcurrentHashMap<>();
 
-  private List<Host> round = List.of();
-  private int next;
+  private List<Host> hostsOfRound = List.of();
+  private int nextIndex;
   private long nextRoundNanos;
 
   HostAging(
@@ -82,13 +84,15 @@ final class HostAging {
 
   /** Probes the next hosts of the round. Must be called once a second. */
   void tick() {
-    if (next == round.size() && !beginRound()) {
+    if (nextIndex == hostsOfRound.size() && !beginRound()) {
       return;
     }
-    int last = Math.min(round.size(), next + 1 + round.size() / (int) ROUND.toSeconds());
-    for (int sent = 0; next < last && sent < MAX_PROBES_PER_TICK; next++) {
-      Host scheduled = round.get(next);
-      sent += hosts.known(scheduled).map(this::check).orElse(0);
+    int last =
+        Math.min(
+            hostsOfRound.size(), nextIndex + 1 + hostsOfRound.size() / (int) ROUND.toSeconds());
+    for (int sent = 0; nextIndex < last && sent < MAX_PROBES_PER_TICK; nextIndex++) {
+      Host scheduled = hostsOfRound.get(nextIndex);
+      sent += hosts.storedEntryOf(scheduled).map(this::check).orElse(0);
     }
   }
 
@@ -98,22 +102,23 @@ final class HostAging {
       return false;
     }
     Topology topology = network.view().topology();
-    round = topology.hosts();
-    next = 0;
+    hostsOfRound = topology.hosts();
+    nextIndex = 0;
     nextRoundNanos = now + ROUND.toNanos();
     missedRounds
         .keySet()
-        .removeIf(key -> topology.host(key.mac, key.vlan).filter(this::isLocal).isEmpty());
+        .removeIf(
+            key -> topology.host(key.mac, key.vlan).filter(this::isOnMasteredSwitch).isEmpty());
     return true;
   }
 
-  private boolean isLocal(Host host) {
+  private boolean isOnMasteredSwitch(Host host) {
     return switches.active(host.location().dpid()).isPresent();
   }
 
   /** Checks a host, and returns the number of probes sent. */
   private int check(Host host) {
-    if (!isLocal(host)) {
+    if (!isOnMasteredSwitch(host)) {
       return 0;
     }
     if (edges.isInternalPort(host.location())) {
@@ -152,14 +157,14 @@ final class HostAging {
   private void removeIfIdle(Host host) {
     MatchField source = Field.ETH_SRC.is(host.mac());
     MatchField port = Field.IN_PORT.is(host.location().port());
-    boolean sends =
+    boolean isStillSending =
         network
             .view()
             .flows(host.location().dpid(), entry -> entry.rule().idleTimeoutSeconds() > 0)
             .stream()
             .map(FlowEntry::rule)
             .anyMatch(rule -> rule.match().fields().containsAll(List.of(source, port)));
-    if (!sends) {
+    if (!isStillSending) {
       network.submit(new RemoveHost(host));
     }
   }

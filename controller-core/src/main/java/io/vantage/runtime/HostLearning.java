@@ -31,15 +31,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records the hosts that apps have seen in the replicated state, with as few commands as possible.
- * Known facts cause no command, and each host has at most one command in flight. A host moves at
- * most once per {@link #MOVE_INTERVAL}, so that two hosts with the same MAC address cannot flood
- * the log. Each port has a rate limit for updates, and a maximum number of hosts. Thread-safe.
+ * Stores hosts in the replicated state when apps report them, with as few commands as possible. A
+ * report that contains nothing new causes no command, and each host has at most one command in
+ * flight. A host moves at most once per {@link #MOVE_INTERVAL}, so that two hosts with the same MAC
+ * address cannot flood the log. Each port has a rate limit for updates, and a maximum number of
+ * hosts. Thread-safe.
  */
 final class HostLearning {
   /**
-   * The number of host updates that a port may cause in a burst. After that, it gets one per {@link
-   * #INTERVAL}.
+   * The number of host updates that a port may cause in a burst. After that, the port may cause one
+   * update per {@link #INTERVAL}.
    */
   static final int BURST = 2_000;
 
@@ -65,14 +66,14 @@ final class HostLearning {
   private final HostProbes probes;
   private final ScheduledExecutorService timer;
   private final Clock clock;
-  private final ExpiringSet<HostKey> moved;
+  private final ExpiringSet<HostKey> recentlyMoved;
   private final ExpiringSet<Claim> claims;
   private final PortRateLimiter rateLimiter;
 
   /** Ports whose hosts have changed since they were last counted. */
   private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
 
-  /** The hosts with a command in flight, each with the latest sighting. Guarded by its own lock. */
+  /** The hosts with a command in flight, each with its latest report. Guarded by its own lock. */
   private final Map<HostKey, Host> inFlight = new HashMap<>();
 
   private record Claim(HostKey host, InetAddress address) {}
@@ -90,15 +91,17 @@ final class HostLearning {
     this.probes = probes;
     this.timer = timer;
     this.clock = time.clock();
-    this.moved = new ExpiringSet<>(MAX_IN_FLIGHT, MOVE_INTERVAL, time.nanoTime());
+    this.recentlyMoved = new ExpiringSet<>(MAX_IN_FLIGHT, MOVE_INTERVAL, time.nanoTime());
     this.claims = new ExpiringSet<>(MAX_IN_FLIGHT, CLAIM_INTERVAL, time.nanoTime());
     this.rateLimiter = new PortRateLimiter("host updates", BURST, INTERVAL, time.nanoTime());
   }
 
-  void learn(Host seen) {
-    if (!HostProbes.isKnown(seen, network.view().topology())
-        && tryStart(seen, known(seen).filter(host -> mayFlap(seen, host)).isPresent())) {
-      submit(seen);
+  void learn(Host reported) {
+    if (!HostProbes.isKnown(reported, network.view().topology())
+        && tryStart(
+            reported,
+            storedEntryOf(reported).filter(host -> mayFlap(reported, host)).isPresent())) {
+      submit(reported);
     }
   }
 
@@ -106,43 +109,47 @@ final class HostLearning {
    * Returns whether the next packet might undo the change, because the host moves or one of its
    * addresses replaces another.
    */
-  private static boolean mayFlap(Host seen, Host known) {
-    return !known.location().equals(seen.location())
-        || !known.and(seen.addresses()).addresses().containsAll(seen.addresses());
+  private static boolean mayFlap(Host reported, Host known) {
+    return !known.location().equals(reported.location())
+        || !known
+            .withAddedAddresses(reported.addresses())
+            .addresses()
+            .containsAll(reported.addresses());
   }
 
   /** Returns the current entry of the host in the topology. */
-  Optional<Host> known(Host seen) {
-    return network.view().topology().host(seen.mac(), seen.vlan());
+  Optional<Host> storedEntryOf(Host reported) {
+    return network.view().topology().host(reported.mac(), reported.vlan());
   }
 
   /**
    * Returns whether a command for the host may be submitted now. Only one may be in flight per
    * host, because the next command builds on its result.
    */
-  private boolean tryStart(Host seen, boolean move) {
-    HostKey key = HostKey.of(seen);
+  private boolean tryStart(Host reported, boolean mayBeFlapping) {
+    HostKey key = HostKey.of(reported);
     synchronized (inFlight) {
       Host before = inFlight.get(key);
       if (before != null) {
-        boolean same = before.location().equals(seen.location());
-        inFlight.put(key, same ? seen.and(before.addresses()) : seen);
+        boolean same = before.location().equals(reported.location());
+        inFlight.put(key, same ? reported.withAddedAddresses(before.addresses()) : reported);
         return false;
       }
       if (inFlight.size() >= MAX_IN_FLIGHT
-          || (move && !moved.add(key))
-          || !rateLimiter.tryAcquire(seen.location())) {
+          || (mayBeFlapping && !recentlyMoved.add(key))
+          || !rateLimiter.tryAcquire(reported.location())) {
         return false;
       }
-      inFlight.put(key, seen);
+      inFlight.put(key, reported);
       return true;
     }
   }
 
-  private void submit(Host seen) {
-    Optional<Host> known = known(seen);
+  private void submit(Host reported) {
+    Optional<Host> known = storedEntryOf(reported);
     long now = clock.millis();
-    Host host = known.map(before -> merge(before, seen, now)).orElse(seen.since(now));
+    Host host =
+        known.map(before -> merge(before, reported, now)).orElse(reported.withSinceMillis(now));
     CompletableFuture<Receipt> update = network.submit(new UpdateHost(host));
     known
         .filter(before -> !before.location().dpid().equals(host.location().dpid()))
@@ -154,41 +161,43 @@ final class HostLearning {
               if (update.isCompletedExceptionally()) {
                 // Wait before the next attempt, so that a host at an invalid location cannot flood
                 // the log.
-                timer.schedule(() -> finish(seen), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+                timer.schedule(() -> finish(reported), RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
               } else {
-                finish(seen);
+                finish(reported);
               }
             });
-    resolveConflicts(seen);
+    resolveConflicts(reported);
   }
 
   /**
-   * Merges a sighting into the known entry. A new location always gets a later time than the old
-   * one, even if the clocks of the replicas differ.
+   * Merges a report into the known entry. A new location always gets a later time than the old one,
+   * even if the clocks of the replicas differ.
    */
-  private static Host merge(Host known, Host seen, long now) {
-    return known.location().equals(seen.location())
-        ? seen.since(known.sinceMillis())
-        : seen.and(known.addresses()).since(Math.max(now, known.sinceMillis() + 1));
+  private static Host merge(Host known, Host reported, long now) {
+    return known.location().equals(reported.location())
+        ? reported.withSinceMillis(known.sinceMillis())
+        : reported
+            .withAddedAddresses(known.addresses())
+            .withSinceMillis(Math.max(now, known.sinceMillis() + 1));
   }
 
-  /** Ends a command, successful or not, and continues with the sightings that arrived meanwhile. */
-  private void finish(Host seen) {
-    Host now;
+  /** Ends a command, successful or not, and continues with the reports that arrived meanwhile. */
+  private void finish(Host reported) {
+    Host latest;
     synchronized (inFlight) {
-      now = inFlight.remove(HostKey.of(seen));
+      latest = inFlight.remove(HostKey.of(reported));
     }
-    changedPorts.add(seen.location());
-    if (!now.equals(seen)) {
-      learn(now);
+    changedPorts.add(reported.location());
+    if (!latest.equals(reported)) {
+      learn(latest);
     }
   }
 
   /** Removes hosts from the ports that have too many. Must be called once a second. */
-  void trim() {
+  void enforceHostLimit() {
     for (ConnectPoint port : changedPorts) {
       changedPorts.remove(port);
-      List<Host> surplus = surplus(network.view().topology().hostsAt(port));
+      List<Host> surplus = hostsToRemove(network.view().topology().hostsAt(port));
       if (!surplus.isEmpty()) {
         rateLimiter.warn(port, MAX_PER_PORT + " host addresses");
       }
@@ -200,8 +209,8 @@ final class HostLearning {
    * Selects the hosts to remove from a full port. It keeps the oldest hosts, which were there
    * before a flood of spoofed addresses, and the newest, which may have come after it.
    */
-  private static List<Host> surplus(List<Host> all) {
-    int excess = all.stream().mapToInt(HostLearning::weight).sum() - MAX_PER_PORT;
+  private static List<Host> hostsToRemove(List<Host> all) {
+    int excess = all.stream().mapToInt(HostLearning::addressCount).sum() - MAX_PER_PORT;
     List<Host> surplus = new ArrayList<>();
     if (excess > 0) {
       int olderAddresses = 0;
@@ -209,13 +218,13 @@ final class HostLearning {
         if (olderAddresses >= MAX_PER_PORT / 2 && olderAddresses < MAX_PER_PORT / 2 + excess) {
           surplus.add(host);
         }
-        olderAddresses += weight(host);
+        olderAddresses += addressCount(host);
       }
     }
     return surplus;
   }
 
-  private static int weight(Host host) {
+  private static int addressCount(Host host) {
     return Math.max(1, host.addresses().size());
   }
 
@@ -226,8 +235,8 @@ final class HostLearning {
    * more.
    *
    * <p>An owner that answers keeps its address, because claims may be forged and routers share
-   * addresses. A silent owner also keeps it if the claimant has just made the same claim, because
-   * the address would otherwise flap between the two.
+   * addresses. A host's claim is ignored if the same host has just made the same claim, because the
+   * address would otherwise flap between two hosts.
    */
   private void resolveConflicts(Host claimant) {
     SetMultimap<Host, InetAddress> owners = LinkedHashMultimap.create();
@@ -259,9 +268,9 @@ final class HostLearning {
 
   /** Removes addresses from a host, unless it has moved. */
   void removeAddresses(Host host, Set<InetAddress> addresses) {
-    known(host)
-        .filter(now -> now.location().equals(host.location()))
-        .filter(now -> !Collections.disjoint(now.addresses(), addresses))
-        .ifPresent(now -> network.submit(new RemoveAddresses(now, addresses)));
+    storedEntryOf(host)
+        .filter(stored -> stored.location().equals(host.location()))
+        .filter(stored -> !Collections.disjoint(stored.addresses(), addresses))
+        .ifPresent(stored -> network.submit(new RemoveAddresses(stored, addresses)));
   }
 }

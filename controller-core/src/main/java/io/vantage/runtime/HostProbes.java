@@ -43,7 +43,9 @@ final class HostProbes {
   /** How long to wait for the reply to a probe. */
   static final Duration TIMEOUT = Duration.ofMillis(80);
 
+  /** The delay before the previous owner of an address is probed a second time. */
   private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(1);
+
   private static final Duration REMOTE_TIMEOUT = TIMEOUT.multipliedBy(3);
   private static final String SUBJECT = "hosts";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Host.class);
@@ -63,15 +65,15 @@ final class HostProbes {
   private final Listener listener;
 
   /**
-   * The unanswered probes. The key is the host with only the probed address, and with 0 as its
-   * time.
+   * The unanswered probes. The key is the host with only the probed address, and with {@code
+   * sinceMillis} set to 0.
    */
   private final ConcurrentMap<Host, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
-  private final ExpiringSet<Host> searched;
+  private final ExpiringSet<Host> recentlySearched;
   private final PortRateLimiter searchRateLimiter;
 
-  /** Is notified of hosts that must not be considered silent. */
+  /** Receives the probe results that must not count as a missed reply. */
   interface Listener {
     /**
      * Reports a host with one of its addresses.
@@ -98,7 +100,7 @@ final class HostProbes {
     this.conflicts = conflicts;
     this.timer = timer;
     this.listener = listener;
-    this.searched = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, nanoTime);
+    this.recentlySearched = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, nanoTime);
     this.searchRateLimiter =
         new PortRateLimiter(
             "searches for silent hosts", MAX_SEARCHES / 4, SEARCH_INTERVAL.dividedBy(10), nanoTime);
@@ -122,7 +124,7 @@ final class HostProbes {
    * and never fails.
    */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
-    Host target = host.with(Set.of(address)).since(0);
+    Host target = host.withAddresses(Set.of(address)).withSinceMillis(0);
     DatapathId dpid = host.location().dpid();
     Optional<SwitchHandle> sw = switches.active(dpid);
     if (sw.isPresent()) {
@@ -185,7 +187,7 @@ final class HostProbes {
         () -> {
           if (pending.remove(target, answer)) {
             answer.complete(false);
-            search(target, address);
+            broadcastSearch(target, address);
           }
         };
     if (sent) {
@@ -210,12 +212,12 @@ final class HostProbes {
    * Broadcasts a request for the address of a known host that does not answer. The host may have
    * moved, or another host may have its address now.
    */
-  private void search(Host silent, InetAddress address) {
+  private void broadcastSearch(Host silent, InetAddress address) {
     if (isKnown(silent, edges.topology().get())
         && !conflicts.isChecking(MacAddress.BROADCAST, silent.vlan(), address)
-        && !searched.contains(silent)
+        && !recentlySearched.contains(silent)
         && searchRateLimiter.tryAcquire(silent.location())
-        && searched.add(silent)) {
+        && recentlySearched.add(silent)) {
       router.broadcast(
           Frames.whoHas(MacAddress.BROADCAST, address, silent.vlan()),
           new ConnectPoint(silent.location().dpid(), PortNumbers.ANY));

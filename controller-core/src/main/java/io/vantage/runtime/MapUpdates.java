@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 
 /**
  * Runs the atomic map updates of one app, and retries each compare-and-set until it succeeds.
- * Updates of one key run one after the other, so that only different replicas compete. They have a
- * thread of their own, because the app's thread may be waiting for them, and the app's code must
- * not run on the threads of the partitions. Thread-safe.
+ * Updates of one key run one after the other, so that conflicts arise only between replicas. They
+ * have a thread of their own, because the app's thread may be waiting for them, and the app's code
+ * must not run on the threads of the partitions. Thread-safe.
  */
 final class MapUpdates implements AutoCloseable {
   static final int MAX_WAITING = 1024;
@@ -60,8 +60,8 @@ final class MapUpdates implements AutoCloseable {
     Update update = new Update(key, attempt, new CompletableFuture<>());
     pending.add(update.done);
     onThread.execute(() -> enqueue(update));
-    if (thread
-        .isShutdown()) { // checked last, so that either this method or close() fails the update
+    // Checked last, so that either this method or close() fails the update.
+    if (thread.isShutdown()) {
       close();
     }
     return update.done;
@@ -77,13 +77,13 @@ final class MapUpdates implements AutoCloseable {
 
   private void attempt(Update update, long sinceNanos, long backoffMillis) {
     CompletableFuture.completedFuture(update)
-        .thenCompose(now -> now.attempt.get())
+        .thenCompose(current -> current.attempt.get())
         .whenCompleteAsync(
             (committed, error) -> {
               if (error != null || committed) {
                 finish(update, error);
               } else if (nanoTime.getAsLong() - sinceNanos > TIMEOUT.toNanos()) {
-                finish(update, contended(update.key));
+                finish(update, tooManyConflicts(update.key));
               } else {
                 long next = Math.min(2 * backoffMillis + 1, MAX_BACKOFF_MILLIS);
                 thread.schedule(
@@ -93,7 +93,7 @@ final class MapUpdates implements AutoCloseable {
             onThread);
   }
 
-  private static OverloadedException contended(StateKey key) {
+  private static OverloadedException tooManyConflicts(StateKey key) {
     return new OverloadedException(
         "entry %s of %s was not updated: for %d s, other replicas always changed it first"
             .formatted(key.key(), key.collection(), TIMEOUT.toSeconds()));

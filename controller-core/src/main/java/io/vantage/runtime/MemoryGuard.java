@@ -21,22 +21,22 @@ final class MemoryGuard {
   private static final long GRACE_NANOS = 2_000_000_000L;
 
   private final DoubleSupplier usedFraction;
-  private final Runnable collect;
+  private final Runnable collectGarbage;
   private final LongSupplier nanoTime;
-  private int fullChecks;
-  private long nextNanos;
+  private int consecutiveFullChecks;
+  private long nextGcAllowedNanos;
 
   /**
    * Creates a guard.
    *
    * @param usedFraction returns the used part of the heap including garbage, from 0 to 1
-   * @param collect runs a garbage collection
+   * @param collectGarbage runs a garbage collection
    */
-  MemoryGuard(DoubleSupplier usedFraction, Runnable collect, LongSupplier nanoTime) {
+  MemoryGuard(DoubleSupplier usedFraction, Runnable collectGarbage, LongSupplier nanoTime) {
     this.usedFraction = usedFraction;
-    this.collect = collect;
+    this.collectGarbage = collectGarbage;
     this.nanoTime = nanoTime;
-    this.nextNanos = nanoTime.getAsLong();
+    this.nextGcAllowedNanos = nanoTime.getAsLong();
   }
 
   /** Returns a guard for the old generation of this JVM. */
@@ -59,21 +59,21 @@ final class MemoryGuard {
   /**
    * Pauses the checks for a moment, because an app that has just stopped may still hold its memory.
    */
-  void awaitFreed() {
-    nextNanos = Math.max(nextNanos, nanoTime.getAsLong() + GRACE_NANOS);
+  void pauseChecks() {
+    nextGcAllowedNanos = Math.max(nextGcAllowedNanos, nanoTime.getAsLong() + GRACE_NANOS);
   }
 
   /** Returns whether the heap is nearly full even after a garbage collection. */
   boolean isMemoryLow() {
-    double now = usedFraction.getAsDouble();
-    fullChecks = now > NEARLY_FULL ? fullChecks + 1 : 0;
-    boolean isSuspicious = fullChecks >= CHECKS_BEFORE_GC || now > CRITICAL;
-    if (!isSuspicious || nanoTime.getAsLong() - nextNanos < 0) {
+    double used = usedFraction.getAsDouble();
+    consecutiveFullChecks = used > NEARLY_FULL ? consecutiveFullChecks + 1 : 0;
+    boolean mayBeFull = consecutiveFullChecks >= CHECKS_BEFORE_GC || used > CRITICAL;
+    if (!mayBeFull || nanoTime.getAsLong() - nextGcAllowedNanos < 0) {
       return false;
     }
-    fullChecks = 0;
-    collect.run();
-    nextNanos = nanoTime.getAsLong() + GC_INTERVAL_NANOS;
+    consecutiveFullChecks = 0;
+    collectGarbage.run();
+    nextGcAllowedNanos = nanoTime.getAsLong() + GC_INTERVAL_NANOS;
     return usedFraction.getAsDouble() > NEARLY_FULL;
   }
 }

@@ -70,10 +70,10 @@ final class PacketRouter {
    */
   private final Backlog undecidedArrivals;
 
-  /** Broadcasts for a port on which discovery has not decided yet. */
+  /** Broadcasts for a port where discovery does not know yet whether there is a link. */
   private final Backlog undecidedBroadcasts;
 
-  /** Flooded frames for a port on which discovery has not decided yet. */
+  /** Flooded frames for a port where discovery does not know yet whether there is a link. */
   private final Backlog undecidedFloods;
 
   /** Limits the number of concurrent requests to other replicas. */
@@ -126,7 +126,7 @@ final class PacketRouter {
 
   /** Queues a multicast frame that arrived on a port which may turn out to have a link. */
   void routeWhenDecided(PacketIn packet) {
-    // Only this replica has the frame, so it must forward it if the master changes meanwhile.
+    // No other replica has this frame, so forward it if the master changes meanwhile.
     undecidedArrivals.add(
         waiting(new Arrival(packet), MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.FORWARD));
   }
@@ -141,10 +141,10 @@ final class PacketRouter {
    * Sends a queued copy of a flooded frame. It does not go to a link if the spanning tree has
    * changed meanwhile, because the other switch may have the frame already.
    */
-  private void floodLate(Waiting waiting) {
+  private void sendDelayedFlood(Waiting waiting) {
     ConnectPoint port = waiting.forwarded().port();
     long floodedAt = waiting.deadlineNanos() - MAX_WAIT_FOR_DISCOVERY.toNanos();
-    if (edges.floods(port, floodTree.open())
+    if (edges.carriesFloods(port, floodTree.openPorts())
         && (edges.paths().isEdge(port) || !floodTree.hasChangedSince(floodedAt))) {
       route(waiting.forwarded(), OtherLeaderAction.DROP);
     }
@@ -154,8 +154,8 @@ final class PacketRouter {
   void retry() {
     undecidedArrivals.retry(
         this::isUndecided, waiting -> route(waiting.forwarded(), OtherLeaderAction.FORWARD));
-    undecidedBroadcasts.retry(this::isUndecided, this::broadcastLate);
-    undecidedFloods.retry(this::isUndecided, this::floodLate);
+    undecidedBroadcasts.retry(this::isUndecided, this::sendDelayedBroadcast);
+    undecidedFloods.retry(this::isUndecided, this::sendDelayedFlood);
     packets.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
     broadcasts.retry(each -> switches.lacksLeader(each.dpid()), this::deliverOrQueue);
   }
@@ -184,13 +184,14 @@ final class PacketRouter {
     } else if (forwarded instanceof Departure departure) {
       handle.packetOut(departure.frame(), List.of(new Action.Output(departure.port().port())));
     } else if (forwarded instanceof Broadcast broadcast) {
-      emitAtEdges(handle, broadcast);
+      sendOutOfEdgePorts(handle, broadcast);
     }
   }
 
   private void forward(Waiting waiting, ReplicaId leader) {
-    Duration left = Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - nanoTime.getAsLong()));
-    request(leader, waiting.forwarded().encode(), left)
+    Duration remaining =
+        Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - nanoTime.getAsLong()));
+    request(leader, waiting.forwarded().encode(), remaining)
         .whenComplete(
             (answer, error) -> {
               if (error == null ? !Arrays.equals(answer, ACCEPTED) : !mayHaveArrived(error)) {
@@ -209,7 +210,7 @@ final class PacketRouter {
    */
   void broadcast(byte[] frame, ConnectPoint except) {
     Broadcast broadcast = new Broadcast(except, frame);
-    emitAtEdges(broadcast);
+    sendOutOfEdgePorts(broadcast);
     byte[] message = broadcast.encode();
     cluster.others().forEach(other -> broadcast(other, message, except));
   }
@@ -246,27 +247,27 @@ final class PacketRouter {
   private boolean onMessage(ForwardedPacket forwarded) {
     if (forwarded instanceof Broadcast broadcast) {
       conflicts.inspect(broadcast.frame(), broadcast.port());
-      emitAtEdges(broadcast);
+      sendOutOfEdgePorts(broadcast);
       return true;
     }
     Optional<PartitionLog> log = switches.logOf(forwarded.dpid());
-    boolean ours = log.isPresent() && log.get().leadership().isLedBy(cluster.local());
-    if (ours) {
+    boolean isLedLocally = log.isPresent() && log.get().leadership().isLedBy(cluster.local());
+    if (isLedLocally) {
       route(forwarded, OtherLeaderAction.DROP);
     }
-    return ours;
+    return isLedLocally;
   }
 
-  private void emitAtEdges(Broadcast broadcast) {
+  private void sendOutOfEdgePorts(Broadcast broadcast) {
     for (SwitchHandle handle : switches.handles.values()) {
-      if (handle.isActive() && isInDomain(broadcast, handle.id())) {
-        emitAtEdges(handle, broadcast);
+      if (handle.isActive() && isInBroadcastDomain(broadcast, handle.id())) {
+        sendOutOfEdgePorts(handle, broadcast);
       }
     }
     for (DatapathId dpid : edges.topology().get().connected()) {
       if (!dpid.equals(broadcast.dpid())
           && switches.lacksLeader(dpid)
-          && isInDomain(broadcast, dpid)) {
+          && isInBroadcastDomain(broadcast, dpid)) {
         ConnectPoint anyPort = new ConnectPoint(dpid, PortNumbers.ANY);
         // No need to forward it, because every replica has received the broadcast.
         route(new Broadcast(anyPort, broadcast.frame()), OtherLeaderAction.DROP);
@@ -274,14 +275,14 @@ final class PacketRouter {
     }
   }
 
-  private boolean isInDomain(Broadcast broadcast, DatapathId dpid) {
+  private boolean isInBroadcastDomain(Broadcast broadcast, DatapathId dpid) {
     return broadcast.port().equals(ConnectPoint.NOWHERE)
         || edges.paths().areJoined(broadcast.dpid(), dpid);
   }
 
-  private void emitAtEdges(SwitchHandle handle, Broadcast broadcast) {
-    handle.packetOut(broadcast.frame(), handle.ports.edge(broadcast.port()));
-    for (ConnectPoint port : handle.ports.undecided(broadcast.port())) {
+  private void sendOutOfEdgePorts(SwitchHandle handle, Broadcast broadcast) {
+    handle.packetOut(broadcast.frame(), handle.ports.edgeActions(broadcast.port()));
+    for (ConnectPoint port : handle.ports.undecidedPorts(broadcast.port())) {
       Departure later = new Departure(port, broadcast.frame());
       undecidedBroadcasts.add(waiting(later, MAX_WAIT_FOR_DISCOVERY, OtherLeaderAction.DROP));
     }
@@ -295,7 +296,7 @@ final class PacketRouter {
    * Sends a queued broadcast, unless its port has turned out to have a link. The switch behind the
    * link gets the broadcast from its own leader.
    */
-  private void broadcastLate(Waiting waiting) {
+  private void sendDelayedBroadcast(Waiting waiting) {
     ForwardedPacket forwarded = waiting.forwarded();
     if (switches.active(forwarded.dpid()).isEmpty() || edges.isEdge(forwarded.port())) {
       route(forwarded, OtherLeaderAction.DROP);

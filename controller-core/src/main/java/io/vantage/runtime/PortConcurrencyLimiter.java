@@ -6,8 +6,8 @@ import io.vantage.model.ConnectPoint;
 
 /**
  * Shares a limited number of permits, such as the slots of a queue, fairly among ports. A port gets
- * a permit only while it holds fewer than are still free. So one port can take at most half of
- * them, and several ports together always leave some. Thread-safe.
+ * a permit only if the number of its permits is smaller than the number of free permits. So one
+ * port can take at most half of them, and several ports together always leave some. Thread-safe.
  */
 final class PortConcurrencyLimiter {
   private final int capacity;

@@ -27,8 +27,8 @@ final class PortLists {
   private final Supplier<SpanningTree> openTree;
 
   /**
-   * The cached lists. They are computed on first use and null until then, because the paths change
-   * with every switch that connects.
+   * The cached lists, or null before the first use. They are computed lazily, because the paths
+   * change with every switch that connects.
    */
   private volatile Ports cached;
 
@@ -39,18 +39,18 @@ final class PortLists {
   }
 
   /** Returns outputs to all ports that flood without a loop. */
-  List<Action> flood() {
-    return flood(PortNumbers.ANY);
+  List<Action> floodActions() {
+    return floodActions(PortNumbers.ANY);
   }
 
   /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */
-  boolean blocks(int inPort) {
+  boolean blocksFloodsFrom(int inPort) {
     ConnectPoint ingress = new ConnectPoint(dpid, inPort);
-    return !edges.paths().isEdge(ingress) && !edges.floods(ingress, openTree.get());
+    return !edges.paths().isEdge(ingress) && !edges.carriesFloods(ingress, openTree.get());
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
-  List<Action> flood(int inPort) {
+  List<Action> floodActions(int inPort) {
     return outputs(current().flooded.get(), new ConnectPoint(dpid, inPort));
   }
 
@@ -59,7 +59,7 @@ final class PortLists {
    * the controller's source address. Otherwise such a switch would learn the sender on the wrong
    * port, and our other ports on that switch could not recognise the frame as a copy.
    */
-  List<Action> edge(ConnectPoint except) {
+  List<Action> edgeActions(ConnectPoint except) {
     Map<Boolean, List<ConnectPoint>> ports = current().edgeByShared.get();
     List<Action> outputs = outputs(ports.get(false), except);
     List<Action> shared = outputs(ports.get(true), except);
@@ -80,8 +80,8 @@ final class PortLists {
     return outputs;
   }
 
-  /** Returns the ports on which discovery has not settled, except the given one. */
-  List<ConnectPoint> undecided(ConnectPoint except) {
+  /** Returns the ports that link discovery has not classified yet, except the given port. */
+  List<ConnectPoint> undecidedPorts(ConnectPoint except) {
     return current().undecided.stream().filter(port -> !port.equals(except)).toList();
   }
 
@@ -100,7 +100,8 @@ final class PortLists {
 
   /** Ports of the switch for one topology and one state of discovery. */
   private final class Ports {
-    // These three are read first, so that the lists are never older than they are.
+    // Read the version, topology and tree first, so that the lists are never older than these
+    // values.
     private final long version = edges.discovery().version();
     private final Topology topology = edges.topology().get();
     private final SpanningTree tree = openTree.get();
@@ -111,7 +112,7 @@ final class PortLists {
                 portsWhere(edges::isEdge).stream()
                     .collect(Collectors.partitioningBy(edges::isShared)));
     private final Supplier<List<ConnectPoint>> flooded =
-        Suppliers.memoize(() -> portsWhere(port -> edges.floods(port, tree)));
+        Suppliers.memoize(() -> portsWhere(port -> edges.carriesFloods(port, tree)));
 
     private List<ConnectPoint> portsWhere(Predicate<ConnectPoint> condition) {
       return topology.portsOf(dpid).stream().map(Port::connectPoint).filter(condition).toList();

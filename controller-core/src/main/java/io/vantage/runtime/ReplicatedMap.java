@@ -68,9 +68,9 @@ record ReplicatedMap<V>(
     AtomicReference<Optional<V>> latest = new AtomicReference<>();
     Supplier<CompletableFuture<Boolean>> attempt =
         () -> {
-          Optional<Versioned<V>> now = versioned(key);
-          latest.set(change.apply(now.map(Versioned::value)));
-          return set(key, now.map(Versioned::version).orElse(PutState.ABSENT), latest.get());
+          Optional<Versioned<V>> current = versioned(key);
+          latest.set(change.apply(current.map(Versioned::value)));
+          return set(key, current.map(Versioned::version).orElse(PutState.ABSENT), latest.get());
         };
     return context.forApp(
         context.updates.run(entries.key(key), attempt).thenApply(done -> latest.get()));
@@ -82,37 +82,37 @@ record ReplicatedMap<V>(
 
   @Override
   public void onChange(BiConsumer<String, Optional<V>> listener) {
-    Set<String> known = ConcurrentHashMap.newKeySet();
+    Set<String> knownKeys = ConcurrentHashMap.newKeySet();
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.StateChanged changed) {
             StateKey key = changed.entry().key();
             if (entries.owns(key)) {
-              notifyListener(key.key(), known, listener);
+              notifyListener(key.key(), knownKeys, listener);
             }
           } else if (event instanceof NetworkEvent.PartitionRestored) {
-            notifyOfAllKeys(known, listener);
+            notifyOfAllKeys(knownKeys, listener);
           }
         });
-    notifyOfAllKeys(known, listener);
+    notifyOfAllKeys(knownKeys, listener);
   }
 
-  private void notifyOfAllKeys(Set<String> known, BiConsumer<String, Optional<V>> listener) {
-    Set<String> keys = new TreeSet<>(known);
+  private void notifyOfAllKeys(Set<String> knownKeys, BiConsumer<String, Optional<V>> listener) {
+    Set<String> keys = new TreeSet<>(knownKeys);
     keys.addAll(entries.all().keySet());
-    keys.forEach(key -> notifyListener(key, known, listener));
+    keys.forEach(key -> notifyListener(key, knownKeys, listener));
   }
 
   /**
    * Reports the value of a key. It holds a lock, so that the last call reports the current value.
    */
   private void notifyListener(
-      String key, Set<String> known, BiConsumer<String, Optional<V>> listener) {
-    synchronized (known) {
-      Optional<V> now = get(key);
-      boolean wasKnown = now.isPresent() ? !known.add(key) : known.remove(key);
-      if (now.isPresent() || wasKnown) {
-        listener.accept(key, now);
+      String key, Set<String> knownKeys, BiConsumer<String, Optional<V>> listener) {
+    synchronized (knownKeys) {
+      Optional<V> current = get(key);
+      boolean wasKnown = current.isPresent() ? !knownKeys.add(key) : knownKeys.remove(key);
+      if (current.isPresent() || wasKnown) {
+        listener.accept(key, current);
       }
     }
   }

@@ -128,7 +128,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
           subscriptions.remove(subscription);
         };
     subscriptions.add(subscription);
-    if (closed) { // checked last, so that either this method or close() closes the subscription
+    // Checked last, so that either this method or close() closes the subscription.
+    if (closed) {
       tracked.close();
     }
     return tracked;
@@ -211,7 +212,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   public boolean leadsCluster() {
     return cluster.partition(PartitionId.SYSTEM).isSettledLeader()
         && hasCaughtUp()
-        && settings.map(now -> now.readable).orElse(true)
+        && settings.map(current -> current.readable).orElse(true)
         && app.isEnabled();
   }
 
@@ -291,10 +292,10 @@ final class RuntimeContext implements AppContext, AutoCloseable {
       }
 
       @Override
-      public CompletableFuture<Long> add(long summand) {
+      public CompletableFuture<Long> add(long delta) {
         PartitionId partition = view.partitionOf(key);
         return forApp(
-            commit(new NetworkCommand.AddToCounter(partition, key, summand))
+            commit(new NetworkCommand.AddToCounter(partition, key, delta))
                 .thenApply(Receipt::value));
       }
     };
@@ -355,8 +356,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   /**
-   * Makes a change unless the app has been stopped. A callback may run after that, and must not
-   * recreate rules or state that have been deleted.
+   * Makes a change unless the app has been stopped. A callback may still run after the stop, and
+   * must not recreate rules or state that have been deleted.
    */
   <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
     return app.thread.isClosed()

@@ -24,9 +24,11 @@ import java.util.function.LongSupplier;
  */
 final class SenderFilter {
   /**
-   * Limits the new senders of a port to a fifth of the event loop's time: each nanosecond of work
-   * adds five to the port's debt, which decreases in real time. Otherwise, on a slow replica, a
-   * burst on one port would delay all other ports.
+   * Limits the packets from new addresses on one port to a fifth of the event loop's time.
+   * Otherwise, on a slow replica, a burst on one port would delay all other ports.
+   *
+   * <p>Each port has a debt, like the level of a leaky bucket. The processing time of such a packet
+   * is multiplied by this factor and added to the debt. The debt shrinks by one second per second.
    */
   private static final int TIME_COST_FACTOR = 5;
 
@@ -36,10 +38,10 @@ final class SenderFilter {
   private static final long MAX_DEBT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /**
-   * The most that one packet is charged. A longer time is caused by the replica, for example by
-   * garbage collection.
+   * The maximum processing time that is counted for one packet. A longer time is not the packet's
+   * fault, but is caused by garbage collection, for example.
    */
-  private static final long MAX_WORK_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long MAX_PROCESSING_NANOS = Duration.ofMillis(200).toNanos();
 
   private final Edges edges;
   private final LongSupplier nanoTime;
@@ -66,7 +68,7 @@ final class SenderFilter {
   }
 
   /**
-   * Passes a packet to the next stage, or drops it. The packet must have a complete Ethernet
+   * Passes a packet on towards the apps, or drops it. The packet must have a complete Ethernet
    * header.
    */
   void filter(PacketIn packet, SwitchHandle from) {
@@ -92,14 +94,15 @@ final class SenderFilter {
       state.admitted.put(mac, 0);
       state.admitted.put(address, 0);
       next.accept(packet, from);
-      long work = Math.min(nanoTime.getAsLong() - start, MAX_WORK_NANOS);
-      state.debtFreeAtNanos = start + Math.min(debt, MAX_DEBT_NANOS) + TIME_COST_FACTOR * work;
+      long processingNanos = Math.min(nanoTime.getAsLong() - start, MAX_PROCESSING_NANOS);
+      state.debtFreeAtNanos =
+          start + Math.min(debt, MAX_DEBT_NANOS) + TIME_COST_FACTOR * processingNanos;
     }
   }
 
   private boolean mayAdmit(ConnectPoint port, long debtNanos) {
-    // Links are exempt, because a new master at first treats them as shared, and all their senders
-    // as new.
+    // Ports with links are exempt. A new master at first assumes that every link crosses an
+    // unmanaged switch, so all senders behind the link look new.
     if (debtNanos > MAX_DEBT_NANOS && edges.paths().isEdge(port)) {
       rateLimiter.warn(port, "processing time for new source addresses");
       return false;

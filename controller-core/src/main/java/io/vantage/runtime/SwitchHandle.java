@@ -35,6 +35,7 @@ import java.util.function.LongSupplier;
  * that would reject a former master.
  */
 final class SwitchHandle implements Switch {
+  /** How long a switch may keep sending packets only to its former master. */
   static final Duration HANDOVER_PERIOD = Duration.ofSeconds(2);
 
   private static final byte[] NO_DATA = {};
@@ -58,13 +59,13 @@ final class SwitchHandle implements Switch {
   final PortLists ports;
   private final BooleanSupplier isLeader;
   private final NetworkView view;
-  private final SenderFilter senders;
+  private final SenderFilter senderFilter;
   private final Flooder flooder;
   private final PacketInterceptors interceptors;
   private final LongSupplier nanoTime;
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
-  private final AtomicInteger unconfirmed = new AtomicInteger();
-  private final AtomicBoolean clearing = new AtomicBoolean();
+  private final AtomicInteger unconfirmedRules = new AtomicInteger();
+  private final AtomicBoolean isRemovingRules = new AtomicBoolean();
   private final AtomicBoolean egressChanged = new AtomicBoolean();
   private volatile Egress egress = Egress.NONE;
 
@@ -79,7 +80,7 @@ final class SwitchHandle implements Switch {
       BooleanSupplier isLeader,
       NetworkView view,
       PortLists ports,
-      SenderFilter senders,
+      SenderFilter senderFilter,
       Flooder flooder,
       PacketInterceptors interceptors,
       LongSupplier nanoTime) {
@@ -87,7 +88,7 @@ final class SwitchHandle implements Switch {
     this.isLeader = isLeader;
     this.view = view;
     this.ports = ports;
-    this.senders = senders;
+    this.senderFilter = senderFilter;
     this.flooder = flooder;
     this.interceptors = interceptors;
     this.nanoTime = nanoTime;
@@ -99,7 +100,7 @@ final class SwitchHandle implements Switch {
    */
   void deliver(PacketIn packet) {
     if (EthernetHeader.isComplete(packet.data()) && !EthernetHeader.isDiscovery(packet.data())) {
-      senders.filter(packet, this);
+      senderFilter.filter(packet, this);
     }
   }
 
@@ -125,8 +126,8 @@ final class SwitchHandle implements Switch {
   }
 
   /**
-   * Returns the current egress. If it has changed, the ephemeral rules are deleted, because they
-   * cannot be rewritten.
+   * Returns the switch's current {@link Egress}. After a change, the ephemeral rules are deleted,
+   * because their output actions are outdated and the rules are not stored anywhere.
    */
   private Egress egress() {
     if (egressChanged.get()) {
@@ -182,7 +183,8 @@ final class SwitchHandle implements Switch {
     if (!isActive()) {
       return false;
     }
-    if (buffer != PacketIn.NO_BUFFER) { // an empty list makes the switch drop the buffered packet
+    if (buffer != PacketIn.NO_BUFFER) {
+      // An empty list makes the switch drop the buffered packet.
       return channel.send(new PacketOut(buffer, inPort, allowed, NO_DATA)) && checked.isPresent();
     }
     return allowed.isEmpty() ? checked.isPresent() : send(inPort, allowed, frame);
@@ -196,15 +198,15 @@ final class SwitchHandle implements Switch {
     if (actions.size() <= MAX_ACTIONS) {
       return channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, actions, frame));
     }
-    List<Action> changes =
-        new ArrayList<>(); // header changes also apply to the outputs in later messages
+    List<Action> headerChanges =
+        new ArrayList<>(); // Header changes also apply to the outputs in later messages.
     boolean sent = true;
     for (List<Action> part : Lists.partition(actions, MAX_ACTIONS)) {
-      List<Action> all = ImmutableList.<Action>builder().addAll(changes).addAll(part).build();
+      List<Action> all = ImmutableList.<Action>builder().addAll(headerChanges).addAll(part).build();
       sent &= channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
       part.stream()
           .filter(action -> !(action instanceof Action.Output || action instanceof Action.ToGroup))
-          .forEach(changes::add);
+          .forEach(headerChanges::add);
     }
     return sent;
   }
@@ -241,15 +243,15 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean installEphemeral(FlowRule rule) {
-    if (!isActive() || unconfirmed.get() >= MAX_UNCONFIRMED) {
+    if (!isActive() || unconfirmedRules.get() >= MAX_UNCONFIRMED) {
       return false;
     }
     FlowMod add = new FlowMod(FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), false);
-    if (unconfirmed.incrementAndGet() % RULES_PER_BARRIER > 0) {
+    if (unconfirmedRules.incrementAndGet() % RULES_PER_BARRIER > 0) {
       return channel.send(add);
     }
     CompletableFuture<?> confirmed = channel.sendAndConfirm(List.of(add));
-    confirmed.whenComplete((done, error) -> unconfirmed.addAndGet(-RULES_PER_BARRIER));
+    confirmed.whenComplete((done, error) -> unconfirmedRules.addAndGet(-RULES_PER_BARRIER));
     return !confirmed.isCompletedExceptionally();
   }
 
@@ -265,11 +267,11 @@ final class SwitchHandle implements Switch {
     if (version() == OpenFlowVersion.OF_1_3 || !isActive()) {
       return isActive() && channel.send(clear);
     }
-    boolean starts = clearing.compareAndSet(false, true);
+    boolean starts = isRemovingRules.compareAndSet(false, true);
     if (starts) {
       channel
           .clearOneByOne(clear, this::isActive)
-          .whenComplete((done, error) -> clearing.set(false));
+          .whenComplete((done, error) -> isRemovingRules.set(false));
     }
     return starts;
   }

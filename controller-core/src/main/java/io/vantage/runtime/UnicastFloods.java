@@ -19,9 +19,10 @@ import java.util.function.LongSupplier;
  * Remembers which unicast frames are being flooded, because their destination was unknown at their
  * first switch. Thread-safe.
  *
- * <p>All switches must treat a frame alike. If one flooded it and the next had just learned the
- * destination, the copies could arrive twice. So the first replica announces the frame's hash to
- * the others before it floods, and they flood exactly the frames that were announced.
+ * <p>All switches must treat a frame alike. If one switch flooded the frame, and the next switch
+ * forwarded it to a destination that was just learned, the frame could arrive twice. So the first
+ * replica announces the frame's hash to the others before flooding, and the other replicas flood
+ * exactly the frames that were announced.
  */
 final class UnicastFloods {
   private static final String SUBJECT = "floods";
@@ -37,7 +38,8 @@ final class UnicastFloods {
 
   private final Cluster cluster;
   private final LongSupplier nanoTime;
-  private final PortConcurrencyLimiter announcing = new PortConcurrencyLimiter(MAX_ANNOUNCING);
+  private final PortConcurrencyLimiter announcementLimiter =
+      new PortConcurrencyLimiter(MAX_ANNOUNCING);
 
   /** The floods by the hash of their frame, the oldest first. */
   private final Map<Long, Flood> floods = new LinkedHashMap<>();
@@ -68,7 +70,7 @@ final class UnicastFloods {
 
   /** Announces a frame, and then floods it. Drops it if its port has too many frames waiting. */
   void announce(PacketIn packet, Runnable flood) {
-    if (!announcing.tryAcquire(packet.receivedAt())) {
+    if (!announcementLimiter.tryAcquire(packet.receivedAt())) {
       return;
     }
     long hash = hash(packet);
@@ -81,7 +83,7 @@ final class UnicastFloods {
                 .toList())
         .whenComplete(
             (done, error) -> {
-              announcing.release(packet.receivedAt());
+              announcementLimiter.release(packet.receivedAt());
               flood.run();
             });
   }

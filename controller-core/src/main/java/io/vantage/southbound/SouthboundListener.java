@@ -14,8 +14,9 @@ public interface SouthboundListener {
    * of the switch.
    *
    * <p>Some switches send each packet to all replicas: OpenFlow 1.0 switches, switches without
-   * slave roles, and switches that have no partition yet. Then only one replica calls this method.
-   * While no leader is known, all replicas call it, because any of them may become the leader.
+   * slave roles, and switches that have no partition yet. For these switches, only one replica
+   * calls this method. While no leader is known, all replicas call it, because any of them may
+   * become the leader.
    */
   void packetIn(SwitchChannel channel, PacketIn packet);
 

@@ -76,16 +76,18 @@ public interface SwitchChannel {
    * 1.0. It reads the rules and deletes them one by one. A rule with the same key that is installed
    * meanwhile is deleted too.
    *
-   * @param still returns whether to continue after the rules have been read
+   * @param shouldContinue returns whether to continue after the rules have been read
    */
   default CompletableFuture<Void> clearOneByOne(
-      SwitchMessage.ClearCookies which, BooleanSupplier still) {
+      SwitchMessage.ClearCookies filter, BooleanSupplier shouldContinue) {
     return flowStatistics()
         .thenAccept(
             flows -> {
               for (FlowCounters flow : flows) {
-                long cookie = flow.rule().cookie() & which.mask();
-                if (cookie == which.cookie() && flow.isComplete() && still.getAsBoolean()) {
+                long cookie = flow.rule().cookie() & filter.mask();
+                if (cookie == filter.cookie()
+                    && flow.isComplete()
+                    && shouldContinue.getAsBoolean()) {
                   send(new FlowMod(FlowMod.Command.DELETE, flow.rule(), false));
                 }
               }
@@ -124,8 +126,9 @@ public interface SwitchChannel {
   default void expectAnswer() {}
 
   /**
-   * Makes {@link #sendAndConfirm} accept the reply to another request in place of a barrier reply,
-   * until the switch answers a barrier again. Call it on the event loop.
+   * Works around a switch that does not answer barrier requests. {@link #sendAndConfirm} then
+   * accepts the reply to another request in place of a barrier reply, until the switch answers a
+   * barrier again. Call it on the event loop.
    */
   default void distrustBarriers() {}
 
@@ -133,12 +136,12 @@ public interface SwitchChannel {
   void close(String reason);
 
   /**
-   * Disconnects the switch for the listener, but keeps the socket open for a while, so that the
-   * switch does not reconnect at once. Call it on the event loop.
+   * Reports the switch to the listener as disconnected, but keeps the socket open for a while, so
+   * that the switch does not reconnect at once. Call it on the event loop.
    *
    * @return a future that completes when the socket is closed
    */
-  default CompletableFuture<?> refuse(String reason, Duration hold) {
+  default CompletableFuture<?> refuse(String reason, Duration keepOpenFor) {
     close(reason);
     return CompletableFuture.completedFuture(null);
   }

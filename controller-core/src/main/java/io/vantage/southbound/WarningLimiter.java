@@ -27,9 +27,9 @@ public final class WarningLimiter {
     long now = System.nanoTime();
     long start = periodStart.get();
     if (now - start >= periodNanos && periodStart.compareAndSet(start, now)) {
-      int left = lines.getAndSet(0) - linesPerPeriod;
-      if (left > 0) {
-        log.warn("{} similar warnings were suppressed", left);
+      int suppressed = lines.getAndSet(0) - linesPerPeriod;
+      if (suppressed > 0) {
+        log.warn("{} similar warnings were suppressed", suppressed);
       }
     }
     if (lines.getAndIncrement() < linesPerPeriod) {

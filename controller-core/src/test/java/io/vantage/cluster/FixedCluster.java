@@ -14,7 +14,7 @@ public interface FixedCluster extends Cluster {
   }
 
   @Override
-  default Optional<String> exclusion() {
+  default Optional<String> exclusionReason() {
     return Optional.empty();
   }
 

@@ -13,16 +13,16 @@ class SharedLimitTest {
   private final SharedLimit budget = new SharedLimit(100, Duration.ofNanos(10), now::get);
   private final List<String> evicted = new ArrayList<>();
 
-  private SharedLimit.Share holding(String name, long amount) {
-    SharedLimit.Share share = budget.open(() -> evicted.add(name));
+  private SharedLimit.Usage holding(String name, long amount) {
+    SharedLimit.Usage share = budget.open(() -> evicted.add(name));
     assertThat(share.hold(amount)).isTrue();
     return share;
   }
 
   @Test
   void shouldEvictWhoeverHasStalledLongestAndNoMoreThanNeeded() {
-    SharedLimit.Share busy = holding("busy", 50);
-    SharedLimit.Share first = holding("first", 20);
+    SharedLimit.Usage busy = holding("busy", 50);
+    SharedLimit.Usage first = holding("first", 20);
     now.set(1);
     holding("second", 20);
     now.set(20);
@@ -47,7 +47,7 @@ class SharedLimitTest {
   @Test
   void shouldRefuseANewcomerThatIsAsLargeAsThoseThatMakeProgress() {
     holding("first", 40);
-    SharedLimit.Share second = holding("second", 40);
+    SharedLimit.Usage second = holding("second", 40);
 
     assertThat(budget.open(() -> evicted.add("third")).hold(40)).isFalse();
     second.close();

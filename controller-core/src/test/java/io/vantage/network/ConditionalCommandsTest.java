@@ -79,7 +79,11 @@ class ConditionalCommandsTest {
     assertThat(owner()).isEqualTo("second");
     assertThat(groupRevision()).isGreaterThan(seen);
     String reason =
-        "group 7 of switch 0000000000000001 has revision " + groupRevision() + " by now";
+        "group 7 of switch 0000000000000001 now has revision "
+            + groupRevision()
+            + ", but "
+            + seen
+            + " was expected";
     assertStale(new IfRevision(seen, put(GROUP, "third")), reason);
     assertStale(new IfRevision(seen, new RemoveGroup(dpid, GROUP)), reason);
     assertThat(owner()).isEqualTo("second");
@@ -93,7 +97,11 @@ class ConditionalCommandsTest {
 
     assertStale(
         new IfRevision(seen, new PutMeter(meter(300))),
-        "meter 3 of switch 0000000000000001 has revision " + meterRevision() + " by now");
+        "meter 3 of switch 0000000000000001 now has revision "
+            + meterRevision()
+            + ", but "
+            + seen
+            + " was expected");
     assertThat(test.view().meters(dpid).get(0).meter().rate()).isEqualTo(200);
     test.apply(new IfRevision(meterRevision(), new RemoveMeter(dpid, METER)));
     assertThat(test.view().meters(dpid).get(0).state()).isEqualTo(FlowState.PENDING_REMOVE);

@@ -96,7 +96,7 @@ class DeterminismTest {
             .filter(
                 link ->
                     !stored.knows(link.to().dpid())
-                        || states.get(link.to().dpid()).hasUp(link.to()))
+                        || states.get(link.to().dpid()).isPortUp(link.to()))
             .toList();
     assertThat(shown.switches()).as(when).isEqualTo(Maps.transformValues(states, SwitchState::sw));
     assertThat(shown.ports().values())

@@ -337,7 +337,7 @@ class MoveTest {
     until(() -> !cluster.member(2).view.moves().isEmpty());
     pass(Duration.ofSeconds(3));
     assertThat(image(P1)).isNotNull();
-    assertThat(moveState(P1)).isEqualTo(new MoveState.Held(DPID, 0));
+    assertThat(moveState(P1)).isEqualTo(new MoveState.Owned(DPID, 0));
     until(
         () ->
             cluster.member(2).view.moves().values().stream()
@@ -360,9 +360,9 @@ class MoveTest {
     cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(() -> moveState(P1) instanceof MoveState.Frozen);
     cluster.elect(P2, Optional.empty());
-    until(() -> moveState(P1) instanceof MoveState.Held);
+    until(() -> moveState(P1) instanceof MoveState.Owned);
 
-    assertThat(moveState(P1).move()).isEqualTo(1);
+    assertThat(moveState(P1).moveId()).isEqualTo(1);
     cluster.elect(P2, Optional.of(cluster.member(2)));
     until(() -> lookAtAllViews() && isOver());
     checkTheEnd(P1);
@@ -401,12 +401,12 @@ class MoveTest {
     }
     submit(new NetworkCommand.RaiseGeneration(DPID, 70));
     LocalView old = cluster.leader(P1).view;
-    long last = old.generationBase(DPID) + 10; // term 10
+    long last = old.generationOffset(DPID) + 10; // term 10
     assertThat(last).isEqualTo(71);
 
     moveAndWatch(P2);
     checkTheEnd(P2);
 
-    assertThat(cluster.leader(P2).view.generationBase(DPID) + 1).isGreaterThan(last);
+    assertThat(cluster.leader(P2).view.generationOffset(DPID) + 1).isGreaterThan(last);
   }
 }

@@ -308,15 +308,16 @@ class NetworkStateMachineTest {
     InetAddress one = IpPrefix.parse("10.0.0.7").address();
     InetAddress two = IpPrefix.parse("2001:db8::7").address();
     Host host = host(A, 1, 100);
-    assertDone(P1, new NetworkCommand.UpdateHost(host.with(Set.of(one, two))));
+    assertDone(P1, new NetworkCommand.UpdateHost(host.withAddresses(Set.of(one, two))));
 
-    assertDone(P1, new NetworkCommand.UpdateHost(host.with(Set.of(one)).since(50)));
-    assertThat(view.topology().hosts()).containsExactly(host.with(Set.of(one, two)));
+    assertDone(
+        P1, new NetworkCommand.UpdateHost(host.withAddresses(Set.of(one)).withSinceMillis(50)));
+    assertThat(view.topology().hosts()).containsExactly(host.withAddresses(Set.of(one, two)));
 
     assertDone(P1, new NetworkCommand.RemoveAddresses(host, Set.of(one)));
-    assertThat(view.topology().hosts()).containsExactly(host.with(Set.of(two)));
+    assertThat(view.topology().hosts()).containsExactly(host.withAddresses(Set.of(two)));
     assertDone(P1, new NetworkCommand.RemoveAddresses(host(A, 2, 1), Set.of(two)));
-    assertThat(view.topology().hosts()).containsExactly(host.with(Set.of(two)));
+    assertThat(view.topology().hosts()).containsExactly(host.withAddresses(Set.of(two)));
   }
 
   @Test
@@ -476,17 +477,17 @@ class NetworkStateMachineTest {
   @Test
   void shouldKeepGenerationsAboveWhatASwitchHasShown() {
     apply(P1, 4, new NetworkCommand.RaiseGeneration(A, 1000));
-    assertThat(view.generationBase(A) + 4).isEqualTo(1001);
+    assertThat(view.generationOffset(A) + 4).isEqualTo(1001);
 
     apply(P1, 5, new NetworkCommand.RaiseGeneration(A, 1001)); // ours is 1002 by now
-    assertThat(view.generationBase(A) + 5).isEqualTo(1002);
+    assertThat(view.generationOffset(A) + 5).isEqualTo(1002);
 
     apply(P1, 5, new NetworkCommand.RaiseGeneration(A, -1)); // the switch has none
-    assertThat(view.generationBase(A) + 5).isEqualTo(1002);
+    assertThat(view.generationOffset(A) + 5).isEqualTo(1002);
 
     apply(P1, 6, new NetworkCommand.RaiseGeneration(A, Long.MAX_VALUE)); // half around
     apply(P1, 6, new NetworkCommand.RaiseGeneration(A, Long.MIN_VALUE + 10));
-    assertThat(view.generationBase(A) + 6).isEqualTo(Long.MIN_VALUE + 11);
+    assertThat(view.generationOffset(A) + 6).isEqualTo(Long.MIN_VALUE + 11);
   }
 
   @Test

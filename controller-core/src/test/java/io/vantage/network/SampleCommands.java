@@ -132,7 +132,7 @@ final class SampleCommands {
             List.of(PartitionId.data(1), PartitionId.data(2))),
         new NetworkCommand.UndrainReplica(new ReplicaId("r2")),
         new NetworkCommand.ForgetFormerLeader(PartitionId.data(2), false),
-        new NetworkCommand.Barrier(),
+        new NetworkCommand.LogBarrier(),
         new NetworkCommand.UpdateLink(link),
         new NetworkCommand.RemoveLink(link),
         new NetworkCommand.UpdateHost(host),

@@ -219,7 +219,7 @@ class HostLearningTest {
       time.advance(Duration.ofMillis(1));
     }
 
-    hosts.trim();
+    hosts.enforceHostLimit();
     time.advance(MOMENT);
 
     assertThat(at(1))

@@ -408,7 +408,7 @@ class IsolationTest {
 
     long[] millis = {0};
     MemoryGuard guard = new MemoryGuard(() -> 0.9, () -> {}, () -> millis[0] * 1_000_000);
-    guard.awaitFreed();
+    guard.pauseChecks();
     millis[0] += 1_900;
     assertThat(guard.isMemoryLow()).isFalse();
     millis[0] += 100;

@@ -41,17 +41,17 @@ class PortListsTest {
     Paths paths = new Paths(() -> topology);
     PortLists lists =
         new PortLists(SWITCH, new Edges(() -> topology, paths, discovery), paths::spanningTree);
-    assertThat(lists.edge(first)).isEqualTo(outputs(2, 3));
+    assertThat(lists.edgeActions(first)).isEqualTo(outputs(2, 3));
 
     settled.remove(third);
-    assertThat(lists.edge(first)).as("a link may have been found").isEqualTo(outputs(2));
-    assertThat(lists.edge(second)).isEqualTo(outputs(1));
-    assertThat(lists.undecided(second)).containsExactly(third);
-    assertThat(lists.flood(2)).isEqualTo(outputs(1));
+    assertThat(lists.edgeActions(first)).as("a link may have been found").isEqualTo(outputs(2));
+    assertThat(lists.edgeActions(second)).isEqualTo(outputs(1));
+    assertThat(lists.undecidedPorts(second)).containsExactly(third);
+    assertThat(lists.floodActions(2)).isEqualTo(outputs(1));
     settled.add(third);
 
-    assertThat(lists.edge(second)).isEqualTo(outputs(1, 3));
-    assertThat(lists.flood(2)).isEqualTo(outputs(1, 3));
+    assertThat(lists.edgeActions(second)).isEqualTo(outputs(1, 3));
+    assertThat(lists.floodActions(2)).isEqualTo(outputs(1, 3));
   }
 
   private static List<Action> outputs(int... ports) {

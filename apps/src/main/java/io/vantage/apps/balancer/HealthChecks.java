@@ -167,7 +167,7 @@ final class HealthChecks {
         TcpSegment.parse(packet.data(), frame)
             .filter(
                 segment ->
-                    segment.dstPort() == PORT && segment.is(TcpSegment.SYN | TcpSegment.ACK));
+                    segment.dstPort() == PORT && segment.hasFlags(TcpSegment.SYN | TcpSegment.ACK));
     if (answer.isPresent() && frame.payload() instanceof Ip ip) {
       int port = answer.get().srcPort();
       TcpSegment reset = new TcpSegment(PORT, port, answer.get().acknowledged(), 0, TcpSegment.RST);

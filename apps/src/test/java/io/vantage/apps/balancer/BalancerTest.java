@@ -278,7 +278,7 @@ class BalancerTest {
     return host.received().stream()
         .flatMap(
             frame -> TcpSegment.parse(frame, EthernetFrame.parse(frame).orElseThrow()).stream())
-        .filter(segment -> segment.is(flags))
+        .filter(segment -> segment.hasFlags(flags))
         .findFirst();
   }
 

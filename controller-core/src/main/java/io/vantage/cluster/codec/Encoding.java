@@ -218,10 +218,10 @@ record Encoding(Writer writer, Reader reader) {
    */
   private static int readLength(Input in) {
     int length = in.readVarInt(true);
-    int left = in.limit() - in.position();
-    if (length < 0 || length > left) {
+    int remaining = in.limit() - in.position();
+    if (length < 0 || length > remaining) {
       throw new KryoException(
-          "length " + Integer.toUnsignedString(length) + " with " + left + " bytes left");
+          "length " + Integer.toUnsignedString(length) + " with " + remaining + " bytes left");
     }
     return length;
   }
@@ -287,7 +287,7 @@ record Encoding(Writer writer, Reader reader) {
         },
         (in, depth) -> {
           Map<Object, Object> map = new HashMap<>();
-          for (int left = readLength(in); left > 0; left--) {
+          for (int remaining = readLength(in); remaining > 0; remaining--) {
             map.put(keys.read(in, depth), values.read(in, depth));
           }
           return map;
@@ -295,8 +295,8 @@ record Encoding(Writer writer, Reader reader) {
   }
 
   private static byte[] encode(Encoding encoding, Object value, int depth) {
-    Output one = new Output(64, RecordCodec.MAX_BYTES);
-    encoding.write(one, value, depth);
-    return one.toBytes();
+    Output buffer = new Output(64, RecordCodec.MAX_BYTES);
+    encoding.write(buffer, value, depth);
+    return buffer.toBytes();
   }
 }

@@ -17,7 +17,7 @@ final class AppliedWaiters {
 
   private final RaftReplica replica;
   private final ThreadContext thread;
-  private final AtomicLong numbers = new AtomicLong();
+  private final AtomicLong nextNumber = new AtomicLong();
   private final Set<Waiter> waiting =
       new ConcurrentSkipListSet<>(
           Comparator.comparingLong(Waiter::index).thenComparingLong(Waiter::number));
@@ -35,7 +35,7 @@ final class AppliedWaiters {
   /** Returns a future that completes once the index is reached, or fails at the timeout. */
   CompletableFuture<Void> await(long index, Duration timeout) {
     CompletableFuture<Void> future = new CompletableFuture<>();
-    Waiter waiter = new Waiter(index, numbers.incrementAndGet(), future);
+    Waiter waiter = new Waiter(index, nextNumber.incrementAndGet(), future);
     waiting.add(waiter);
     String timeoutMessage =
         "%s: index %d not applied within %d ms"
@@ -48,18 +48,18 @@ final class AppliedWaiters {
           timer.cancel();
           waiting.remove(waiter);
         });
-    applied(); // the index may have been reached in the meantime
+    onEntryApplied(); // the index may have been reached in the meantime
     return future;
   }
 
   /** Completes the waiters whose index has been reached. Called after each applied entry. */
-  void applied() {
+  void onEntryApplied() {
     if (waiting.isEmpty()) {
       return;
     }
-    long visible = replica.visibleIndex();
+    long visibleIndex = replica.visibleIndex();
     for (Waiter waiter : waiting) {
-      if (waiter.index > visible) {
+      if (waiter.index > visibleIndex) {
         return;
       } else if (waiting.remove(waiter)) {
         thread.execute(() -> waiter.future.complete(null));

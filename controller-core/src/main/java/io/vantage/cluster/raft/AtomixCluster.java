@@ -51,11 +51,11 @@ public final class AtomixCluster implements Cluster {
   private final ReplicaDirectory directory;
   final ReplicaMessaging messaging;
   private final ThreadContextFactory sessionThreads;
-  private final OpenPartitions open;
+  private final OpenPartitions openPartitions;
   final SortedMap<PartitionId, AtomixPartition> partitions;
   private final FeatureLevelUpdater levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
-  private volatile boolean upToDate;
+  private volatile boolean startCompleted;
   private final MemberRequests memberRequests;
   private boolean closed;
 
@@ -105,15 +105,15 @@ public final class AtomixCluster implements Cluster {
         diskWatch.scheduleWithFixedDelay(
             disk::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     ReplicaResources shared = new ReplicaResources(settings, messaging, disk, sessionThreads);
-    open =
+    openPartitions =
         new OpenPartitions(
             shared,
             configured.dataPartitions(),
             stored,
             id -> new AtomixPartition(id, shared, services, directory.incarnation()));
-    partitions = open.all;
+    partitions = openPartitions.all;
     try {
-      open.open();
+      openPartitions.open();
     } catch (RuntimeException e) {
       close();
       throw e instanceof StorageException ? new IllegalStateException(e.getMessage(), e) : e;
@@ -138,8 +138,8 @@ public final class AtomixCluster implements Cluster {
   }
 
   @Override
-  public Optional<String> exclusion() {
-    return messaging.peers.exclusion().or(open::conflict);
+  public Optional<String> exclusionReason() {
+    return messaging.peers.exclusionReason().or(openPartitions::conflict);
   }
 
   @Override
@@ -165,7 +165,7 @@ public final class AtomixCluster implements Cluster {
                 && engine(id).replica.isCaughtUp()
                 && !engine(id).level().isBelow(engine(PartitionId.SYSTEM).level());
     return memberRequests
-        .add(id)
+        .addPartition(id)
         .thenCompose(stored -> Async.until(isUsable, settings.timing().proposal()))
         .thenCompose(
             usable ->
@@ -177,12 +177,12 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public void onPartitionCount(Consumer<PartitionCount> listener) {
-    open.onCount(listener);
+    openPartitions.onCount(listener);
   }
 
   @Override
   public void onLeadership(Consumer<Leadership> listener) {
-    open.onLeadership(listener);
+    openPartitions.onLeadership(listener);
   }
 
   @Override
@@ -208,13 +208,15 @@ public final class AtomixCluster implements Cluster {
     partitions.values().forEach(AtomixPartition::start);
     messaging.open(transport);
     levels.check();
-    return open.follow(diskWatch)
+    return openPartitions
+        .follow(diskWatch)
         .thenCompose(ready -> levels.awaitInitialization())
-        .thenRun(() -> upToDate = true);
+        .thenRun(() -> startCompleted = true);
   }
 
   /** Runs an action on every partition, and completes when all have finished. */
-  private CompletableFuture<Void> all(Function<AtomixPartition, CompletableFuture<Void>> action) {
+  private CompletableFuture<Void> forAllPartitions(
+      Function<AtomixPartition, CompletableFuture<Void>> action) {
     return Async.allOf(partitions.values().stream().map(action).toList());
   }
 
@@ -225,13 +227,13 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public CompletableFuture<Void> raiseLevel(FeatureLevel level) {
-    return engine(PartitionId.SYSTEM).raise(level);
+    return engine(PartitionId.SYSTEM).raiseLevel(level);
   }
 
   @Override
   public boolean isOperational() {
-    return upToDate
-        && exclusion().isEmpty()
+    return startCompleted
+        && exclusionReason().isEmpty()
         && partitions.values().stream().noneMatch(log -> log.fault().isPresent());
   }
 
@@ -241,11 +243,11 @@ public final class AtomixCluster implements Cluster {
       return;
     }
     closed = true;
-    open.stop();
+    openPartitions.stop();
     diskWatch.shutdownNow();
     messaging.close();
     try {
-      all(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);
+      forAllPartitions(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

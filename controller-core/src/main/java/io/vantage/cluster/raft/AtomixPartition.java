@@ -49,7 +49,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   final Reconfiguration reconfiguration;
   final ProposalQueues queues;
   private final AppliedWaiters waiters;
-  private final AtomicInteger queued = new AtomicInteger();
+  private final AtomicInteger queuedUpdates = new AtomicInteger();
   private final AtomicBoolean notifying = new AtomicBoolean();
   private final List<Consumer<Leadership>> listeners = new ArrayList<>();
   private Notification lastNotified =
@@ -153,21 +153,21 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
     }
-    if (queued.incrementAndGet() > limits.queuedUpdates()) {
-      queued.decrementAndGet();
+    if (queuedUpdates.incrementAndGet() > limits.queuedUpdates()) {
+      queuedUpdates.decrementAndGet();
       return CompletableFuture.failedFuture(
           new OverloadedException(
               id + ": " + limits.queuedUpdates() + " updates are already waiting"));
     }
     CompletableFuture<Committed> future = new CompletableFuture<>();
-    future.whenComplete((committed, error) -> queued.decrementAndGet());
+    future.whenComplete((committed, error) -> queuedUpdates.decrementAndGet());
     queues.offer(update, future);
     failIfStopped(future);
     return future;
   }
 
-  /** Commits a level, unless the partition has reached it. */
-  CompletableFuture<Void> raise(FeatureLevel level) {
+  /** Raises the partition's feature level, unless the partition has already reached that level. */
+  CompletableFuture<Void> raiseLevel(FeatureLevel level) {
     return level().isBelow(level)
         ? propose(ReplicatedService.raise(level)).thenRun(() -> {})
         : CompletableFuture.completedFuture(null);
@@ -188,7 +188,10 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return future;
   }
 
-  /** Fails a future that was queued too late for {@link #stop} or {@link #close} to see it. */
+  /**
+   * Fails the future if the partition has stopped. This covers a future that was queued after
+   * {@link #stop} or {@link #close} had failed all others.
+   */
   private void failIfStopped(CompletableFuture<?> future) {
     RuntimeException failure = stopped;
     if (failure != null) {
@@ -252,13 +255,13 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private void publishLeadership() {
     notifying.set(false);
     replica.waitQueue.release();
-    Notification now = new Notification(replica.leadership(), replica.isSettled());
-    if (now.leadership.leader().isPresent()) {
+    Notification current = new Notification(replica.leadership(), replica.isSettled());
+    if (current.leadership.leader().isPresent()) {
       queues.all.forEach(ProposalQueue::leadershipChanged);
     }
-    if (!now.equals(lastNotified)) {
-      lastNotified = now;
-      listeners.forEach(listener -> notifyListener(listener, now.leadership));
+    if (!current.equals(lastNotified)) {
+      lastNotified = current;
+      listeners.forEach(listener -> notifyListener(listener, current.leadership));
     }
   }
 
@@ -275,7 +278,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     if (!ready.isDone() && replica.isCaughtUp()) {
       thread.execute(this::completeIfReady);
     }
-    waiters.applied();
+    waiters.onEntryApplied();
   }
 
   /**

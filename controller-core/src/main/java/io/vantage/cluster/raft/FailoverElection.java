@@ -19,10 +19,10 @@ import java.util.stream.Stream;
  * timeout. This is as safe as a normal election (Raft, section 5.2), because a candidate still
  * needs a majority and an up-to-date log.
  *
- * <p>To avoid split votes, each surviving replica gets its own time slot in which it becomes a
- * candidate. Preferred replicas go first. The order of the others differs between partitions, which
- * spreads the leaders. If no candidate wins, another round follows with slots that are twice as
- * long:
+ * <p>To avoid split votes, the surviving replicas become candidates one after the other, each in
+ * its own time slot. Preferred replicas go first. The order of the others differs between
+ * partitions, which spreads the leaders. If no candidate wins, another round follows with slots
+ * that are twice as long:
  *
  * <pre>{@code
  * leader lost
@@ -30,9 +30,9 @@ import java.util.stream.Stream;
  * +---- round 1 ----+------------- round 2 -------------+ ...
  * }</pre>
  *
- * <p>A replica that has voted for another replica leaves the election to the engine. A replica with
- * a long backlog skips the first round, because it could not serve requests at once. After the
- * election timeout, only the engine's normal elections continue.
+ * <p>A replica that has voted for another replica starts no early election. A replica with many
+ * entries left to apply skips the first round, because it could not serve requests at once. After
+ * the election timeout, only the engine's normal elections continue.
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -46,7 +46,7 @@ final class FailoverElection {
   FailoverElection(RaftReplica replica) {
     this.replica = replica;
     this.settings = replica.settings;
-    replica.messaging.onEnded(
+    replica.messaging.onProcessEnded(
         lostLeader -> replica.getThreadContext().execute(() -> onProcessEnded(lostLeader)));
   }
 
@@ -69,7 +69,7 @@ final class FailoverElection {
               .filter(survivors::contains)
               .toList();
       scheduleRound(
-          new Vacancy(last, order.indexOf(settings.local()), order.size()),
+          new LeaderlessPeriod(last, order.indexOf(settings.local()), order.size()),
           settings.timing().heartbeat().multipliedBy(2),
           Duration.ZERO);
     }
@@ -82,29 +82,30 @@ final class FailoverElection {
    * @param rank the slot of this replica, counted from 0
    * @param survivors the number of slots in a round
    */
-  private record Vacancy(Leadership last, int rank, int survivors) {}
+  private record LeaderlessPeriod(Leadership last, int rank, int survivors) {}
 
   /**
    * Schedules this replica's candidacy in one round, and the start of the next round.
    *
    * @param slot the length of a slot in this round
-   * @param begin start of the round, measured from the loss of the leader
+   * @param roundStart start of the round, measured from the loss of the leader
    */
-  private void scheduleRound(Vacancy vacancy, Duration slot, Duration begin) {
-    if (isOver(vacancy) || begin.compareTo(settings.timing().election()) >= 0) {
+  private void scheduleRound(LeaderlessPeriod period, Duration slot, Duration roundStart) {
+    if (isOver(period) || roundStart.compareTo(settings.timing().election()) >= 0) {
       return;
     }
     ThreadContext thread = replica.getThreadContext();
-    Duration roundLength = slot.multipliedBy(vacancy.survivors);
-    if (!begin.isZero() || !replica.hasLargeBacklog()) {
-      thread.schedule(slot.multipliedBy(vacancy.rank), () -> startElection(vacancy));
+    Duration roundLength = slot.multipliedBy(period.survivors);
+    if (!roundStart.isZero() || !replica.hasLargeBacklog()) {
+      thread.schedule(slot.multipliedBy(period.rank), () -> startElection(period));
     }
     thread.schedule(
-        roundLength, () -> scheduleRound(vacancy, slot.multipliedBy(2), begin.plus(roundLength)));
+        roundLength,
+        () -> scheduleRound(period, slot.multipliedBy(2), roundStart.plus(roundLength)));
   }
 
-  private void startElection(Vacancy vacancy) {
-    if (isOver(vacancy) || !replica.mayLead()) {
+  private void startElection(LeaderlessPeriod period) {
+    if (isOver(period) || !replica.mayLead()) {
       return;
     }
     if (replica.getRole() == RaftServer.Role.CANDIDATE) {
@@ -115,15 +116,15 @@ final class FailoverElection {
     }
   }
 
-  private boolean isOver(Vacancy vacancy) {
+  private boolean isOver(LeaderlessPeriod period) {
     MemberId vote = replica.getLastVotedFor();
     boolean votedForAnother =
-        replica.getTerm() > vacancy.last.term()
+        replica.getTerm() > period.last.term()
             && vote != null
             && !vote.equals(EngineMembers.idOf(settings.local()));
-    Leadership now = replica.leadership();
+    Leadership current = replica.leadership();
     return replica.isClosed()
         || votedForAnother
-        || (now.leader().isPresent() && !now.equals(vacancy.last));
+        || (current.leader().isPresent() && !current.equals(period.last));
   }
 }

@@ -13,9 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Raises the {@link FeatureLevel} where no operator has to decide. A new cluster starts at the
- * highest level that its members support, and data partitions follow the system partition.
- * Thread-safe.
+ * Raises the {@link FeatureLevel} automatically, in the two cases that need no decision by an
+ * operator. A new cluster starts at the highest level that its members support, and data partitions
+ * follow the system partition. Thread-safe.
  */
 final class FeatureLevelUpdater {
   private static final String SUBJECT = "level";
@@ -23,7 +23,7 @@ final class FeatureLevelUpdater {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final AtomixCluster cluster;
-  private final Set<PartitionId> raising = ConcurrentHashMap.newKeySet();
+  private final Set<PartitionId> beingRaised = ConcurrentHashMap.newKeySet();
 
   FeatureLevelUpdater(AtomixCluster cluster) {
     this.cluster = cluster;
@@ -33,8 +33,8 @@ final class FeatureLevelUpdater {
   }
 
   /**
-   * Raises the level of the partitions that this replica leads, if they are behind. Then schedules
-   * the next check.
+   * Raises the level of the partitions that this replica leads, if their level is too low. Then
+   * schedules the next check.
    */
   void check() {
     AtomixPartition system = cluster.engine(PartitionId.SYSTEM);
@@ -69,9 +69,12 @@ final class FeatureLevelUpdater {
   }
 
   private void raise(AtomixPartition log, Supplier<CompletableFuture<FeatureLevel>> target) {
-    if (log.isSettledLeader() && raising.add(log.id())) {
+    if (log.isSettledLeader() && beingRaised.add(log.id())) {
       var unused =
-          target.get().thenCompose(log::raise).whenComplete((done, e) -> raising.remove(log.id()));
+          target
+              .get()
+              .thenCompose(log::raiseLevel)
+              .whenComplete((done, e) -> beingRaised.remove(log.id()));
     }
   }
 

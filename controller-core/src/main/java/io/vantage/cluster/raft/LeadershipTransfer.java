@@ -88,17 +88,18 @@ final class LeadershipTransfer {
   }
 
   private CompletableFuture<TransferOutcome> attempt(ReplicaId target, Duration limit) {
-    Leadership now = replica.leadership();
-    if (now.isLedBy(local)) {
-      return move(target, limit);
+    Leadership current = replica.leadership();
+    if (current.isLedBy(local)) {
+      return transferAsLeader(target, limit);
     }
-    return now.leader()
+    return current
+        .leader()
         .map(leader -> forwardToLeader(leader, target, limit))
         .orElseGet(() -> completedFuture(new Aborted(id, Reason.NO_LEADER, "no leader is known")));
   }
 
-  private CompletableFuture<TransferOutcome> move(ReplicaId target, Duration limit) {
-    return new Move(target, limit)
+  private CompletableFuture<TransferOutcome> transferAsLeader(ReplicaId target, Duration limit) {
+    return new Transfer(target, limit)
         .start()
         .completeOnTimeout(
             new Aborted(
@@ -142,13 +143,14 @@ final class LeadershipTransfer {
   /** Performs a transfer that another replica requested. Runs on the leader. */
   private CompletableFuture<byte[]> handleForwarded(byte[] payload) {
     Request request = CODEC.decode(payload, Request.class);
-    return move(request.target, Duration.ofMillis(request.limitMillis)).thenApply(CODEC::encode);
+    return transferAsLeader(request.target, Duration.ofMillis(request.limitMillis))
+        .thenApply(CODEC::encode);
   }
 
   /**
-   * One leadership transfer, run by the old leader. Requests are held while the target catches up
-   * and runs its election. The old leader does not step down by itself, so to abort a transfer it
-   * only has to release the requests.
+   * One leadership transfer, run by the old leader. New requests are held in the wait queue while
+   * the target catches up and runs its election. The old leader does not step down by itself, so
+   * aborting a transfer only means releasing the requests.
    *
    * <pre>{@code
    * old leader                            target
@@ -162,19 +164,19 @@ final class LeadershipTransfer {
    *
    * <p>All methods run on the Raft thread unless noted.
    */
-  private final class Move {
+  private final class Transfer {
     private final ReplicaId target;
     private final Duration limit;
     private final CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
     private RaftMemberContext member;
     private RaftRole role;
     private long term;
-    private long requested;
-    private long begin;
-    private boolean holds;
+    private long requestedNanos;
+    private long holdStartNanos;
+    private boolean isHoldingRequests;
     private boolean electionRequested;
 
-    Move(ReplicaId target, Duration limit) {
+    Transfer(ReplicaId target, Duration limit) {
       this.target = target;
       this.limit = limit;
     }
@@ -189,7 +191,7 @@ final class LeadershipTransfer {
     }
 
     private void begin() {
-      requested = System.nanoTime();
+      requestedNanos = System.nanoTime();
       term = replica.getTerm();
       role = replica.getRaftRole();
       member = replica.getCluster().getMemberState(EngineMembers.idOf(target));
@@ -199,7 +201,7 @@ final class LeadershipTransfer {
         finish(new AlreadyThere(id, local, term));
       } else if (member == null) {
         abort(Reason.UNKNOWN_TARGET, target + " is not a member");
-      } else if (!replica.voters.mayTakeOver(target)) {
+      } else if (!replica.voters.mayBecomeLeader(target)) {
         abort(Reason.TARGET_REFUSED, target + " is joining or leaving the cluster");
       } else {
         awaitTarget();
@@ -211,19 +213,19 @@ final class LeadershipTransfer {
      * so that a dead target causes no pause.
      */
     private void awaitTarget() {
-      if (replica.getRaftRole() != role || replica.waitQueue.isHeld()) {
+      if (replica.getRaftRole() != role || replica.waitQueue.isHeldForTransfer()) {
         abort(
             Reason.TRANSFER_IN_PROGRESS,
             "the leader has changed, or another transfer is in progress");
       } else if (member.getFailureCount() == 0 && member.canInstall() && lag() <= MAX_LAG) {
-        holds = true;
+        isHoldingRequests = true;
         replica.waitQueue.hold(true);
-        begin = System.nanoTime();
+        holdStartNanos = System.nanoTime();
         step();
-      } else if (System.nanoTime() - requested < limit.toNanos() / 3) {
+      } else if (System.nanoTime() - requestedNanos < limit.toNanos() / 3) {
         replica.getThreadContext().schedule(POLL_INTERVAL, this::awaitTarget);
       } else {
-        abortUnready();
+        abortBecauseTargetIsNotReady();
       }
     }
 
@@ -236,32 +238,33 @@ final class LeadershipTransfer {
      * request could still be appended, and the target would then start its election without that
      * entry. The wait is limited, because a response can get lost.
      */
-    private boolean isDrained() {
-      return replica.waitQueue.inFlight() == 0 || System.nanoTime() - begin > limit.toNanos() / 2;
+    private boolean areAllRequestsAnswered() {
+      return replica.waitQueue.inFlight() == 0
+          || System.nanoTime() - holdStartNanos > limit.toNanos() / 2;
     }
 
     private void step() {
       if (outcome.isDone()) {
         return;
       }
-      Leadership now = replica.leadership();
-      long pause = System.nanoTime() - begin;
-      if (now.term() > term && now.isLedBy(target)) {
-        finish(new Moved(id, local, target, now.term(), pause));
-      } else if (now.term() > term && now.leader().isPresent()) {
-        abort(Reason.OTHER_LEADER, now.leader().get() + " was elected");
-      } else if (pause > limit.toNanos() && electionRequested) {
+      Leadership current = replica.leadership();
+      long pauseNanos = System.nanoTime() - holdStartNanos;
+      if (current.term() > term && current.isLedBy(target)) {
+        finish(new Moved(id, local, target, current.term(), pauseNanos));
+      } else if (current.term() > term && current.leader().isPresent()) {
+        abort(Reason.OTHER_LEADER, current.leader().get() + " was elected");
+      } else if (pauseNanos > limit.toNanos() && electionRequested) {
         abort(
             Reason.TIMEOUT,
             "no new leader within " + limit.toMillis() + " ms, but the target may still take over");
-      } else if (pause > limit.toNanos()) {
-        abortUnready();
+      } else if (pauseNanos > limit.toNanos()) {
+        abortBecauseTargetIsNotReady();
       } else if (replica.isClosed() || (!electionRequested && replica.getRaftRole() != role)) {
         abort(Reason.OTHER_LEADER, local + " lost the leadership meanwhile");
       } else {
         replica.getThreadContext().schedule(STEP_INTERVAL, this::step);
         boolean committedAll = replica.getCommitIndex() >= replica.getLogWriter().getLastIndex();
-        if (!electionRequested && isDrained() && lag() <= 0 && committedAll) {
+        if (!electionRequested && areAllRequestsAnswered() && lag() <= 0 && committedAll) {
           requestElection();
         }
       }
@@ -291,9 +294,9 @@ final class LeadershipTransfer {
               replica.getThreadContext());
     }
 
-    private void abortUnready() {
+    private void abortBecauseTargetIsNotReady() {
       // The match index is 0 while the target receives a snapshot.
-      if (member.getFailureCount() > 0 || (holds && member.getMatchIndex() == 0)) {
+      if (member.getFailureCount() > 0 || (isHoldingRequests && member.getMatchIndex() == 0)) {
         abort(Reason.TARGET_UNREACHABLE, target + " does not answer");
       } else {
         abort(Reason.TARGET_LAGS, target + " is " + lag() + " entries behind");
@@ -305,7 +308,7 @@ final class LeadershipTransfer {
     }
 
     private void finish(TransferOutcome result) {
-      if (holds) {
+      if (isHoldingRequests) {
         replica.waitQueue.hold(false);
       }
       outcome.complete(result);

@@ -56,7 +56,7 @@ final class MemberRequests {
    * Requests a membership change, as described at {@link io.vantage.cluster.Cluster#changeMembers}.
    */
   CompletableFuture<Void> submit(MemberChange change) {
-    Optional<String> exclusion = system.messaging.peers.exclusion();
+    Optional<String> exclusion = system.messaging.peers.exclusionReason();
     if (exclusion.isPresent()) {
       return failedFuture(new MemberChangeException(exclusion.get()));
     }
@@ -72,7 +72,7 @@ final class MemberRequests {
   }
 
   /** Requests a new partition, and completes when a majority knows of it. */
-  CompletableFuture<Void> add(PartitionId partition) {
+  CompletableFuture<Void> addPartition(PartitionId partition) {
     return retry(() -> sendToLeader(partition), System.nanoTime());
   }
 
@@ -89,12 +89,13 @@ final class MemberRequests {
                             added.address())));
   }
 
-  private CompletableFuture<Void> retry(Supplier<CompletableFuture<Response>> attempt, long since) {
+  private CompletableFuture<Void> retry(
+      Supplier<CompletableFuture<Response>> attempt, long startNanos) {
     return attempt
         .get()
         .thenCompose(
             response -> {
-              Duration elapsed = Duration.ofNanos(System.nanoTime() - since);
+              Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
               if (response.accepted) {
                 return completedFuture(null);
               } else if (response.refusal.isPresent()
@@ -105,7 +106,7 @@ final class MemberRequests {
               }
               return new CompletableFuture<Void>()
                   .completeOnTimeout(null, RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenCompose(later -> retry(attempt, since));
+                  .thenCompose(later -> retry(attempt, startNanos));
             });
   }
 

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the right set of partitions open on this replica (ADR 41). At start, these are the
- * partitions on its disk, or the configured ones if the disk is empty. Later it follows the number
- * that the system partition stores. Thread-safe.
+ * partitions on its disk, or the configured ones if the disk is empty. Later, this class opens
+ * further partitions whenever the partition count in the system partition grows. Thread-safe.
  */
 final class OpenPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(OpenPartitions.class);
@@ -33,41 +33,44 @@ final class OpenPartitions {
 
   private final ReplicaResources shared;
   private final Peers peers;
-  private final int configured;
+  private final int configuredCount;
   private final Function<PartitionId, AtomixPartition> opener;
   private final List<Consumer<PartitionCount>> countListeners = new ArrayList<>();
   private final List<Consumer<Leadership>> leadershipListeners = new ArrayList<>();
 
   /** Completes once this replica has opened every partition that existed when it joined. */
-  private final CompletableFuture<Void> complete = new CompletableFuture<>();
+  private final CompletableFuture<Void> allOpened = new CompletableFuture<>();
 
-  private Optional<PartitionCount> stored;
+  private Optional<PartitionCount> storedCount;
   private volatile Optional<String> conflict = Optional.empty();
-  private boolean followed;
+
+  /** Whether this process has already compared its partitions with the cluster's. */
+  private boolean hasReconciled;
+
   private boolean closed;
 
   /**
    * Creates the set without opening any partition yet.
    *
-   * @param configured the number of data partitions in the settings
-   * @param stored the number of data partitions on the disk
+   * @param configuredCount the number of data partitions in the settings
+   * @param storedCount the number of data partitions on the disk
    */
   OpenPartitions(
       ReplicaResources shared,
-      int configured,
-      Optional<PartitionCount> stored,
+      int configuredCount,
+      Optional<PartitionCount> storedCount,
       Function<PartitionId, AtomixPartition> opener) {
     this.shared = shared;
     this.peers = shared.messaging().peers;
-    this.configured = configured;
-    this.stored = stored;
+    this.configuredCount = configuredCount;
+    this.storedCount = storedCount;
     this.opener = opener;
-    stored.ifPresent(this::initializeCount);
+    storedCount.ifPresent(this::initializeCount);
   }
 
   /** Opens the files of the partitions that this replica starts with. */
   synchronized void open() {
-    if (stored.isPresent()) {
+    if (storedCount.isPresent()) {
       shared.requireAllPartitions();
     }
     shared.settings().partitions().forEach(id -> all.put(id, opener.apply(id)));
@@ -75,11 +78,11 @@ final class OpenPartitions {
 
   private void initializeCount(PartitionCount count) {
     peers.initialPartitions = PartitionCount.of(count.initial()).ids();
-    if (configured != count.current()) {
+    if (configuredCount != count.current()) {
       LOG.warn(
           "the setting \"partitions\" is {}, but the cluster has {} data partitions, so the"
               + " setting is ignored. Use \"vantage partition add\" to add one. Partitions cannot be removed",
-          configured,
+          configuredCount,
           count.current());
     }
   }
@@ -87,7 +90,7 @@ final class OpenPartitions {
   /** Registers a listener, as described at {@link io.vantage.cluster.Cluster#onPartitionCount}. */
   synchronized void onCount(Consumer<PartitionCount> listener) {
     countListeners.add(listener);
-    stored.ifPresent(listener);
+    storedCount.ifPresent(listener);
   }
 
   synchronized void onLeadership(Consumer<Leadership> listener) {
@@ -96,16 +99,17 @@ final class OpenPartitions {
   }
 
   /**
-   * Returns why this replica's partitions do not match the cluster's. With a mismatch, it would
-   * look for app state in the wrong partitions.
+   * Returns why this replica's partitions do not match the cluster's. With a mismatch, the replica
+   * would look for app state in the wrong partitions.
    */
   Optional<String> conflict() {
     return conflict;
   }
 
   /**
-   * Opens new partitions from now on as the cluster adds them. The given thread may be blocked.
+   * Starts to open new partitions whenever the cluster adds them.
    *
+   * @param thread the thread that opens them, which may block on the disk
    * @return a future that completes when every partition that existed when this replica joined is
    *     ready
    */
@@ -118,7 +122,7 @@ final class OpenPartitions {
     var unused = system.replica.rejoin.done.thenRun(reconcile);
     return joined
         .thenRun(reconcile)
-        .thenCompose(ready -> complete)
+        .thenCompose(ready -> allOpened)
         .thenCompose(
             open -> Async.allOf(all.values().stream().map(AtomixPartition::ready).toList()));
   }
@@ -133,23 +137,24 @@ final class OpenPartitions {
     if (agreed.isEmpty()) {
       return;
     }
-    int first = stored.orElse(agreed.get()).initial();
-    if (first != agreed.get().initial()) {
+    int initialCount = storedCount.orElse(agreed.get()).initial();
+    if (initialCount != agreed.get().initial()) {
       conflict =
           Optional.of(
               "its data was created with %d data partitions, but the cluster with %d. Start with an empty data directory, and the other replicas will fill it"
-                  .formatted(first, agreed.get().initial()));
+                  .formatted(initialCount, agreed.get().initial()));
       return;
     }
     conflict = Optional.empty();
     try {
-      if (stored.isEmpty() || stored.get().current() < agreed.get().current()) {
-        boolean neverHad = stored.isPresent() && (followed || !system.wasLost());
-        shared.disk().watch(() -> applyCount(agreed.get(), neverHad));
+      if (storedCount.isEmpty() || storedCount.get().current() < agreed.get().current()) {
+        boolean areNewToThisReplica =
+            storedCount.isPresent() && (hasReconciled || !system.wasDiskLost());
+        shared.disk().watch(() -> applyCount(agreed.get(), areNewToThisReplica));
       }
-      followed = true;
+      hasReconciled = true;
       if (caughtUp) {
-        complete.complete(null);
+        allOpened.complete(null);
       }
     } catch (RuntimeException e) {
       conflict = Optional.of("it cannot open a partition: " + e.getMessage());
@@ -160,20 +165,21 @@ final class OpenPartitions {
   /**
    * Stores a new partition count, and opens or closes partitions to match it.
    *
-   * @param neverHad whether this replica is sure that it never had the missing partitions. If so,
-   *     it votes in them at once. Otherwise it treats them as lost, as it does with an empty disk
+   * @param areNewToThisReplica true if the missing partitions certainly never existed on this
+   *     replica, which may then vote in them at once. If false, their data counts as lost, as with
+   *     an empty disk
    */
-  private void applyCount(PartitionCount count, boolean neverHad) {
+  private void applyCount(PartitionCount count, boolean areNewToThisReplica) {
     List<PartitionId> missing = count.ids().stream().filter(id -> !all.containsKey(id)).toList();
-    if (neverHad) {
+    if (areNewToThisReplica) {
       missing.forEach(shared::markUnused);
     }
     ReplicaDirectory.store(count, shared.settings().directory());
-    missing.forEach(id -> shared.messaging().withhold(id, () -> add(id)));
-    if (stored.isEmpty()) {
+    missing.forEach(id -> shared.messaging().openPartition(id, () -> add(id)));
+    if (storedCount.isEmpty()) {
       initializeCount(count);
     }
-    stored = Optional.of(count);
+    storedCount = Optional.of(count);
     countListeners.forEach(listener -> listener.accept(count));
     for (PartitionId id : missing) {
       leadershipListeners.forEach(all.get(id)::onLeadership);
@@ -195,6 +201,6 @@ final class OpenPartitions {
   /** Stops opening partitions. The caller closes those in {@link #all}. */
   synchronized void stop() {
     closed = true;
-    complete.completeExceptionally(new IllegalStateException("the cluster is closed"));
+    allOpened.completeExceptionally(new IllegalStateException("the cluster is closed"));
   }
 }

@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * because the engine stalls when a session has several. Updates that arrive in the meantime form
  * the next batch.
  *
- * <p>A batch is resent until it is answered. It keeps its sequence number, so that it is applied
- * only once. When latency is high, a new batch waits briefly for more updates, which would
- * otherwise have to wait a whole round trip.
+ * <p>A batch is resent until it is answered. The sequence number stays the same, so that the batch
+ * is applied only once. When latency is high, a new batch waits briefly for more updates, which
+ * would otherwise have to wait a whole round trip.
  *
  * <pre>{@code
  *              +------- next batch -------+
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe. To avoid thread switches, several threads work under its lock. The
  * Raft thread sends a batch, and on a leader the apply thread completes its futures. The partition
- * thread handles all other responses and the deadlines, because the Raft thread may be stuck in a
+ * thread handles all other responses and the timeouts, because the Raft thread may be stuck in a
  * flush. Proposers never take the lock.
  */
 final class ProposalQueue {
@@ -53,16 +53,21 @@ final class ProposalQueue {
   private static final long MAX_BACKOFF_NANOS = 100_000_000;
   private static final int MAX_PROTOCOL_ERRORS = 3;
   private static final long HIGH_LATENCY_NANOS = 5_000_000;
+
+  /** How long a new batch waits for more updates when latency is high. */
   private static final Duration LINGER = Duration.ofMillis(1);
+
+  /** Each measured response time moves the average by one part in this many. */
   private static final int SMOOTHING = 4;
 
   /** The maximum number of updates in one log entry. */
   private static final int MAX_BATCH_UPDATES = 512;
 
   /**
-   * A batch whose updates have all timed out is abandoned after this many more proposal deadlines.
+   * A batch whose updates have all timed out is abandoned once the proposal timeout has passed this
+   * many more times.
    */
-  private static final int ABANDON_AFTER_DEADLINES = 2;
+  private static final int ABANDON_AFTER_TIMEOUTS = 2;
 
   private record Proposal(byte[] update, long deadlineNanos, CompletableFuture<Committed> future) {
     boolean isExpired(long now) {
@@ -131,10 +136,13 @@ final class ProposalQueue {
     this.scheduleTick = scheduleTick;
     this.session =
         new QueueSession(
-            replica, task -> thread.execute(() -> locked(task)), scheduleTick, this::sessionOpened);
+            replica,
+            task -> thread.execute(() -> runUnderLock(task)),
+            scheduleTick,
+            this::sessionOpened);
   }
 
-  private synchronized void locked(Runnable task) {
+  private synchronized void runUnderLock(Runnable task) {
     task.run();
   }
 
@@ -188,7 +196,8 @@ final class ProposalQueue {
       return;
     }
     busy.set(false);
-    if (!waiting.isEmpty()) { // an update arrived just now, and saw the queue as busy
+    if (!waiting.isEmpty()) {
+      // An update arrived just now, and saw the queue as busy.
       scheduleSend();
     }
   }
@@ -273,17 +282,17 @@ final class ProposalQueue {
     if (sent != inFlight) {
       return;
     }
-    boolean current = sent.request == request;
+    boolean isLatestRequest = sent.request == request;
     if (error == null && response.status() == RaftResponse.Status.OK) {
-      if (current) {
+      if (isLatestRequest) {
         session.acknowledged = request.sequenceNumber();
         responseNanos += (System.nanoTime() - sent.sentNanos - responseNanos) / SMOOTHING;
       } else {
         // The new session may have received the batch too, so its next number is unknown.
-        loseSession();
+        reopenSession();
       }
       complete(Batch.Response.decode(response.result()));
-    } else if (current && attempt == sent.attempt) {
+    } else if (isLatestRequest && attempt == sent.attempt) {
       retry(error == null ? response : null);
     }
   }
@@ -291,14 +300,14 @@ final class ProposalQueue {
   private void retry(CommandResponse response) {
     RaftError.Type type =
         response != null && response.error() != null ? response.error().type() : null;
-    boolean lost =
+    boolean isSessionLost =
         type == RaftError.Type.UNKNOWN_SESSION
             || type == RaftError.Type.CLOSED_SESSION
             || type == RaftError.Type.UNKNOWN_CLIENT;
     boolean protocolError = type == RaftError.Type.PROTOCOL_ERROR;
-    if (lost || (protocolError && ++inFlight.protocolErrors >= MAX_PROTOCOL_ERRORS)) {
+    if (isSessionLost || (protocolError && ++inFlight.protocolErrors >= MAX_PROTOCOL_ERRORS)) {
       LOG.info("{} queue {}: session {} lost ({})", replica.partition, name, session.id, type);
-      loseSession();
+      reopenSession();
       return;
     }
     inFlight.resendAtNanos = System.nanoTime() + inFlight.backoffNanos;
@@ -306,7 +315,7 @@ final class ProposalQueue {
   }
 
   /** Opens a new session, through which the batch in flight is sent again. */
-  synchronized void loseSession() {
+  synchronized void reopenSession() {
     session.forget();
     if (inFlight != null) {
       inFlight.request = null;
@@ -325,8 +334,9 @@ final class ProposalQueue {
     if (!(outcome instanceof Batch.Response.Applied applied)) {
       // An earlier process of this replica used larger numbers. Since then, its disk was lost or
       // its virtual machine was reverted to a snapshot.
-      long known = outcome instanceof Batch.Response.Stale stale ? stale.incarnation() : 0;
-      incarnation = Math.max(incarnation, known) + 1;
+      long newestIncarnation =
+          outcome instanceof Batch.Response.Stale stale ? stale.incarnation() : 0;
+      incarnation = Math.max(incarnation, newestIncarnation) + 1;
       inFlight = newBatch(inFlight.proposals);
       dispatch();
       return;
@@ -363,7 +373,7 @@ final class ProposalQueue {
   }
 
   /**
-   * Handles deadlines and resends.
+   * Fails the updates that have timed out, and resends the batch in flight if that is due.
    *
    * @return whether there is anything left to handle
    */
@@ -373,7 +383,7 @@ final class ProposalQueue {
     }
     if (inFlight != null && !inFlight.proposals.isEmpty()) {
       inFlight.proposals.stream().filter(p -> p.isExpired(now)).forEach(this::expire);
-      long earlier = now - ABANDON_AFTER_DEADLINES * timing.proposal().toNanos();
+      long earlier = now - ABANDON_AFTER_TIMEOUTS * timing.proposal().toNanos();
       if (inFlight.proposals.stream().allMatch(p -> p.isExpired(earlier))) {
         abandonBatch();
       }
@@ -386,20 +396,21 @@ final class ProposalQueue {
   }
 
   /**
-   * Abandons the batch in flight, whose updates timed out long ago. It must not take effect when
-   * there is a leader again, because it could overwrite later updates. The next batch replaces it,
-   * even if that is empty. Once the new batch is applied, the state machine refuses the old one.
+   * Abandons the batch in flight, whose updates timed out long ago. If the old batch took effect
+   * when there is a leader again, it could overwrite later updates. So a new batch replaces it,
+   * even if the new batch is empty. Once the new batch is applied, the state machine refuses the
+   * old one.
    */
   private void abandonBatch() {
     inFlight = newBatch(takeBatch());
-    loseSession();
+    reopenSession();
   }
 
   private boolean isOverdue(long now) {
     return inFlight != null
         && session.isOpen()
         && now - inFlight.resendAtNanos >= 0
-        && !replica.waitQueue.holds();
+        && !replica.waitQueue.mustWait();
   }
 
   private void expire(Proposal proposal) {

@@ -14,20 +14,23 @@ import java.util.stream.IntStream;
 
 /**
  * Manages the proposal queues of one partition on this replica. It assigns proposals to queues,
- * enforces their deadlines and keeps their sessions alive. All methods run on the partition thread
+ * enforces their timeouts and keeps their sessions alive. All methods run on the partition thread
  * unless noted.
  *
- * <p>Updates that one thread proposes keep their order. Each thread has a home queue. When latency
- * is high, a thread with nothing in flight may use any idle queue instead. Only a quarter of the
- * queues are home queues, because with low latency a few large batches are cheaper than many small
- * ones.
+ * <p>Updates that one thread proposes keep their order. Each thread has a fixed default queue,
+ * called its home queue. When latency is high, a thread with nothing in flight may use any idle
+ * queue instead. Only a quarter of the queues are home queues, because with low latency a few large
+ * batches are cheaper than many small ones.
  */
 final class ProposalQueues {
   private static final Duration TICK = Duration.ofMillis(10);
-  private static final int CALLER_SLOTS = 256;
+  private static final int CALLER_BUCKETS = 256;
   private static final int QUEUES_PER_HOME_QUEUE = 4;
 
-  /** The state of all threads whose IDs map to the same slot. Each instance is its own lock. */
+  /**
+   * The state of a proposing thread. Threads whose IDs have the same hash share one instance. Each
+   * instance is its own lock.
+   */
   private static final class Caller {
     private ProposalQueue queue;
     private int inFlight;
@@ -39,8 +42,8 @@ final class ProposalQueues {
   private final RaftReplica replica;
   private final ThreadContext thread;
   final List<ProposalQueue> all;
-  private final List<ProposalQueue> homes;
-  private final Caller[] callers = new Caller[CALLER_SLOTS];
+  private final List<ProposalQueue> homeQueues;
+  private final Caller[] callers = new Caller[CALLER_BUCKETS];
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   ProposalQueues(RaftReplica replica, ThreadContext thread, long incarnation) {
@@ -50,7 +53,7 @@ final class ProposalQueues {
         IntStream.range(0, replica.settings.limits().queues())
             .mapToObj(i -> new ProposalQueue(i, incarnation, replica, thread, this::scheduleTick))
             .toList();
-    homes = all.subList(0, Math.max(1, all.size() / QUEUES_PER_HOME_QUEUE));
+    homeQueues = all.subList(0, Math.max(1, all.size() / QUEUES_PER_HOME_QUEUE));
     Arrays.setAll(callers, i -> new Caller());
   }
 
@@ -67,10 +70,10 @@ final class ProposalQueues {
   /** Queues an update. Thread-safe. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
     int number = Long.hashCode(Thread.currentThread().getId());
-    Caller caller = callers[Math.floorMod(number, CALLER_SLOTS)];
+    Caller caller = callers[Math.floorMod(number, CALLER_BUCKETS)];
     synchronized (caller) {
       if (caller.inFlight++ == 0 && (!caller.mayStillBeQueued || caller.queue.isIdle())) {
-        caller.queue = choose(number);
+        caller.queue = chooseQueue(number);
         caller.mayStillBeQueued = false;
       }
       caller.queue.offer(update, future);
@@ -85,8 +88,8 @@ final class ProposalQueues {
             });
   }
 
-  private ProposalQueue choose(int number) {
-    ProposalQueue home = homes.get(Math.floorMod(number, homes.size()));
+  private ProposalQueue chooseQueue(int number) {
+    ProposalQueue home = homeQueues.get(Math.floorMod(number, homeQueues.size()));
     if (home.hasLowLatency() || home.isIdle()) {
       return home;
     }
@@ -95,10 +98,10 @@ final class ProposalQueues {
 
   /** Opens the sessions of the home queues. */
   void prepare() {
-    homes.forEach(ProposalQueue::prepare);
+    homeQueues.forEach(ProposalQueue::prepare);
   }
 
-  /** Ensures that the queues handle their deadlines soon. Thread-safe. */
+  /** Ensures that the queues check their timeouts soon. Thread-safe. */
   private void scheduleTick() {
     if (ticking.compareAndSet(false, true)) {
       thread.schedule(TICK, this::tick);

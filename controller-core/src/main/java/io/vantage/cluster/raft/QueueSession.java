@@ -15,8 +15,8 @@ import java.util.concurrent.Executor;
 
 /**
  * A proposal queue's session with the state machine. Attempts to open a session back off
- * exponentially. An attempt that times out may still open a session, and every open session slows
- * down each command on every replica.
+ * exponentially, because an attempt that times out may still open a session, and every open session
+ * slows down each command on every replica.
  *
  * <p>All methods run under the lock of the queue.
  */
@@ -30,7 +30,7 @@ final class QueueSession {
 
   private final RaftReplica replica;
   private final ClusterSettings.Timing timing;
-  private final Executor locked;
+  private final Executor lockedExecutor;
   private final Runnable scheduleTick;
   private final Runnable onOpen;
 
@@ -51,14 +51,15 @@ final class QueueSession {
   /**
    * Creates a session that is not open yet.
    *
-   * @param locked runs a task under the queue's lock
+   * @param lockedExecutor runs a task under the queue's lock
    * @param scheduleTick ensures that {@link #tick} is called soon
    * @param onOpen called when a session is open
    */
-  QueueSession(RaftReplica replica, Executor locked, Runnable scheduleTick, Runnable onOpen) {
+  QueueSession(
+      RaftReplica replica, Executor lockedExecutor, Runnable scheduleTick, Runnable onOpen) {
     this.replica = replica;
     this.timing = replica.settings.timing();
-    this.locked = locked;
+    this.lockedExecutor = lockedExecutor;
     this.scheduleTick = scheduleTick;
     this.onOpen = onOpen;
   }
@@ -122,7 +123,7 @@ final class QueueSession {
     replica
         .protocol()
         .submit(request)
-        .whenComplete((response, error) -> locked.execute(() -> opened(response, error)));
+        .whenComplete((response, error) -> lockedExecutor.execute(() -> opened(response, error)));
   }
 
   private void opened(OpenSessionResponse response, Throwable error) {

@@ -36,7 +36,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
    * The free space that each log needs, counted in log files. The engine creates a new file only if
    * there is room for three.
    */
-  private static final long FREE_FILES = 4;
+  private static final long MIN_FREE_LOG_FILES = 4;
 
   /**
    * Locks the directory.
@@ -77,7 +77,8 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
 
   private static void requireSpace(ClusterSettings settings) {
     long free = settings.directory().toFile().getUsableSpace();
-    long needed = FREE_FILES * settings.limits().segmentBytes() * settings.partitions().size();
+    long needed =
+        MIN_FREE_LOG_FILES * settings.limits().segmentBytes() * settings.partitions().size();
     checkState(
         free >= needed,
         "the disk is full: %s kB are free, %s are needed",

@@ -29,8 +29,8 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class PeerTls {
   /**
-   * The first byte of a TLS handshake. A plain frame never starts with it, because that would
-   * exceed the frame size limit.
+   * The first byte of a TLS handshake. An unencrypted frame never starts with this byte, because
+   * its length field would then exceed the frame size limit.
    */
   public static final int HANDSHAKE = 22;
 
@@ -93,11 +93,12 @@ public final class PeerTls {
    * Returns the TLS handler for an outgoing connection. Its handshake fails unless the given
    * replica is at the other end.
    */
-  public Optional<SslHandler> calling(ReplicaId replica, ByteBufAllocator allocator) {
+  public Optional<SslHandler> clientHandler(ReplicaId replica, ByteBufAllocator allocator) {
     return contexts.map(each -> each.client.newHandler(allocator, replica.name(), -1));
   }
 
-  public Optional<SslHandler> answering(ByteBufAllocator allocator) {
+  /** Returns the TLS handler for an incoming connection. */
+  public Optional<SslHandler> serverHandler(ByteBufAllocator allocator) {
     return contexts.map(each -> each.server.newHandler(allocator));
   }
 
@@ -134,10 +135,10 @@ public final class PeerTls {
 
   /** Checks the name of the remote replica during the handshake, before any data is sent to it. */
   private static final class NameCheck extends X509ExtendedTrustManager {
-    private final X509TrustManager signatures;
+    private final X509TrustManager delegate;
 
-    NameCheck(X509TrustManager signatures) {
-      this.signatures = signatures;
+    NameCheck(X509TrustManager delegate) {
+      this.delegate = delegate;
     }
 
     /**
@@ -150,8 +151,8 @@ public final class PeerTls {
       }
       try {
         chain[0].checkValidity();
-        signatures.checkClientTrusted(chain, "UNKNOWN");
-        signatures.checkServerTrusted(chain, "UNKNOWN");
+        delegate.checkClientTrusted(chain, "UNKNOWN");
+        delegate.checkServerTrusted(chain, "UNKNOWN");
       } catch (CertificateException e) {
         throw new CertificateException(
             "it must be valid now, for TLS clients and servers, and signed by a trusted authority: "
@@ -163,7 +164,7 @@ public final class PeerTls {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      signatures.checkServerTrusted(chain, type);
+      delegate.checkServerTrusted(chain, type);
       if (!Tls.nameIn(chain[0]).equals(engine.getPeerHost())) {
         throw new CertificateException(wrongName(chain[0], engine.getPeerHost()));
       }
@@ -196,12 +197,12 @@ public final class PeerTls {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      signatures.checkClientTrusted(chain, type);
+      delegate.checkClientTrusted(chain, type);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-      return signatures.getAcceptedIssuers();
+      return delegate.getAcceptedIssuers();
     }
   }
 }

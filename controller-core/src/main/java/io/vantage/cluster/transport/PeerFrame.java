@@ -22,14 +22,14 @@ import java.nio.charset.StandardCharsets;
  */
 sealed interface PeerFrame {
   /** The maximum size of a frame, in bytes. */
-  int LIMIT = 32 << 20;
+  int MAX_BYTES = 32 << 20;
 
   int MAGIC = 0x56414E54;
 
   /** The version of these frames and of all messages in them. */
   byte VERSION = 1;
 
-  int NAME_LIMIT = 255;
+  int MAX_NAME_BYTES = 255;
 
   /** The first frame on every connection, from the replica that opened it. */
   record Hello(String from, String to) implements PeerFrame {}
@@ -63,7 +63,7 @@ sealed interface PeerFrame {
 
   private static void writeName(ByteBuf out, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    checkArgument(bytes.length <= NAME_LIMIT, "name of %s bytes: %s", bytes.length, name);
+    checkArgument(bytes.length <= MAX_NAME_BYTES, "name of %s bytes: %s", bytes.length, name);
     out.writeByte(bytes.length).writeBytes(bytes);
   }
 
@@ -100,6 +100,6 @@ sealed interface PeerFrame {
 
   /** Returns a decoder that splits a byte stream into frames. */
   static LengthFieldBasedFrameDecoder splitter() {
-    return new LengthFieldBasedFrameDecoder(LIMIT, 0, Integer.BYTES, 0, Integer.BYTES);
+    return new LengthFieldBasedFrameDecoder(MAX_BYTES, 0, Integer.BYTES, 0, Integer.BYTES);
   }
 }

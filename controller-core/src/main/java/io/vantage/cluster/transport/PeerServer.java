@@ -43,24 +43,28 @@ final class PeerServer extends ChannelInitializer<Channel> {
   private static final int MAX_CONNECTIONS = 256;
 
   /**
-   * The maximum size of one connection's unanswered requests. Each request also counts {@link
-   * #REQUEST_OVERHEAD}.
+   * The maximum size of one connection's unanswered requests. Each request counts as its payload
+   * plus {@link #REQUEST_OVERHEAD} bytes.
    */
-  private static final long MAX_UNANSWERED_BYTES = PeerFrame.LIMIT;
+  private static final long MAX_UNANSWERED_BYTES = PeerFrame.MAX_BYTES;
 
   private static final int REQUEST_OVERHEAD = 512;
-  private static final WriteBufferWaterMark UNREAD = new WriteBufferWaterMark(2 << 20, 8 << 20);
+  private static final WriteBufferWaterMark UNREAD_RESPONSES_WATER_MARK =
+      new WriteBufferWaterMark(2 << 20, 8 << 20);
 
   private final ReplicaId local;
   private final PeerTls tls;
   private final Transport.Receiver receiver;
   private final Consumer<ReplicaId> onDisconnect;
   private final WarningLimiter warnings = new WarningLimiter(LOG, 5, Duration.ofMinutes(1));
-  private final SharedLimit unidentified = SharedLimit.ofConnections(MAX_CONNECTIONS);
-  private final SharedLimit replicas = SharedLimit.ofConnections(MAX_CONNECTIONS);
+
+  /** Limits the connections that have not sent their Hello frame yet. */
+  private final SharedLimit unidentifiedConnections = SharedLimit.ofConnections(MAX_CONNECTIONS);
+
+  private final SharedLimit replicaConnections = SharedLimit.ofConnections(MAX_CONNECTIONS);
 
   /** Limits the memory for incomplete frames and unread responses. */
-  private final SharedLimit memory = SharedLimit.ofBytes(3L * PeerFrame.LIMIT);
+  private final SharedLimit memory = SharedLimit.ofBytes(3L * PeerFrame.MAX_BYTES);
 
   /**
    * Creates the server side of a replica's connections.
@@ -77,7 +81,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
 
   @Override
   protected void initChannel(Channel channel) {
-    channel.config().setWriteBufferWaterMark(UNREAD);
+    channel.config().setWriteBufferWaterMark(UNREAD_RESPONSES_WATER_MARK);
     channel.pipeline().addLast(new TlsDetector(), new Inbound(channel));
   }
 
@@ -88,7 +92,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
         throws IOException {
       Optional<SslHandler> handler =
           in.getByte(in.readerIndex()) == PeerTls.HANDSHAKE
-              ? tls.answering(context.alloc())
+              ? tls.serverHandler(context.alloc())
               : Optional.empty();
       tls.requireAllowed(handler.isPresent());
       handler.ifPresent(it -> context.pipeline().addAfter(context.name(), null, it));
@@ -99,23 +103,23 @@ final class PeerServer extends ChannelInitializer<Channel> {
   /** Handles one incoming connection. It is confined to its event loop unless noted. */
   private final class Inbound extends LengthFieldBasedFrameDecoder {
     private final Channel channel;
-    private final SharedLimit.Share unfinished;
-    private final SharedLimit.Share unread;
-    private SharedLimit.Share slot;
+    private final SharedLimit.Usage incompleteFrameMemory;
+    private final SharedLimit.Usage unreadResponseMemory;
+    private SharedLimit.Usage connectionPermit;
     private ReplicaId from;
 
     private long unansweredBytes;
 
     Inbound(Channel channel) {
-      super(PeerFrame.LIMIT, 0, Integer.BYTES, 0, Integer.BYTES);
+      super(PeerFrame.MAX_BYTES, 0, Integer.BYTES, 0, Integer.BYTES);
       this.channel = channel;
-      this.unfinished = memory.open(this::evict);
-      this.unread = memory.open(this::evict);
-      this.slot = unidentified.open(this::evict);
-      hold(slot, 1);
-      var deadline =
+      this.incompleteFrameMemory = memory.open(this::evict);
+      this.unreadResponseMemory = memory.open(this::evict);
+      this.connectionPermit = unidentifiedConnections.open(this::evict);
+      setUsageOrEvict(connectionPermit, 1);
+      var helloTimer =
           channel.eventLoop().schedule(this::requireHello, HELLO_SECONDS, TimeUnit.SECONDS);
-      channel.closeFuture().addListener(closed -> deadline.cancel(false));
+      channel.closeFuture().addListener(closed -> helloTimer.cancel(false));
     }
 
     private void requireHello() {
@@ -124,8 +128,8 @@ final class PeerServer extends ChannelInitializer<Channel> {
       }
     }
 
-    private void hold(SharedLimit.Share share, long amount) {
-      if (!share.hold(amount)) {
+    private void setUsageOrEvict(SharedLimit.Usage usage, long amount) {
+      if (!usage.hold(amount)) {
         evict();
       }
     }
@@ -160,7 +164,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       if (from == null && actualReadableBytes() > MAX_HELLO_BYTES) {
         refuse("it has not sent a Hello frame");
       } else {
-        hold(unfinished, actualReadableBytes());
+        setUsageOrEvict(incompleteFrameMemory, actualReadableBytes());
       }
     }
 
@@ -196,8 +200,8 @@ final class PeerServer extends ChannelInitializer<Channel> {
         onHello(hello);
       } else if (from != null && frame instanceof PeerFrame.Request request) {
 
-        slot.progress();
-        unfinished.progress();
+        connectionPermit.progress();
+        incompleteFrameMemory.progress();
         long id = request.id();
         int cost = request.payload().length + REQUEST_OVERHEAD;
         unansweredBytes += cost;
@@ -216,9 +220,9 @@ final class PeerServer extends ChannelInitializer<Channel> {
       checkState(hello.to().equals(local.name()), "%s calls %s", client, hello.to());
       from = client;
 
-      slot.close();
-      slot = replicas.open(this::evict);
-      hold(slot, 1);
+      connectionPermit.close();
+      connectionPermit = replicaConnections.open(this::evict);
+      setUsageOrEvict(connectionPermit, 1);
     }
 
     /** Sends the response to a request, or its failure. Any thread may call this. */
@@ -252,14 +256,19 @@ final class PeerServer extends ChannelInitializer<Channel> {
         channel
             .config()
             .setAutoRead(channel.isWritable() && unansweredBytes < MAX_UNANSWERED_BYTES);
-        hold(unread, channel.isWritable() ? 0 : UNREAD.low() + channel.bytesBeforeWritable());
+        setUsageOrEvict(
+            unreadResponseMemory,
+            channel.isWritable()
+                ? 0
+                : UNREAD_RESPONSES_WATER_MARK.low() + channel.bytesBeforeWritable());
       }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
       super.channelInactive(context);
-      List.of(slot, unfinished, unread).forEach(SharedLimit.Share::close);
+      List.of(connectionPermit, incompleteFrameMemory, unreadResponseMemory)
+          .forEach(SharedLimit.Usage::close);
       if (from != null) {
         onDisconnect.accept(from);
       }

@@ -57,7 +57,7 @@ final class TcpPeer {
   private static final int MAX_FRAMES_PER_FLUSH = 256;
   private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record PendingRequest(PeerFrame.Request frame, CompletableFuture<byte[]> response) {}
 
@@ -66,7 +66,7 @@ final class TcpPeer {
   private final Function<Replica, InetSocketAddress> resolver;
   private final PeerTls tls;
   private final EventLoop loop;
-  private final Runnable ended;
+  private final Runnable onProcessEnded;
 
   /**
    * The unanswered requests, in order. While there is no connection, none of them has been sent.
@@ -78,7 +78,12 @@ final class TcpPeer {
   private InetSocketAddress address;
   private Channel channel;
   private boolean connecting;
-  private boolean lost;
+
+  /**
+   * Whether a connection has broken, and it is not yet known whether the other process has ended.
+   */
+  private boolean connectionLost;
+
   private boolean closed;
 
   /** The last TLS failure that was logged. */
@@ -92,7 +97,7 @@ final class TcpPeer {
    * Creates a peer that is not connected yet.
    *
    * @param resolver looks up the address, and may block
-   * @param ended called on the event loop when the other process has most likely ended
+   * @param onProcessEnded called on the event loop when the other process has most likely ended
    */
   TcpPeer(
       ReplicaId local,
@@ -100,22 +105,26 @@ final class TcpPeer {
       Function<Replica, InetSocketAddress> resolver,
       PeerTls tls,
       EventLoop loop,
-      Runnable ended) {
+      Runnable onProcessEnded) {
     this.local = local;
     this.remote = remote;
     this.resolver = resolver;
     this.tls = tls;
     this.loop = loop;
-    this.ended = ended;
+    this.onProcessEnded = onProcessEnded;
   }
 
   /** Sends a request. Thread-safe. */
   CompletableFuture<byte[]> request(String subject, byte[] payload, Duration timeout) {
     CompletableFuture<byte[]> response = new CompletableFuture<>();
-    if (payload.length > PeerFrame.LIMIT - PeerFrame.NAME_LIMIT - 16) {
+    if (payload.length > PeerFrame.MAX_BYTES - PeerFrame.MAX_NAME_BYTES - 16) {
       response.completeExceptionally(
           new IllegalArgumentException(
-              subject + ": " + payload.length + " bytes exceed the limit of " + PeerFrame.LIMIT));
+              subject
+                  + ": "
+                  + payload.length
+                  + " bytes exceed the limit of "
+                  + PeerFrame.MAX_BYTES));
       return response;
     }
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
@@ -152,15 +161,15 @@ final class TcpPeer {
   }
 
   private void expire(PeerFrame.Request frame) {
-    PendingRequest late = requests.remove(frame.id());
-    if (late == null) {
+    PendingRequest expired = requests.remove(frame.id());
+    if (expired == null) {
       return;
     }
-    if (channel != null && System.nanoTime() - lastReadNanos > SILENCE_NANOS) {
+    if (channel != null && System.nanoTime() - lastReadNanos > MAX_SILENCE_NANOS) {
       // The connection is half-open: the other side has vanished without closing it.
       channel.close();
     }
-    late.response.completeExceptionally(
+    expired.response.completeExceptionally(
         new TimeoutException(frame.subject() + " to " + remote.id()));
   }
 
@@ -202,9 +211,9 @@ final class TcpPeer {
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel newChannel) {
-                tls.calling(remote.id(), newChannel.alloc())
+                tls.clientHandler(remote.id(), newChannel.alloc())
                     .ifPresent(newChannel.pipeline()::addLast);
-                // Frames that are written one right after the other leave together.
+                // Frames that are written in quick succession are flushed together.
                 newChannel
                     .pipeline()
                     .addLast(
@@ -226,16 +235,16 @@ final class TcpPeer {
         newChannel.close();
       }
       failAll(new ConnectException(remote.id() + " cannot be reached"));
-      if (lost && !closed && isRefusal(error)) {
-        ended.run();
+      if (connectionLost && !closed && isRefusal(error)) {
+        onProcessEnded.run();
       }
-      lost &= isReset(error);
-      if (lost && !closed) {
+      connectionLost &= isReset(error);
+      if (connectionLost && !closed) {
         loop.schedule(this::reconnect, backoffNanos, TimeUnit.NANOSECONDS);
       }
       return;
     }
-    lost = false;
+    connectionLost = false;
     channel = newChannel;
     lastReadNanos = System.nanoTime();
     write(new PeerFrame.Hello(local.name(), remote.id().name()));
@@ -247,8 +256,8 @@ final class TcpPeer {
   }
 
   /**
-   * Returns whether the connection was reset. That happens when the other process ends before it
-   * has accepted the connection.
+   * Returns whether the connection was reset. That happens when the other process ends before
+   * accepting the connection.
    */
   private static boolean isReset(Throwable error) {
     return error instanceof SocketException
@@ -257,8 +266,8 @@ final class TcpPeer {
   }
 
   /**
-   * Checks whether the other replica is still running, after it has closed its connection to us. If
-   * we have no connection to it, this opens one to find out. Thread-safe.
+   * Checks whether the other replica is still running, after its connection to us was closed. If
+   * there is no outgoing connection, this method opens one to find out. Thread-safe.
    */
   void onInboundClosed() {
     if (loop.isShuttingDown()) {
@@ -267,14 +276,14 @@ final class TcpPeer {
     loop.execute(
         () -> {
           if (channel == null && !closed) {
-            lost = true;
+            connectionLost = true;
             connect();
           }
         });
   }
 
   private void reconnect() {
-    if (lost && !closed && channel == null) {
+    if (connectionLost && !closed && channel == null) {
       connect();
     }
   }
@@ -343,10 +352,11 @@ final class TcpPeer {
         if (closed) {
           return;
         }
-        lost = true;
+        connectionLost = true;
         if (pause == MIN_BACKOFF_NANOS) {
           connect();
-        } else { // it keeps closing without a response, as a proxy does
+        } else {
+          // The other end keeps closing without a response, as a proxy does.
           loop.schedule(TcpPeer.this::reconnect, pause, TimeUnit.NANOSECONDS);
         }
       }

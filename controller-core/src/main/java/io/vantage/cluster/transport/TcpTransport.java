@@ -52,13 +52,13 @@ public final class TcpTransport implements Transport {
   public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
     EventLoopGroup loops =
         new NioEventLoopGroup(THREADS, new DefaultThreadFactory("replica-net-" + local, true));
-    Node node = new Node(local, members, receiver, loops);
+    TcpEndpoint endpoint = new TcpEndpoint(local, members, receiver, loops);
     try {
-      node.listen(
+      endpoint.listen(
           members.stream().filter(member -> member.id().equals(local)).findFirst().orElseThrow());
-      return node;
+      return endpoint;
     } catch (RuntimeException e) {
-      node.close();
+      endpoint.close();
       throw e;
     }
   }
@@ -76,14 +76,15 @@ public final class TcpTransport implements Transport {
         : own;
   }
 
-  private final class Node implements Endpoint {
+  private final class TcpEndpoint implements Endpoint {
     private final ReplicaId local;
     private final Receiver receiver;
     private final EventLoopGroup loops;
     private final Map<ReplicaId, TcpPeer> peers = new ConcurrentHashMap<>();
-    private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+    private final ChannelGroup openChannels =
+        new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-    Node(ReplicaId local, List<Replica> members, Receiver receiver, EventLoopGroup loops) {
+    TcpEndpoint(ReplicaId local, List<Replica> members, Receiver receiver, EventLoopGroup loops) {
       this.local = local;
       this.receiver = receiver;
       this.loops = loops;
@@ -131,7 +132,7 @@ public final class TcpTransport implements Transport {
                   new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                      open.add(channel);
+                      openChannels.add(channel);
                       channel.pipeline().addLast(port);
                     }
                   });
@@ -151,7 +152,7 @@ public final class TcpTransport implements Transport {
                     .formatted(local, self.host(), self.port(), reason),
                 bound.cause()));
       }
-      open.add(bound.channel());
+      openChannels.add(bound.channel());
     }
 
     @Override
@@ -168,7 +169,7 @@ public final class TcpTransport implements Transport {
     @Override
     public void close() {
       peers.values().forEach(TcpPeer::close);
-      open.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+      openChannels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
       loops
           .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
           .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);

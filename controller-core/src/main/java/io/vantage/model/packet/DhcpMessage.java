@@ -47,8 +47,10 @@ public record DhcpMessage(
   public static final int REBINDING_SECONDS = 59;
   public static final int CLIENT_ID = 61;
 
-  private static final int FIXED = 236;
-  private static final int COOKIE = 0x6382_5363;
+  /** The length of the fixed part of a message, before the magic cookie and the options. */
+  private static final int FIXED_LENGTH = 236;
+
+  private static final int MAGIC_COOKIE = 0x6382_5363;
   private static final int MIN_LENGTH = 300;
   private static final int PAD = 0;
   private static final int END = 255;
@@ -90,7 +92,7 @@ public record DhcpMessage(
 
   private static Optional<DhcpMessage> read(ByteBuffer datagram) {
     int length = datagram.getShort(4) & 0xffff;
-    if (length > datagram.remaining() || length < Frames.UDP_LENGTH + FIXED + 4) {
+    if (length > datagram.remaining() || length < Frames.UDP_LENGTH + FIXED_LENGTH + 4) {
       return Optional.empty();
     }
     ByteBuffer message = datagram.slice(Frames.UDP_LENGTH, length - Frames.UDP_LENGTH);
@@ -99,13 +101,13 @@ public record DhcpMessage(
         (operation == 1 || operation == 2)
             && message.get(1) == 1
             && message.get(2) == 6
-            && message.getInt(FIXED) == COOKIE;
+            && message.getInt(FIXED_LENGTH) == MAGIC_COOKIE;
     if (!isValid) {
       return Optional.empty();
     }
     byte[] bytes = message.array();
     int at = message.arrayOffset();
-    return options(message.position(FIXED + 4))
+    return options(message.position(FIXED_LENGTH + 4))
         .map(
             options ->
                 new DhcpMessage(
@@ -145,7 +147,7 @@ public record DhcpMessage(
 
   /** Returns the message as the payload of a UDP datagram. */
   public byte[] toBytes() {
-    int length = FIXED + 4 + 1;
+    int length = FIXED_LENGTH + 4 + 1;
     for (byte[] value : options.values()) {
       length += 2 + value.length;
     }
@@ -155,7 +157,7 @@ public record DhcpMessage(
     message.putShort((short) (broadcast ? BROADCAST_FLAG : 0));
     message.put(current.getAddress()).put(yours.getAddress()).putInt(0).put(relay.getAddress());
     message.put(hardware.toBytes());
-    message.position(FIXED).putInt(COOKIE);
+    message.position(FIXED_LENGTH).putInt(MAGIC_COOKIE);
     for (Map.Entry<Integer, byte[]> option : options.entrySet()) {
       message.put(option.getKey().byteValue()).put((byte) option.getValue().length);
       message.put(option.getValue());

@@ -4,10 +4,10 @@ import io.vantage.model.packet.HeaderReader.IpHeader;
 import java.util.Optional;
 
 /**
- * Identifies a fragment of an IP packet (RFC 791, section 3.2, and RFC 8200, section 4.5).
+ * Identifies a fragment of an IP datagram (RFC 791, section 3.2, and RFC 8200, section 4.5).
  *
- * @param id the ID that all fragments of a packet share. It is unique among the packets between two
- *     addresses.
+ * @param id the ID that all fragments of a datagram share. It is unique among the datagrams between
+ *     two addresses.
  * @param first whether this is the first fragment, which has the transport header
  */
 public record Fragment(int id, boolean first) {
@@ -24,9 +24,10 @@ public record Fragment(int id, boolean first) {
   }
 
   /**
-   * Returns the fragment with these header values, or empty for a whole packet.
+   * Returns the fragment with these header values, or empty if the datagram is not fragmented.
    *
-   * @param offsetAndMore as in IPv6: the offset in bytes, plus 1 unless this is the last fragment
+   * @param offsetAndMore the fragment offset in bytes, with the "more fragments" flag in the lowest
+   *     bit, as in the IPv6 header
    */
   static Optional<Fragment> of(int id, int offsetAndMore) {
     return offsetAndMore == 0 ? Optional.empty() : Optional.of(new Fragment(id, offsetAndMore < 8));

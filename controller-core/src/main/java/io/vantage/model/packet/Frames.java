@@ -59,7 +59,7 @@ public final class Frames {
     return frame.array();
   }
 
-  /** Returns an ARP request to all hosts of the VLAN for the owner of {@code target}. */
+  /** Returns a broadcast ARP request that asks which host has the address {@code target}. */
   public static byte[] arpRequest(
       MacAddress sender, InetAddress senderAddress, InetAddress target, int vlan) {
     return arp(MacAddress.BROADCAST, vlan, Payload.Arp.REQUEST, sender, senderAddress, target);
@@ -75,7 +75,8 @@ public final class Frames {
       return arpRequest(sender, senderAddress, target, vlan);
     }
     InetAddress group = solicitedNode(target);
-    return discovery(multicast(group), sender, vlan, senderAddress, group, SOLICITATION, 0, target);
+    return neighbourDiscovery(
+        multicast(group), sender, vlan, senderAddress, group, SOLICITATION, 0, target);
   }
 
   /** Returns an ARP reply that tells {@code requester} that {@code owner} has {@code address}. */
@@ -90,8 +91,8 @@ public final class Frames {
 
   /**
    * Returns a frame that asks one host, or all hosts, whether it has an IPv4 or IPv6 address. The
-   * sender address is one that hosts do not cache (RFC 5227, section 2.1.1, and RFC 4861, section
-   * 4.3).
+   * frame uses a sender address that hosts do not cache (RFC 5227, section 2.1.1, and RFC 4861,
+   * section 4.3).
    *
    * @param host the host to ask, or {@link MacAddress#BROADCAST}
    */
@@ -102,7 +103,7 @@ public final class Frames {
     InetAddress requester = linkLocal(CONTROLLER);
     return host.isBroadcast()
         ? request(CONTROLLER, requester, address, vlan)
-        : discovery(host, CONTROLLER, vlan, requester, address, SOLICITATION, 0, address);
+        : neighbourDiscovery(host, CONTROLLER, vlan, requester, address, SOLICITATION, 0, address);
   }
 
   /** Returns an unsolicited announcement to all hosts that {@code owner} now has this address. */
@@ -110,7 +111,8 @@ public final class Frames {
     MacAddress all = multicast(ALL_NODES);
     return address instanceof Inet4Address
         ? arpRequest(owner, address, address, vlan)
-        : discovery(all, owner, vlan, address, ALL_NODES, ADVERTISEMENT, OVERRIDE, address);
+        : neighbourDiscovery(
+            all, owner, vlan, address, ALL_NODES, ADVERTISEMENT, OVERRIDE, address);
   }
 
   /**
@@ -124,7 +126,7 @@ public final class Frames {
       InetAddress requesterAddress,
       int vlan) {
     int flags = SOLICITED_OVERRIDE;
-    return discovery(
+    return neighbourDiscovery(
         requester, owner, vlan, address, requesterAddress, ADVERTISEMENT, flags, address);
   }
 
@@ -151,7 +153,8 @@ public final class Frames {
     packet.putInt(segment.sequence()).putInt(segment.acknowledged());
     packet.put((byte) 0x50).put((byte) segment.flags()).putShort((short) 0xffff).putInt(0);
     // The pseudo-header: both addresses, the protocol and the length (RFC 9293, section 3.1).
-    int checksum = ~ones(packet.array(), 12, packet.capacity(), HeaderReader.TCP + TCP_LENGTH);
+    int checksum =
+        ~onesComplementSum(packet.array(), 12, packet.capacity(), HeaderReader.TCP + TCP_LENGTH);
     packet.putShort(HeaderReader.IPV4_LENGTH + 16, (short) checksum);
     return ethernet(dst, src, vlan, EthernetFrame.IPV4, packet.array());
   }
@@ -167,7 +170,8 @@ public final class Frames {
     packet.put((byte) 0x45).put((byte) 0).putShort((short) packet.capacity());
     packet.putInt(0).put((byte) 64).put((byte) protocol).putShort((short) 0);
     packet.put(from.getAddress()).put(to.getAddress());
-    return packet.putShort(10, (short) ~ones(packet.array(), 0, HeaderReader.IPV4_LENGTH, 0));
+    return packet.putShort(
+        10, (short) ~onesComplementSum(packet.array(), 0, HeaderReader.IPV4_LENGTH, 0));
   }
 
   /** Returns a buffer like {@link #ipv4}, for IPv4 or IPv6 depending on the addresses. */
@@ -180,7 +184,7 @@ public final class Frames {
     return packet.put(from.getAddress()).put(to.getAddress());
   }
 
-  /** The address and port of a datagram's sender or receiver. */
+  /** The IP address and UDP port of a datagram's sender or receiver. */
   public record Endpoint(InetAddress address, int port) {}
 
   /** Returns an ARP frame. A request has no target MAC address. */
@@ -201,7 +205,7 @@ public final class Frames {
   }
 
   /** Returns a neighbour discovery frame with one option, the sender's link-layer address. */
-  private static byte[] discovery(
+  private static byte[] neighbourDiscovery(
       MacAddress dst,
       MacAddress src,
       int vlan,
@@ -217,17 +221,18 @@ public final class Frames {
     packet.put(src.toBytes());
     // Includes the pseudo-header (RFC 8200, section 8.1).
     int checksum =
-        ~ones(packet.array(), 8, packet.capacity(), DISCOVERY_LENGTH + HeaderReader.ICMPV6);
+        ~onesComplementSum(
+            packet.array(), 8, packet.capacity(), DISCOVERY_LENGTH + HeaderReader.ICMPV6);
     packet.putShort(42, (short) checksum);
     return ethernet(dst, src, vlan, EthernetFrame.IPV6, packet.array());
   }
 
   /** Returns the link-local address of an interface (RFC 4291, appendix A). */
   public static InetAddress linkLocal(MacAddress mac) {
-    byte[] own = mac.toBytes();
+    byte[] macBytes = mac.toBytes();
     ByteBuffer address = ByteBuffer.allocate(16).putLong(0xfe80L << 48);
-    address.put((byte) (own[0] ^ 2)).put(own, 1, 2).put((byte) 0xff).put((byte) 0xfe);
-    return IpPrefix.address(address.put(own, 3, 3).array());
+    address.put((byte) (macBytes[0] ^ 2)).put(macBytes, 1, 2).put((byte) 0xff).put((byte) 0xfe);
+    return IpPrefix.address(address.put(macBytes, 3, 3).array());
   }
 
   /** Returns the solicited-node multicast address of a host (RFC 4291, section 2.7.1). */
@@ -243,7 +248,7 @@ public final class Frames {
   }
 
   /** Returns the ones' complement sum (RFC 1071) of an even number of bytes. */
-  static int ones(byte[] bytes, int from, int to, long initial) {
+  static int onesComplementSum(byte[] bytes, int from, int to, long initial) {
     long sum = initial;
     for (int at = from; at < to; at += 2) {
       sum += HeaderReader.unsignedShort(bytes, at);

@@ -58,34 +58,36 @@ final class HeaderReader {
   private static Payload ip(byte[] bytes, int at, IpHeader header) {
     int addresses = at + (header.isV4() ? 12 : 8);
     int length = header.isV4() ? 4 : 16;
-    boolean fromFragment = header.isLater() && !header.isV4();
+    boolean fromFragment = header.isLaterFragment() && !header.isV4();
     int protocol = bytes[fromFragment ? header.end() : header.protocolAt()] & 0xff;
     return new Payload.Ip(
         address(bytes, addresses, length),
         address(bytes, addresses + length, length),
         protocol,
-        header.isLater() ? NO_TRANSPORT : transport(bytes, header.end(), protocol));
+        header.isLaterFragment() ? NO_TRANSPORT : transport(bytes, header.end(), protocol));
   }
 
   /**
    * The header of an IP packet, with its options or extension headers (RFC 8200, section 4).
    *
-   * @param protocolAt the position of the protocol number of the header at {@code end}
+   * @param protocolAt the position of the byte that says which protocol follows at {@code end}
    * @param end the position of the transport header. In an IPv6 fragment other than the first, it
    *     is the position of the fragment header.
-   * @param offsetAndMore a fragment's offset in bytes, plus 1 unless it is the last fragment
-   * @param fragment empty if this is a whole packet
+   * @param offsetAndMore the fragment offset in bytes, with the "more fragments" flag in the lowest
+   *     bit
+   * @param fragment empty if the datagram is not fragmented
    */
   record IpHeader(
       boolean isV4, int protocolAt, int end, int offsetAndMore, Optional<Fragment> fragment) {
     /** Returns the IP header at an offset, or empty if there is none or it is truncated. */
     static Optional<IpHeader> of(byte[] bytes, int at, int type) {
-      int left = bytes.length - at;
-      if (type == EthernetFrame.IPV4 && left >= IPV4_LENGTH) {
-        boolean isLongEnough = bytes[at] >= 0x45 && bytes[at] <= 0x4f; // version 4, 5 words or more
-        return isLongEnough ? Optional.of(v4(bytes, at)) : Optional.empty();
+      int remaining = bytes.length - at;
+      if (type == EthernetFrame.IPV4 && remaining >= IPV4_LENGTH) {
+        boolean isValidHeader =
+            bytes[at] >= 0x45 && bytes[at] <= 0x4f; // version 4, 5 words or more
+        return isValidHeader ? Optional.of(v4(bytes, at)) : Optional.empty();
       }
-      return type == EthernetFrame.IPV6 && left >= IPV6_LENGTH && bytes[at] >>> 4 == 6
+      return type == EthernetFrame.IPV6 && remaining >= IPV6_LENGTH && bytes[at] >>> 4 == 6
           ? Optional.of(v6(bytes, at))
           : Optional.empty();
     }
@@ -123,7 +125,7 @@ final class HeaderReader {
     }
 
     /** Returns whether this is a fragment other than the first, without a transport header. */
-    boolean isLater() {
+    boolean isLaterFragment() {
       return offsetAndMore >= 8;
     }
   }
@@ -137,7 +139,7 @@ final class HeaderReader {
   static Optional<ByteBuffer> segment(
       EthernetFrame header, byte[] bytes, int protocol, int minLength) {
     return IpHeader.of(bytes, header.payloadOffset(), header.ethType())
-        .filter(ip -> ip.isV4() && !ip.isLater() && bytes[ip.protocolAt()] == protocol)
+        .filter(ip -> ip.isV4() && !ip.isLaterFragment() && bytes[ip.protocolAt()] == protocol)
         .filter(ip -> bytes.length >= ip.end() + minLength)
         .map(ip -> ByteBuffer.wrap(bytes, ip.end(), bytes.length - ip.end()).slice());
   }

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * as in {@link MatchField}. It is meant for emulated switches and remote apps. Other apps use
  * {@link EthernetFrame}. Immutable.
  *
- * <p>As in Open vSwitch, fragments have transport port 0, and later IPv6 fragments have the
- * protocol of the fragment header. A truncated header has no fields.
+ * <p>As in Open vSwitch, the TCP and UDP ports of fragments are 0. An IPv6 fragment other than the
+ * first has the IP protocol 44 (fragment header). A truncated header has no fields.
  */
 public final class PacketFields {
   /** Set in the VLAN ID if the frame is tagged (OFPVID_PRESENT). */
@@ -49,7 +49,7 @@ public final class PacketFields {
   private static final List<Protocol> TRANSPORT =
       List.of(Protocol.ICMP, Protocol.TCP, Protocol.UDP, Protocol.ICMPV6);
 
-  private final long port;
+  private final long inPort;
   private final long metadata;
   private final byte[] frame;
 
@@ -57,25 +57,25 @@ public final class PacketFields {
   private final int[] offsets = new int[FIELDS.size()];
 
   /** The offset of the network header, or 0 if the frame is too short for an Ethernet header. */
-  private int network;
+  private int networkOffset;
 
   /** Offset of the TCP, UDP or ICMP checksum, if there is one. */
-  private int checksum = ABSENT;
+  private int checksumOffset = ABSENT;
 
   /** The offset of the first byte that the transport checksum covers. */
   private int checksumStart;
 
   /** Offset of the time to live (IPv6: hop limit). */
-  private int timeToLive = ABSENT;
+  private int ttlOffset = ABSENT;
 
   /**
    * Finds the fields of a frame.
    *
-   * @param port the port on which the packet arrived
+   * @param inPort the port on which the packet arrived
    * @param frame the frame, starting with its Ethernet header. It must not be modified afterwards.
    */
-  public PacketFields(int port, long metadata, byte[] frame) {
-    this.port = Integer.toUnsignedLong(port);
+  public PacketFields(int inPort, long metadata, byte[] frame) {
+    this.inPort = Integer.toUnsignedLong(inPort);
     this.metadata = metadata;
     this.frame = frame;
     Arrays.fill(offsets, ABSENT);
@@ -97,31 +97,31 @@ public final class PacketFields {
   private void findEthernet() {
     put(Protocol.ETHERNET, 0);
     put(Field.VLAN_VID, NOT_IN_FRAME);
-    network = EthernetHeader.LENGTH;
+    networkOffset = EthernetHeader.LENGTH;
     int type = EthernetHeader.type(frame);
-    if (EthernetHeader.isTag(type) && frame.length >= network + TAG_LENGTH) {
-      put(Protocol.VLAN, network);
-      network += TAG_LENGTH;
-      type = word(frame, network - 2);
+    if (EthernetHeader.isTag(type) && frame.length >= networkOffset + TAG_LENGTH) {
+      put(Protocol.VLAN, networkOffset);
+      networkOffset += TAG_LENGTH;
+      type = readShort(frame, networkOffset - 2);
     }
-    put(Field.ETH_TYPE, 8 * (network - 2));
-    if (type == EthernetFrame.ARP && frame.length >= network + HeaderReader.ARP_LENGTH) {
-      put(Protocol.ARP, network);
+    put(Field.ETH_TYPE, 8 * (networkOffset - 2));
+    if (type == EthernetFrame.ARP && frame.length >= networkOffset + HeaderReader.ARP_LENGTH) {
+      put(Protocol.ARP, networkOffset);
     }
-    IpHeader.of(frame, network, type).ifPresent(this::findIp);
+    IpHeader.of(frame, networkOffset, type).ifPresent(this::findIp);
   }
 
   private void findIp(IpHeader ip) {
     if (ip.isV4()) {
-      put(Protocol.IP, network);
+      put(Protocol.IP, networkOffset);
     } else {
       // The traffic class begins four bits earlier than in IPv4. The other fields are set below.
-      HEADERS.get(Protocol.IP).forEach(field -> put(field, 8 * network + field.bit() - 4));
-      put(Field.IP_SRC, 8 * network + 64);
-      put(Field.IP_DST, 8 * network + 192);
+      HEADERS.get(Protocol.IP).forEach(field -> put(field, 8 * networkOffset + field.bit() - 4));
+      put(Field.IP_SRC, 8 * networkOffset + 64);
+      put(Field.IP_DST, 8 * networkOffset + 192);
       put(Field.IP_PROTO, 8 * ip.protocolAt());
     }
-    timeToLive = network + (ip.isV4() ? 8 : 7);
+    ttlOffset = networkOffset + (ip.isV4() ? 8 : 7);
     TRANSPORT.stream()
         .filter(protocol -> protocol.number() == frame[ip.protocolAt()])
         .forEach(protocol -> findTransport(protocol, ip));
@@ -135,17 +135,17 @@ public final class PacketFields {
       put(protocol, at);
     }
     int sum = at + (protocol == Protocol.TCP ? 16 : protocol == Protocol.UDP ? 6 : 2);
-    boolean summing = !ip.isLater() && frame.length >= sum + 2;
+    boolean hasChecksum = !ip.isLaterFragment() && frame.length >= sum + 2;
     // In UDP over IPv4 the checksum is optional.
-    if (summing && !(protocol == Protocol.UDP && word(frame, sum) == 0)) {
-      checksum = sum;
-      int addresses = network + (isIpv4() ? 12 : 8);
+    if (hasChecksum && !(protocol == Protocol.UDP && readShort(frame, sum) == 0)) {
+      checksumOffset = sum;
+      int addresses = networkOffset + (isIpv4() ? 12 : 8);
       checksumStart = protocol == Protocol.ICMP ? at : addresses;
     }
   }
 
   private boolean isIpv4() {
-    return timeToLive == network + 8;
+    return ttlOffset == networkOffset + 8;
   }
 
   private boolean isTagged() {
@@ -178,7 +178,7 @@ public final class PacketFields {
   public long low(Field field) {
     int at = offset(field);
     if (at < 0) {
-      return field == Field.IN_PORT ? port : field == Field.METADATA ? metadata : 0;
+      return field == Field.IN_PORT ? inPort : field == Field.METADATA ? metadata : 0;
     }
     int width = width(field);
     long value = width > 64 ? bits(at + 64, 64) : bits(at, width);
@@ -202,7 +202,7 @@ public final class PacketFields {
     return match.fields().stream().allMatch(this::meets);
   }
 
-  /** Returns the match that has all fields of the packet, with its ingress port. */
+  /** Returns an exact match on all fields of the packet, including its ingress port. */
   public Match exactMatch() {
     List<MatchField> all = new ArrayList<>();
     for (Field field : FIELDS) {
@@ -225,14 +225,19 @@ public final class PacketFields {
     for (int at = from / 8; 8 * at < end; at++) {
       value = value << 8 | frame[at] & 0xff;
     }
-    return value >>> (-end & 7) & ones(width);
+    return value >>> bitsToEndOfByte(end) & ones(width);
+  }
+
+  /** Returns the number of bits from a bit offset to the next byte boundary, from 0 to 7. */
+  private static int bitsToEndOfByte(int bitOffset) {
+    return -bitOffset & 7;
   }
 
   private static long ones(int width) {
-    return -1L >>> 64 - width;
+    return -1L >>> (Long.SIZE - width);
   }
 
-  private static int word(byte[] bytes, int at) {
+  private static int readShort(byte[] bytes, int at) {
     return HeaderReader.unsignedShort(bytes, at);
   }
 
@@ -250,7 +255,7 @@ public final class PacketFields {
       return set.isIpv6() == width > 64 ? with(at, width, set.high(), set.value()) : frame;
     }
     boolean tag = field.protocol() == Protocol.VLAN;
-    return tag && network > 0 ? new PacketFields(0, 0, withTag(0x8100)).with(set) : frame;
+    return tag && networkOffset > 0 ? new PacketFields(0, 0, withTag(0x8100)).with(set) : frame;
   }
 
   private byte[] with(int bit, int width, long high, long low) {
@@ -263,19 +268,19 @@ public final class PacketFields {
     }
     int from = bit / 8 & ~1;
     int to = (bit + width + 7) / 8;
-    if (isIpv4() && from >= network && from < network + HeaderReader.IPV4_LENGTH) {
-      adjust(changed, network + 10, from, to);
+    if (isIpv4() && from >= networkOffset && from < networkOffset + HeaderReader.IPV4_LENGTH) {
+      updateChecksum(changed, networkOffset + 10, from, to);
     }
-    if (from >= checksumStart && checksum >= 0) {
-      adjust(changed, checksum, from, to);
+    if (from >= checksumStart && checksumOffset >= 0) {
+      updateChecksum(changed, checksumOffset, from, to);
     }
     return changed;
   }
 
   private static void write(byte[] bytes, int from, int width, long value) {
     int end = from + width;
-    long left = value << (-end & 7);
-    long mask = ones(width) << (-end & 7);
+    long left = value << bitsToEndOfByte(end);
+    long mask = ones(width) << bitsToEndOfByte(end);
     for (int at = (end - 1) / 8; at >= from / 8; at--) {
       bytes[at] = (byte) (bytes[at] & ~mask | left & mask);
       left >>>= 8;
@@ -284,9 +289,11 @@ public final class PacketFields {
   }
 
   /** Updates a checksum incrementally (RFC 1624), so a checksum that was wrong stays wrong. */
-  private void adjust(byte[] changed, int sumAt, int from, int to) {
-    int rest = (~word(frame, sumAt) & 0xffff) + (~Frames.ones(frame, from, to, 0) & 0xffff);
-    int sum = Frames.ones(changed, from, to, rest);
+  private void updateChecksum(byte[] changed, int sumAt, int from, int to) {
+    int rest =
+        (~readShort(frame, sumAt) & 0xffff)
+            + (~Frames.onesComplementSum(frame, from, to, 0) & 0xffff);
+    int sum = Frames.onesComplementSum(changed, from, to, rest);
     // Both 0 and 0xffff are valid here, but in UDP, 0 means that there is no checksum.
     write(changed, 8 * sumAt, 16, sum == 0xffff ? 0xffff : ~sum);
   }
@@ -294,7 +301,7 @@ public final class PacketFields {
   /** Returns the frame with one more VLAN tag, whose content is copied from the outer one. */
   public byte[] withTag(int etherType) {
     ByteBuffer tagged = ByteBuffer.allocate(frame.length + TAG_LENGTH).put(frame, 0, 12);
-    tagged.putShort((short) etherType).putShort((short) (isTagged() ? word(frame, 14) : 0));
+    tagged.putShort((short) etherType).putShort((short) (isTagged() ? readShort(frame, 14) : 0));
     return tagged.put(frame, 12, frame.length - 12).array();
   }
 
@@ -313,10 +320,10 @@ public final class PacketFields {
    * @return empty if the time to live has expired
    */
   public Optional<byte[]> withDecrementedTtl() {
-    if (timeToLive < 0) {
+    if (ttlOffset < 0) {
       return Optional.of(frame);
     }
-    int left = (frame[timeToLive] & 0xff) - 1;
-    return left <= 0 ? Optional.empty() : Optional.of(with(8 * timeToLive, 8, 0, left));
+    int left = (frame[ttlOffset] & 0xff) - 1;
+    return left <= 0 ? Optional.empty() : Optional.of(with(8 * ttlOffset, 8, 0, left));
   }
 }

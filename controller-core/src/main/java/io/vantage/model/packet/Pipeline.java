@@ -132,9 +132,10 @@ public final class Pipeline {
       case PortNumbers.TABLE -> copy().run();
       case PortNumbers.ALL, PortNumbers.FLOOD -> tables.ports().forEach(this::output);
       case PortNumbers.CONTROLLER -> {
-        boolean miss =
-            rule.filter(met -> met.priority() == 0 && met.match().equals(Match.ANY)).isPresent();
-        tables.packetIn(inPort, rule, miss ? PacketIn.NO_MATCH : PacketIn.ACTION, frame);
+        boolean isTableMiss =
+            rule.filter(matched -> matched.priority() == 0 && matched.match().equals(Match.ANY))
+                .isPresent();
+        tables.packetIn(inPort, rule, isTableMiss ? PacketIn.NO_MATCH : PacketIn.ACTION, frame);
       }
       default -> {
         if (port != inPort) {

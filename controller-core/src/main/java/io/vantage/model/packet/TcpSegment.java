@@ -30,7 +30,7 @@ public record TcpSegment(int srcPort, int dstPort, int sequence, int acknowledge
   /**
    * Returns whether the flags SYN, RST and ACK are exactly as expected. Other flags are ignored.
    */
-  public boolean is(int expected) {
+  public boolean hasFlags(int expected) {
     return (flags & (SYN | RST | ACK)) == expected;
   }
 }

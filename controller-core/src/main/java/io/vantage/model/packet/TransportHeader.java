@@ -4,9 +4,9 @@ import io.vantage.model.MacAddress;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** The payload of an IP packet. */
+/** The header that follows the IP header. */
 public sealed interface TransportHeader {
-  /** TCP or UDP. */
+  /** The source and destination ports of TCP or UDP. */
   record Ports(int src, int dst) implements TransportHeader {}
 
   /** ICMP, or ICMPv6 other than neighbour discovery. */

@@ -461,7 +461,7 @@ class FaultTest {
       ReplicaId late = receiver(cluster, leader);
       var outcome = cluster.log(leader, P1).transfer(late, Duration.ofSeconds(6));
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
-      assertThat(cluster.at(leader).engine(P1).replica.waitQueue.isHeld()).isFalse();
+      assertThat(cluster.at(leader).engine(P1).replica.waitQueue.isHeldForTransfer()).isFalse();
       assertThat(outcome.join())
           .isInstanceOfSatisfying(
               Aborted.class, end -> assertThat(end.reason()).isEqualTo(Reason.TARGET_LAGS));

@@ -59,8 +59,8 @@ class MemberChangeTest {
     load.stop();
     await(load::isIdle);
 
-    await(() -> cluster.at(1).exclusion().isPresent());
-    assertThat(cluster.at(1).exclusion().orElseThrow()).contains("r1 was removed");
+    await(() -> cluster.at(1).exclusionReason().isPresent());
+    assertThat(cluster.at(1).exclusionReason().orElseThrow()).contains("r1 was removed");
     cluster.stop(id(1));
     cluster.stop(id(3));
     cluster.stop(id(2));
@@ -253,7 +253,7 @@ class MemberChangeTest {
 
     assertThat(joined).noneMatch(CompletableFuture::isDone);
     assertThat(cluster.log(id(2), P1).leadership().term()).isZero();
-    assertThat(cluster.at(2).exclusion().orElseThrow()).contains("not a member yet");
+    assertThat(cluster.at(2).exclusionReason().orElseThrow()).contains("not a member yet");
   }
 
   @Test
@@ -266,7 +266,7 @@ class MemberChangeTest {
     cluster.launch(id(3));
     sleepUninterruptibly(Duration.ofSeconds(5));
 
-    assertThat(cluster.at(3).exclusion().orElseThrow()).contains("r3 was removed");
+    assertThat(cluster.at(3).exclusionReason().orElseThrow()).contains("r3 was removed");
     await(() -> cluster.at(1).membership().removed().contains(id(3)));
     ForgedExchange.send(cluster.address(id(3)), cluster.at(1).messaging);
     assertThat(cluster.at(1).membership().ids()).containsExactly(id(1), id(2));
@@ -337,7 +337,7 @@ class MemberChangeTest {
     sleepUninterruptibly(Duration.ofSeconds(5));
 
     assertThat(joined).isNotDone();
-    assertThat(cluster.at(3).exclusion().orElseThrow()).contains("another cluster");
+    assertThat(cluster.at(3).exclusionReason().orElseThrow()).contains("another cluster");
     commit(1, "still");
     cluster.stop(id(3));
     assertThat(cluster.agreed(P1)).containsExactly("ours", "still");
@@ -359,7 +359,7 @@ class MemberChangeTest {
     cluster.at(at).changeMembers(change).join();
     await(
         () ->
-            cluster.at(at).membership().reflects(change)
+            cluster.at(at).membership().isInProgressOrDone(change)
                 && !cluster.at(at).membership().isChanging());
   }
 

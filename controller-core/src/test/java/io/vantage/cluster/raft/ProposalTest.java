@@ -355,7 +355,7 @@ class ProposalTest {
         int before = lost.get();
         losing.set(true);
         quickly().until(() -> lost.get() > before);
-        partition.thread.execute(() -> partition.queues.all.forEach(ProposalQueue::loseSession));
+        partition.thread.execute(() -> partition.queues.all.forEach(ProposalQueue::reopenSession));
         losing.set(false);
       }
       load.stop();

@@ -180,7 +180,7 @@ class TransferTest {
       assertThat(outcome)
           .isInstanceOfSatisfying(
               Aborted.class, a -> assertThat(a.reason()).isEqualTo(Reason.TIMEOUT));
-      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeld());
+      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeldForTransfer());
     }
   }
 
@@ -331,7 +331,7 @@ class TransferTest {
             return true;
           });
       cluster.log(leader, P1).transfer(next(cluster, leader), Duration.ofMillis(300)).join();
-      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeld());
+      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeldForTransfer());
     }
   }
 }

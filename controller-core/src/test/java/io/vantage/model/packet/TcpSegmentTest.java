@@ -21,8 +21,8 @@ class TcpSegmentTest {
       assertThat(TcpSegment.parse(bytes, EthernetFrame.parse(bytes).orElseThrow()))
           .contains(segment);
     }
-    assertThat(segment.is(TcpSegment.SYN)).isFalse();
-    assertThat(segment.is(TcpSegment.SYN | TcpSegment.ACK)).isTrue();
+    assertThat(segment.hasFlags(TcpSegment.SYN)).isFalse();
+    assertThat(segment.hasFlags(TcpSegment.SYN | TcpSegment.ACK)).isTrue();
   }
 
   @Test

@@ -184,7 +184,7 @@ final class MemberChanges {
     Optional<Cluster> view = cluster.replica(id).map(replica -> replica.controller().cluster());
     return membership.find(id).isPresent()
         ? view.map(Cluster::membership).equals(Optional.of(membership))
-        : view.flatMap(Cluster::exclusion).isPresent() || !knowsAMember(view, membership);
+        : view.flatMap(Cluster::exclusionReason).isPresent() || !knowsAMember(view, membership);
   }
 
   /**

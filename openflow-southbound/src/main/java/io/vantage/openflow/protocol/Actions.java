@@ -131,7 +131,7 @@ final class Actions {
     if (!set.isExact() || set.field() == Field.IN_PORT || set.equals(MatchField.UNTAGGED)) {
       throw new UnsupportedOperationException("a set-field action cannot set " + set);
     }
-    int type = v10 ? set.field().layout10().setter() : SET_FIELD;
+    int type = v10 ? set.field().openFlow10Layout().setActionType() : SET_FIELD;
     if (type == NO_ACTION) {
       throw new UnsupportedOperationException("OpenFlow 1.0 cannot set " + set);
     }
@@ -194,7 +194,7 @@ final class Actions {
       return new Action.PopVlan();
     }
     for (Field field : FIELDS) {
-      if (field.layout10().setter() == type
+      if (field.openFlow10Layout().setActionType() == type
           && field.protocol() != (udp ? Protocol.TCP : Protocol.UDP)) {
         return new Action.SetField(Match10.readValue(field, 0, in));
       }

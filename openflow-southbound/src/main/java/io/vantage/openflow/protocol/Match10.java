@@ -2,7 +2,7 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Field;
-import io.vantage.model.Field.Layout10;
+import io.vantage.model.Field.OpenFlow10Layout;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class Match10 {
     int wildcards = ALL_WILDCARDS;
     out.writeZero(BYTES);
     for (MatchField field : match.fields()) {
-      Layout10 layout = field.field().layout10();
+      OpenFlow10Layout layout = field.field().openFlow10Layout();
       boolean isIpAddress = layout.bytes() == Integer.BYTES;
       if (layout.bytes() == 0
           || !(field.isExact() || isIpAddress)
@@ -56,7 +56,7 @@ final class Match10 {
    * Returns the mask of a field's wildcard, before it is shifted into position. An IP address has
    * six bits, which count its wildcarded low bits. Any other field has one bit.
    */
-  private static int wildcardMask(Layout10 layout) {
+  private static int wildcardMask(OpenFlow10Layout layout) {
     return layout.bytes() == Integer.BYTES ? 63 : 1;
   }
 
@@ -90,7 +90,7 @@ final class Match10 {
           case IP_DSCP -> field.value() << 2;
           default -> field.value();
         };
-    int bytes = field.field().layout10().bytes();
+    int bytes = field.field().openFlow10Layout().bytes();
     if (field.isIpv6() || value >>> 8 * bytes != 0) {
       throw new UnsupportedOperationException("OpenFlow 1.0 has no room for " + field);
     }
@@ -103,7 +103,7 @@ final class Match10 {
    * @param wildcardedBits number of low bits that are not significant
    */
   static MatchField readValue(Field field, int wildcardedBits, ByteBuf in) {
-    long value = Oxm.readLong(in, field.layout10().bytes());
+    long value = Oxm.readLong(in, field.openFlow10Layout().bytes());
     long bits =
         switch (field) {
           case IN_PORT -> Integer.toUnsignedLong(PortNumbers10.fromWire((int) value));
@@ -125,7 +125,7 @@ final class Match10 {
     int wildcards = all.getInt(0);
     List<MatchField> fields = new ArrayList<>();
     for (Field field : FIELDS) {
-      Layout10 layout = field.layout10();
+      OpenFlow10Layout layout = field.openFlow10Layout();
       int wildcardValue = wildcards >>> layout.wildcard() & wildcardMask(layout);
       boolean matched = wildcardValue < (layout.bytes() == Integer.BYTES ? Integer.SIZE : 1);
       if (layout.bytes() == 0 || !matched || isInsideIpv6(field, fields)) {

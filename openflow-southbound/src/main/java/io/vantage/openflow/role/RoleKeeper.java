@@ -340,7 +340,7 @@ public final class RoleKeeper {
    * the switch has seen before.
    */
   private long generation(Leadership leadership) {
-    return context.network().view().generationBase(dpid) + leadership.term();
+    return context.network().view().generationOffset(dpid) + leadership.term();
   }
 
   private boolean isCurrent(Leadership ownLeadership) {

@@ -80,10 +80,10 @@ public final class ClusterHealth {
    * them only while a partition has no leader.
    */
   public Optional<String> outage() {
-    if (cluster.exclusion().isPresent()
+    if (cluster.exclusionReason().isPresent()
         || cluster.partitions().values().stream()
             .allMatch(log -> log.leadership().leader().isPresent())) {
-      return cluster.exclusion();
+      return cluster.exclusionReason();
     }
     Map<ReplicaId, Boolean> responded =
         cluster.askMajority(SUBJECT, Json.write(""), OUTAGE_TIMEOUT).join();

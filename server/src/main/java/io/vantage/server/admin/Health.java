@@ -19,7 +19,7 @@ public record Health(List<String> reasons) {
    */
   public static Health of(Cluster cluster, boolean listens) {
     // A replica is excluded from the cluster if, for example, it was removed as a member.
-    Optional<String> whyExcluded = cluster.exclusion();
+    Optional<String> whyExcluded = cluster.exclusionReason();
     if (whyExcluded.isPresent()) {
       return new Health(List.of(whyExcluded.get()));
     }

@@ -112,7 +112,7 @@ final class DirectConnector extends ServerConnector {
 
   /** The connection of one client. This class is thread-safe. */
   final class Client extends SocketChannelEndPoint {
-    private final AtomicReference<SharedLimit.Share> currentShare =
+    private final AtomicReference<SharedLimit.Usage> currentShare =
         new AtomicReference<>(anonymousLimit.open(this::close));
     private volatile String tokenName = "";
     private volatile BooleanSupplier isValid = () -> true;
@@ -137,7 +137,7 @@ final class DirectConnector extends ServerConnector {
     }
 
     private void moveTo(SharedLimit limit) {
-      SharedLimit.Share share = limit.open(this::close);
+      SharedLimit.Usage share = limit.open(this::close);
       currentShare.getAndSet(share).close();
       share.hold(1);
       if (!isOpen()) {

@@ -84,7 +84,7 @@ final class Transfers {
     final CompletableFuture<byte[]> completeBody = new CompletableFuture<>();
     private final long startNanos = System.nanoTime();
     private final int maxBytes;
-    private final SharedLimit.Share share;
+    private final SharedLimit.Usage share;
     private final List<byte[]> parts = new ArrayList<>();
     private byte[] part = new byte[0];
     private int filled;
@@ -165,7 +165,7 @@ final class Transfers {
     long retained =
         Optional.<Long>ofNullable(context.attribute(RETAINED)).orElse((long) result.available());
     byte[] first = result.readNBytes(CHUNK_BYTES);
-    SharedLimit.Share share = responseMemory.open(DirectConnector.clientOf(context)::close);
+    SharedLimit.Usage share = responseMemory.open(DirectConnector.clientOf(context)::close);
     // A response this small fits into the buffer of the connection, so it does not count against
     // the limit.
     if (first.length < CHUNK_BYTES) {
@@ -188,11 +188,11 @@ final class Transfers {
     final ServletOutputStream out;
     final CompletableFuture<Void> sent = new CompletableFuture<>();
     private final InputStream remaining;
-    private final SharedLimit.Share share;
+    private final SharedLimit.Usage share;
     private byte[] next;
 
     ResponseWriter(
-        ServletOutputStream out, byte[] first, InputStream remaining, SharedLimit.Share share) {
+        ServletOutputStream out, byte[] first, InputStream remaining, SharedLimit.Usage share) {
       this.out = out;
       this.next = first;
       this.remaining = remaining;

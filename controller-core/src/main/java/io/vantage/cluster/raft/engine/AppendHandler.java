@@ -12,12 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Handles append requests on a follower, so that it never loses a committed entry and never commits
- * an entry that the cluster has not committed.
+ * Handles append requests (Raft's AppendEntries) on a follower, so that the follower never loses a
+ * committed entry and never commits an entry that the cluster has not committed.
  *
- * <p>The dangerous case is an append without a previous entry. A leader sends one at the start of
- * its log, or after a snapshot. The engine resets the follower's log for such an append, even if it
- * is a delayed duplicate. All methods run on the Raft thread unless noted.
+ * <p>The dangerous case is an append that does not name a previous entry. A leader sends such an
+ * append at the start of its log, or after a snapshot. The engine resets the follower's log for
+ * such an append, even if it is a delayed duplicate. All methods run on the Raft thread unless
+ * noted.
  */
 final class AppendHandler {
   private final RaftReplica replica;
@@ -40,13 +41,15 @@ final class AppendHandler {
     }
 
     if (request.entries().isEmpty()) {
-      if (request.term() >= replica.getTerm()) { // an outdated leader may not know later commits
+      if (request.term() >= replica.getTerm()) {
+        // An outdated leader may not know later commits.
         replica.recordLeaderCommit(request.commitIndex());
       }
       return engine.apply(withoutCommit(request));
     }
     return supplyAsync(
-            () -> replica.disk.watch(() -> appendFirst(request)), replica.getThreadContext())
+            () -> replica.disk.watch(() -> appendWithoutPreviousEntry(request)),
+            replica.getThreadContext())
         .thenCompose(response -> response);
   }
 
@@ -56,7 +59,7 @@ final class AppendHandler {
    * section 5.3). Our later entries may already count towards a majority, so only entries that
    * conflict may be removed. No other append may run between this check and the change.
    */
-  private CompletableFuture<AppendResponse> appendFirst(AppendRequest request) {
+  private CompletableFuture<AppendResponse> appendWithoutPreviousEntry(AppendRequest request) {
     List<RaftLogEntry> entries = request.entries();
     long first = request.prevLogIndex() + 1;
     long term = entries.get(0).term();
@@ -83,9 +86,9 @@ final class AppendHandler {
    * commit index is still 0.
    */
   private boolean wouldLoseCommitted(AppendRequest request) {
-    long before = replica.getLogReader().getFirstIndex() - 1;
+    long precedingIndex = replica.getLogReader().getFirstIndex() - 1;
     return replica.getLogWriter().getLastEntry() != null
-        && Math.max(replica.getCommitIndex(), before) > request.prevLogIndex();
+        && Math.max(replica.getCommitIndex(), precedingIndex) > request.prevLogIndex();
   }
 
   /**
@@ -94,13 +97,15 @@ final class AppendHandler {
    * entries. Going back too far is harmless.
    */
   private AppendResponse skipBack(AppendRequest request, AppendResponse refusal) {
-    long before = request.prevLogIndex() - 1;
-    long refused = replica.getLogWriter().getLastIndex() - before;
-    if (refused <= 0 || refusal.lastLogIndex() != before) {
+    long precedingIndex = request.prevLogIndex() - 1;
+    long rejectedEntries = replica.getLogWriter().getLastIndex() - precedingIndex;
+    if (rejectedEntries <= 0 || refusal.lastLogIndex() != precedingIndex) {
       return refusal; // entries are missing, or the leader is outdated
     }
-    long common = Math.max(replica.getCommitIndex(), replica.getLogReader().getFirstIndex());
-    return refusal(Math.max(before - refused, Math.min(common, before)));
+    long lastCommonIndex =
+        Math.max(replica.getCommitIndex(), replica.getLogReader().getFirstIndex());
+    return refusal(
+        Math.max(precedingIndex - rejectedEntries, Math.min(lastCommonIndex, precedingIndex)));
   }
 
   private AppendResponse refusal(long lastIndex) {

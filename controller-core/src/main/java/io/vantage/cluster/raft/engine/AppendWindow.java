@@ -28,12 +28,15 @@ import java.util.function.Supplier;
  */
 final class AppendWindow {
   /**
-   * The maximum number of hidden appends. More would gain little, and a leader that is short of CPU
-   * time needs larger batches (ADR 16).
+   * The maximum number of appends that are hidden from the engine's count. More would gain little,
+   * and a leader that is short of CPU time needs larger batches (ADR 16).
    */
   private static final int MAX_UNCOUNTED = 4;
 
+  /** A follower counts as distant if its round-trip time is longer than this. */
   private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** A longer round-trip time raises the estimate by one part in this many. */
   private static final int SMOOTHING = 32;
 
   private final RaftReplica replica;
@@ -47,8 +50,8 @@ final class AppendWindow {
     private boolean heartbeat;
 
     /**
-     * The shortest round-trip time. It rises only slowly, so that a busy machine does not seem
-     * distant.
+     * An estimate of the shortest round-trip time. The estimate falls at once but rises slowly, so
+     * that a busy machine does not seem distant.
      */
     private long roundTripNanos;
 
@@ -58,7 +61,7 @@ final class AppendWindow {
     private long lastFailureNanos = System.nanoTime();
 
     /** The last successful append, if it was a heartbeat, and the time it was sent. */
-    private AppendRequest confirmed;
+    private AppendRequest lastConfirmedHeartbeat;
 
     private long confirmedNanos;
 
@@ -68,11 +71,11 @@ final class AppendWindow {
 
     /** Returns whether this heartbeat would only repeat one that has just been confirmed. */
     private boolean isDuplicate(AppendRequest heartbeat, long sinceNanos) {
-      return confirmed != null
+      return lastConfirmedHeartbeat != null
           && confirmedNanos - sinceNanos > 0
-          && confirmed.term() == heartbeat.term()
-          && confirmed.prevLogIndex() == heartbeat.prevLogIndex()
-          && confirmed.commitIndex() == heartbeat.commitIndex();
+          && lastConfirmedHeartbeat.term() == heartbeat.term()
+          && lastConfirmedHeartbeat.prevLogIndex() == heartbeat.prevLogIndex()
+          && lastConfirmedHeartbeat.commitIndex() == heartbeat.commitIndex();
     }
 
     private void onResponse(AppendRequest request, long sentNanos, AppendResponse response) {
@@ -80,10 +83,10 @@ final class AppendWindow {
       if (response == null || response.status() != Status.OK || !response.succeeded()) {
         healthy = false;
         lastFailureNanos = now;
-        confirmed = null;
+        lastConfirmedHeartbeat = null;
         return;
       }
-      confirmed = request.entries().isEmpty() ? request : null;
+      lastConfirmedHeartbeat = request.entries().isEmpty() ? request : null;
       confirmedNanos = sentNanos;
       long elapsed = now - sentNanos;
       long increase = (elapsed - roundTripNanos) / SMOOTHING;

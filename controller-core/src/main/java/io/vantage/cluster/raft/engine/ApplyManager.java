@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Applies committed entries in order and without gaps, and passes the term of each entry to the
- * service. A long backlog, for example after a restart, goes to the apply thread in slices. This
- * keeps the Raft thread free for votes and heartbeats, and limits memory use. All methods run on
- * the Raft thread.
+ * service. A long backlog, for example after a restart, goes to the apply thread in slices of a few
+ * dozen entries. This keeps the Raft thread free for votes and heartbeats, and limits memory use.
+ * All methods run on the Raft thread.
  */
 public final class ApplyManager extends RaftServiceManager {
-  private static final int SLICE = 64;
+  private static final int ENTRIES_PER_SLICE = 64;
   private static final int MAX_PENDING = 512;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final EngineField READER = EngineField.of(RaftServiceManager.class, "reader");
@@ -32,9 +32,16 @@ public final class ApplyManager extends RaftServiceManager {
   private final ReplicatedService service;
   private long term = -1;
   private long lastIndex;
+
+  /** The index just before the first entry of the log, at the last restart of applying. */
   private long before;
+
+  /** The index up to which entries should be applied. */
   private long targetIndex;
+
+  /** The index of the last entry that was handed to the apply thread. */
   private long handedOver;
+
   private boolean sliceScheduled;
   private final Map<Long, ComposableFuture<Object>> waiting = new HashMap<>();
 
@@ -68,7 +75,7 @@ public final class ApplyManager extends RaftServiceManager {
   @Override
   public <T> CompletableFuture<T> apply(Indexed<? extends RaftLogEntry> entry) {
     if (lacksEntriesBefore(entry.index())) {
-      return refuse(entry.index());
+      return stopBecauseOfGap(entry.index());
     }
     lastIndex = entry.index();
     replica.compactor.count(entry);
@@ -142,7 +149,7 @@ public final class ApplyManager extends RaftServiceManager {
       replica.getThreadContext().schedule(POLL_INTERVAL, this::submitNextSlice);
       return;
     }
-    long end = Math.min(targetIndex, handedOver + SLICE);
+    long end = Math.min(targetIndex, handedOver + ENTRIES_PER_SLICE);
     while (handedOver < end) {
       handOver(++handedOver);
     }
@@ -190,7 +197,7 @@ public final class ApplyManager extends RaftServiceManager {
     return index > lastIndex + 1 && replica.snapshotIndex() < index - 1;
   }
 
-  private <T> CompletableFuture<T> refuse(long index) {
+  private <T> CompletableFuture<T> stopBecauseOfGap(long index) {
     IllegalStateException cause =
         new IllegalStateException(
             "the log continues at entry "

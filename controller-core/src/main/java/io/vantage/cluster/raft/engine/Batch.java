@@ -59,13 +59,13 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
         throw new IncompatibleUpdateException(
             "batch of version " + version + ", this replica knows " + VERSION);
       }
-      byte[] name = take(in, in.getShort());
+      byte[] name = readBytes(in, in.getShort());
       long incarnation = in.getLong();
       long sequence = in.getLong();
       int count = in.getInt();
       List<byte[]> updates = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        updates.add(take(in, in.getInt()));
+        updates.add(readBytes(in, in.getInt()));
       }
       return new Batch(
           new String(name, StandardCharsets.UTF_8), incarnation, sequence, List.copyOf(updates));
@@ -74,7 +74,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
     }
   }
 
-  static byte[] take(ByteBuffer in, int length) {
+  static byte[] readBytes(ByteBuffer in, int length) {
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();
     }
@@ -142,7 +142,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       int count = in.getInt();
       List<Result> results = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        results.add(new Result(in.get() == 1, take(in, in.getInt())));
+        results.add(new Result(in.get() == 1, readBytes(in, in.getInt())));
       }
       return new Applied(index, results);
     }

@@ -44,8 +44,10 @@ final class BatchCheck {
     if (valid.size() == violations.size()) {
       return log.apply(request);
     }
-    byte[] rest = new Batch(batch.queue(), batch.incarnation(), batch.sequence(), valid).encode();
-    PrimitiveOperation operation = PrimitiveOperation.operation(ReplicatedService.BATCH, rest);
+    byte[] validBatch =
+        new Batch(batch.queue(), batch.incarnation(), batch.sequence(), valid).encode();
+    PrimitiveOperation operation =
+        PrimitiveOperation.operation(ReplicatedService.BATCH, validBatch);
     return log.apply(new CommandRequest(request.session(), request.sequenceNumber(), operation))
         .thenApply(response -> withViolations(response, violations));
   }
@@ -60,7 +62,9 @@ final class BatchCheck {
     Iterator<Response.Result> valid = applied.results().iterator();
     List<Response.Result> results =
         violations.stream()
-            .map(why -> why.map(it -> new Response.Result(false, it.getBytes(UTF_8))))
+            .map(
+                violationOfUpdate ->
+                    violationOfUpdate.map(it -> new Response.Result(false, it.getBytes(UTF_8))))
             .map(refused -> refused.orElseGet(valid::next))
             .toList();
     return new CommandResponse(

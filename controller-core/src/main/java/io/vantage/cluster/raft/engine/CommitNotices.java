@@ -21,26 +21,29 @@ import java.util.function.Predicate;
 
 /**
  * Notifies followers of a new commit index at once. The engine would wait for the next entry or
- * heartbeat. A notice is an ordinary heartbeat that is hidden from the engine, so it delays no
- * entry and its response is ignored.
+ * heartbeat. A notice is an ordinary heartbeat that is hidden from the engine, so notices delay no
+ * entries, and their responses are ignored.
  *
  * <p>When commits are frequent, a notice is delayed briefly, because the next entry usually makes
  * it unnecessary. A notice to the proposer is never delayed, because the proposer may be waiting to
  * read its own update. All methods run on the Raft thread unless noted.
  */
 final class CommitNotices {
+  /** Commits count as frequent if they are less than this far apart. */
   private static final long FREQUENT_NANOS = 20_000_000;
+
+  /** How long a notice is delayed when commits are frequent. */
   private static final Duration LINGER = Duration.ofMillis(3);
 
   private final RaftReplica replica;
   private final BiConsumer<MemberId, AppendRequest> send;
 
   /** The commit index that each follower learns from the last append sent to it. */
-  private final Map<MemberId, Long> notified = new HashMap<>();
+  private final Map<MemberId, Long> announcedCommitIndex = new HashMap<>();
 
   private final Set<MemberId> proposers = ConcurrentHashMap.newKeySet();
   private long committedNanos = System.nanoTime();
-  private boolean lingering;
+  private boolean isDelayScheduled;
 
   CommitNotices(RaftReplica replica, BiConsumer<MemberId, AppendRequest> send) {
     this.replica = replica;
@@ -49,7 +52,7 @@ final class CommitNotices {
 
   /** Records an append, which may make a notice unnecessary. */
   void sent(MemberId to, AppendRequest append) {
-    notified.put(
+    announcedCommitIndex.put(
         to, Math.min(append.commitIndex(), append.prevLogIndex() + append.entries().size()));
   }
 
@@ -69,9 +72,9 @@ final class CommitNotices {
     ThreadContext raft = replica.getThreadContext();
     raft.execute(
         () -> raft.execute(() -> notifyFollowers(to -> proposers.remove(to) || !frequent)));
-    if (frequent && !lingering) {
-      lingering = true;
-      raft.schedule(LINGER, () -> linger(now));
+    if (frequent && !isDelayScheduled) {
+      isDelayScheduled = true;
+      raft.schedule(LINGER, () -> sendWhenCommitsPause(now));
     }
   }
 
@@ -79,20 +82,20 @@ final class CommitNotices {
    * Sends the delayed notices once commits have paused. Until then, each new entry carries the
    * commit index.
    */
-  private void linger(long seenNanos) {
+  private void sendWhenCommitsPause(long seenNanos) {
     long newest = committedNanos;
-    lingering = newest != seenNanos;
-    if (lingering) {
-      replica.getThreadContext().schedule(LINGER, () -> linger(newest));
+    isDelayScheduled = newest != seenNanos;
+    if (isDelayScheduled) {
+      replica.getThreadContext().schedule(LINGER, () -> sendWhenCommitsPause(newest));
     } else {
       notifyFollowers(to -> true);
     }
   }
 
-  private void notifyFollowers(Predicate<MemberId> chosen) {
-    if (replica.getRole() == RaftServer.Role.LEADER && replica.knowsCommitted()) {
+  private void notifyFollowers(Predicate<MemberId> isRecipient) {
+    if (replica.getRole() == RaftServer.Role.LEADER && replica.knowsAllEarlierCommits()) {
       for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
-        if (chosen.test(member.getMember().memberId())) {
+        if (isRecipient.test(member.getMember().memberId())) {
           notifyFollower(member);
         }
       }
@@ -107,7 +110,7 @@ final class CommitNotices {
     MemberId to = member.getMember().memberId();
     Indexed<RaftLogEntry> last = reader.getCurrentEntry();
     long commit = replica.getCommitIndex();
-    if (last != null && notified.getOrDefault(to, 0L) < commit) {
+    if (last != null && announcedCommitIndex.getOrDefault(to, 0L) < commit) {
       AppendRequest notice =
           new AppendRequest(
               replica.getTerm(),

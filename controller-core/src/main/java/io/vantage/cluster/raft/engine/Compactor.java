@@ -42,7 +42,7 @@ public final class Compactor {
 
   /**
    * A snapshot is due after this many entries, or once the entries fill {@link #SHARE_OF_LIMIT} of
-   * {@link #limit}.
+   * {@link #logSizeLimit}.
    */
   private static final int ENTRIES_PER_SNAPSHOT = 4096;
 
@@ -52,8 +52,8 @@ public final class Compactor {
   private static final double SHUTDOWN_THRESHOLD = 1.0 / 4;
 
   /**
-   * While the log is below its limit, the pause after a snapshot is this many times the time it
-   * took to write.
+   * Limits the time spent on snapshots. While the log is below its size limit, the pause after a
+   * snapshot is the time for writing the snapshot, multiplied by this factor.
    */
   private static final int PAUSE_FACTOR = 20;
 
@@ -70,10 +70,10 @@ public final class Compactor {
   private volatile long pauseEndNanos = System.nanoTime();
 
   /** The number of entries applied since the last snapshot. */
-  private long entries;
+  private long entriesSinceSnapshot;
 
   /** The size of those entries. */
-  private long bytes;
+  private long bytesSinceSnapshot;
 
   /** The index of the newest snapshot that this replica took itself. */
   private long ownSnapshotIndex;
@@ -102,8 +102,8 @@ public final class Compactor {
   /** Counts an entry that a restart would have to apply again. */
   void count(Indexed<?> entry) {
     if (entry.index() > replica.snapshotIndex()) {
-      entries++;
-      bytes += entry.size();
+      entriesSinceSnapshot++;
+      bytesSinceSnapshot += entry.size();
     }
   }
 
@@ -111,7 +111,8 @@ public final class Compactor {
     if (replica.getRole() == RaftServer.Role.INACTIVE) {
       return;
     }
-    if (progress() >= 1 && (System.nanoTime() - pauseEndNanos >= 0 || bytes >= limit())) {
+    if (progress() >= 1
+        && (System.nanoTime() - pauseEndNanos >= 0 || bytesSinceSnapshot >= logSizeLimit())) {
       compactNow();
     }
     dropLog();
@@ -119,10 +120,16 @@ public final class Compactor {
 
   /** Returns the progress towards the next snapshot. At 1 or more, a snapshot is due. */
   private double progress() {
-    return Math.max((double) entries / ENTRIES_PER_SNAPSHOT, bytes / (SHARE_OF_LIMIT * limit()));
+    return Math.max(
+        (double) entriesSinceSnapshot / ENTRIES_PER_SNAPSHOT,
+        bytesSinceSnapshot / (SHARE_OF_LIMIT * logSizeLimit()));
   }
 
-  private long limit() {
+  /**
+   * Returns the size limit of the log: the configured size, or the size of the snapshot if that is
+   * larger.
+   */
+  private long logSizeLimit() {
     return Math.max(replica.settings.limits().compactBytes(), bytes(directory, ".snapshot"));
   }
 
@@ -131,8 +138,8 @@ public final class Compactor {
     if (!inProgress.isDone()) {
       return;
     }
-    entries = 0;
-    bytes = 0;
+    entriesSinceSnapshot = 0;
+    bytesSinceSnapshot = 0;
     CompletableFuture<Void> done = new CompletableFuture<>();
     inProgress = done;
     replica.onApplyThread(step(done, () -> capture(done)));
@@ -187,7 +194,8 @@ public final class Compactor {
     state.run();
     out.buffer().writeInt(0, out.buffer().position() - Integer.BYTES);
     out.close();
-    if (!writer.isShutdown()) { // after a shutdown, another process may own the directory
+    if (!writer.isShutdown()) {
+      // After a shutdown, another process may own the directory.
       Snapshot draft = out.snapshot().persist();
       pauseEndNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begin);
       replica.getThreadContext().execute(step(done, () -> finish(draft, done)));
@@ -195,8 +203,8 @@ public final class Compactor {
   }
 
   /**
-   * Completes a snapshot. It first waits until the next entry is applied, because the engine would
-   * otherwise restore the snapshot that was just written.
+   * Completes a snapshot. This method first waits until the next entry is applied, because the
+   * engine would otherwise restore the snapshot that was just written.
    */
   private void finish(Snapshot draft, CompletableFuture<Void> done) {
     if (writer.isShutdown()) {
@@ -225,7 +233,7 @@ public final class Compactor {
     long index = ownSnapshotIndex;
     List<RaftLogReader> readers = new ArrayList<>(List.of(replica.getLogReader()));
     if (replica.getRole() == RaftServer.Role.LEADER) {
-      boolean mayRetain = bytes(directory, ".log") < MAX_RETENTION_FACTOR * limit();
+      boolean mayRetain = bytes(directory, ".log") < MAX_RETENTION_FACTOR * logSizeLimit();
       for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
         readers.add(member.getLogReader());
         if (mayRetain && member.getFailureCount() < MAX_MISSED_REQUESTS) {

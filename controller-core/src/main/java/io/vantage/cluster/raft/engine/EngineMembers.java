@@ -28,8 +28,8 @@ import java.util.TreeMap;
  */
 public final class EngineMembers {
   /**
-   * An index that is never committed. The engine stores a configuration and acts on it only when
-   * its index is committed.
+   * An index that is never committed. Configurations get this index, because the engine would store
+   * them and act on them once their index is committed.
    */
   private static final long BEYOND_THE_LOG = 1L << 62;
 
@@ -66,25 +66,26 @@ public final class EngineMembers {
    *     stays the same
    */
   void update(List<ReplicaId> voters, List<ReplicaId> members, boolean announce) {
-    Map<ReplicaId, Type> next = types(voters, members);
-    if (next.equals(types) && !announce) {
+    Map<ReplicaId, Type> newTypes = types(voters, members);
+    if (newTypes.equals(types) && !announce) {
       return;
     }
-    types = next;
-    List<RaftMemberContext> before = List.copyOf(engine.getRemoteMemberStates());
-    for (RaftMemberContext state : before) {
-      Type type = next.get(replicaOf(state.getMember().memberId()));
-      if (type != null) { // update in place, or the engine miscounts appends in flight
+    types = newTypes;
+    List<RaftMemberContext> oldMembers = List.copyOf(engine.getRemoteMemberStates());
+    for (RaftMemberContext state : oldMembers) {
+      Type type = newTypes.get(replicaOf(state.getMember().memberId()));
+      if (type != null) {
+        // Update in place, or the engine miscounts appends in flight.
         state.getMember().update(type, Instant.now());
       } else if (state.getLogReader() instanceof ReopeningLogReader reader) {
         reader.close();
       }
     }
     long index = Math.max(BEYOND_THE_LOG, engine.getConfiguration().index()) + 1;
-    engine.configure(configuration(index, next));
+    engine.configure(configuration(index, newTypes));
     if (replica.getRole() == RaftServer.Role.LEADER) {
       engine.getRemoteMemberStates().stream()
-          .filter(state -> !before.contains(state))
+          .filter(state -> !oldMembers.contains(state))
           .forEach(replica.maintenance::prepareFollower);
     }
   }

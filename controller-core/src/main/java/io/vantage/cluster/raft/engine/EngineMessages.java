@@ -42,7 +42,7 @@ final class EngineMessages implements Serializer {
    * decrease, so a forged term near the largest number would prevent all later elections. A
    * starting replica can still learn any term, through {@link NonVotingRejoin}.
    */
-  static final long TERM_STEP = 1 << 20;
+  static final long MAX_TERM_JUMP = 1 << 20;
 
   private static final int MAX_DEPTH = 16;
   private static final int TYPE_IDS = 1000;
@@ -63,11 +63,12 @@ final class EngineMessages implements Serializer {
     long messageTerm = termOf(message);
     long localTerm = term.getAsLong();
     checkArgument(
-        messageTerm >= 0 && messageTerm - localTerm <= TERM_STEP,
+        messageTerm >= 0 && messageTerm - localTerm <= MAX_TERM_JUMP,
         "implausible term %s, the local term is %s",
         messageTerm,
         localTerm);
-    checkArgument(isUsed(message), "no replica sends this %s", message.getClass().getSimpleName());
+    checkArgument(
+        isSentByReplicas(message), "no replica sends this %s", message.getClass().getSimpleName());
     return (T) message;
   }
 
@@ -94,7 +95,7 @@ final class EngineMessages implements Serializer {
    * Returns whether replicas ever send such a message. Other requests would enter the log, and
    * could delete the service or create a second one.
    */
-  private static boolean isUsed(Object message) {
+  private static boolean isSentByReplicas(Object message) {
     if (message instanceof OpenSessionRequest open) {
       return ServiceType.NAME.equals(open.serviceName())
           && ServiceType.NAME.equals(open.serviceType())
@@ -135,14 +136,14 @@ final class EngineMessages implements Serializer {
   /** Checks the declared length of an array or a collection before it is read. */
   private static final class LengthCheckingSerializer
       extends com.esotericsoftware.kryo.Serializer<Object> {
-    private final com.esotericsoftware.kryo.Serializer<Object> plain;
+    private final com.esotericsoftware.kryo.Serializer<Object> delegate;
     private final boolean fixed;
 
     @SuppressWarnings("unchecked")
     LengthCheckingSerializer(Registration type) {
-      plain = type.getSerializer();
+      delegate = type.getSerializer();
       fixed = hasFixedLength(type);
-      setAcceptsNull(plain.getAcceptsNull());
+      setAcceptsNull(delegate.getAcceptsNull());
     }
 
     /**
@@ -159,7 +160,7 @@ final class EngineMessages implements Serializer {
       int start = in.position();
       checkLength(in, (fixed ? in.readInt() : in.readVarInt(true)) & 0xffff_ffffL);
       in.setPosition(start);
-      return plain.read(kryo, in, type);
+      return delegate.read(kryo, in, type);
     }
 
     @Override
@@ -244,8 +245,11 @@ final class EngineMessages implements Serializer {
    * mean null.
    */
   private static void checkLength(Input in, long length) {
-    int left = in.limit() - in.position();
+    int remaining = in.limit() - in.position();
     checkArgument(
-        length - 1 <= left, "a length of %s is declared, but only %s bytes follow", length, left);
+        length - 1 <= remaining,
+        "a length of %s is declared, but only %s bytes follow",
+        length,
+        remaining);
   }
 }

@@ -24,7 +24,7 @@ public final class LeaderMaintenance {
 
   private final RaftReplica replica;
 
-  /** The number of parked commands that had to be resubmitted. */
+  /** The number of commands that were stuck in the engine and had to be resubmitted. */
   public final LongAdder resubmittedCommands = new LongAdder();
 
   private final AtomicBoolean checkScheduled = new AtomicBoolean();
@@ -41,13 +41,13 @@ public final class LeaderMaintenance {
   public void begin() {
     clockAheadMillis = clockAhead();
     replica.getCluster().getRemoteMemberStates().forEach(this::prepareFollower);
-    Duration pause = replica.getHeartbeatInterval();
+    Duration interval = replica.getHeartbeatInterval();
     timer =
         replica
             .getThreadContext()
             .schedule(
-                pause,
-                pause,
+                interval,
+                interval,
                 () -> {
                   checkLeader();
                   heartbeatTask.run();
@@ -91,7 +91,7 @@ public final class LeaderMaintenance {
 
   private void checkLeader() {
     if (replica.getRole() == RaftServer.Role.LEADER && !resignIfClockWasSetBack()) {
-      resubmitParkedCommands();
+      resubmitStuckCommands();
       forceStalledCommit();
     }
   }
@@ -121,8 +121,8 @@ public final class LeaderMaintenance {
   /**
    * Appends an empty entry if a commit has gone unnoticed. The engine advances the commit index
    * only when a follower confirms an append with entries. If those confirmations are lost, the
-   * commit waits for the next entry, which never comes while requests wait for the first commit of
-   * a term.
+   * commit waits for the next entry. At the start of a term no next entry comes, because all
+   * requests wait for the first commit.
    */
   private void forceStalledCommit() {
     long last = replica.getLogWriter().getLastIndex();
@@ -144,11 +144,11 @@ public final class LeaderMaintenance {
   }
 
   /**
-   * Resubmits commands that the engine has parked although they are next in sequence. Two threads
-   * of the engine set a session's sequence number. If the older value wins, the next command waits
-   * forever for a predecessor that has already arrived.
+   * Resubmits commands that the engine keeps waiting although they are next in sequence. Two
+   * threads of the engine set a session's sequence number. If the older value wins, the next
+   * command waits forever for a predecessor that has already arrived.
    */
-  private void resubmitParkedCommands() {
+  private void resubmitStuckCommands() {
     for (RaftSession session : replica.getSessions().getSessions()) {
       if (!session.getCommands().isEmpty()) {
         PendingCommand command = session.getCommand(session.nextRequestSequence());

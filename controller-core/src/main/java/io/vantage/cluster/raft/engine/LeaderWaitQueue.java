@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Holds requests while there is no settled leader, because the engine would reject them. They wait
- * until {@link #release()}. Both the waiting time and the number of requests are limited.
- * Thread-safe.
+ * Holds requests while there is no {@linkplain RaftReplica#isSettled settled} leader, because the
+ * engine would reject them. They wait until {@link #release()}. Both the waiting time and the
+ * number of requests are limited. Thread-safe.
  */
 public final class LeaderWaitQueue {
   private static final int CAPACITY = 1024;
@@ -30,7 +30,7 @@ public final class LeaderWaitQueue {
   /** The number of requests that failed with "no leader" despite retries. */
   public final LongAdder rejected = new LongAdder();
 
-  private volatile boolean held;
+  private volatile boolean heldForTransfer;
   private volatile AtomicInteger inFlight = new AtomicInteger();
 
   LeaderWaitQueue(RaftReplica replica) {
@@ -47,8 +47,8 @@ public final class LeaderWaitQueue {
   }
 
   /**
-   * Runs the action once there is a settled leader. It is never retried, because it may have
-   * succeeded and only its response been lost.
+   * Runs the action once there is a settled leader. The action is never retried, because a failure
+   * may only mean that the response was lost.
    */
   <R extends RaftResponse> CompletableFuture<R> passOnce(Supplier<CompletableFuture<R>> action) {
     return new Request<>(action, false).attempt();
@@ -68,22 +68,22 @@ public final class LeaderWaitQueue {
     CompletableFuture<R> attempt() {
       // Count first and check second, so that a transfer that starts to hold requests sees every
       // request that has just passed.
-      AtomicInteger counted = inFlight;
-      counted.incrementAndGet();
-      if (holds() && park()) {
-        counted.decrementAndGet();
+      AtomicInteger inFlightCounter = inFlight;
+      inFlightCounter.incrementAndGet();
+      if (mustWait() && tryEnqueue()) {
+        inFlightCounter.decrementAndGet();
         return result;
       }
       action
           .get()
           .whenComplete(
               (response, error) -> {
-                counted.decrementAndGet();
+                inFlightCounter.decrementAndGet();
                 if (error != null) {
                   result.completeExceptionally(error);
                 } else if (!retry || !foundNoLeader(response)) {
                   result.complete(response);
-                } else if (!park()) {
+                } else if (!tryEnqueue()) {
                   rejected.increment();
                   result.complete(response);
                 }
@@ -92,7 +92,7 @@ public final class LeaderWaitQueue {
     }
 
     /** Queues the request, unless its deadline has passed or the queue is full. */
-    private boolean park() {
+    private boolean tryEnqueue() {
       boolean waits = System.nanoTime() - deadline < 0 && waiting.offer(this::attempt);
       if (waits) {
         tick();
@@ -124,20 +124,23 @@ public final class LeaderWaitQueue {
   }
 
   /** Returns whether requests must wait for a settled leader. */
-  public boolean holds() {
-    return held || replica.getLeader() == null || (replica.isLeader() && !replica.isSettled());
+  public boolean mustWait() {
+    return heldForTransfer
+        || replica.getLeader() == null
+        || (replica.isLeader() && !replica.isSettled());
   }
 
   /** Starts or stops holding all requests, for a leadership transfer. */
-  public void hold(boolean on) {
-    held = on;
-    if (!on) {
+  public void hold(boolean holdRequests) {
+    heldForTransfer = holdRequests;
+    if (!holdRequests) {
       release();
     }
   }
 
-  public boolean isHeld() {
-    return held;
+  /** Returns whether a leadership transfer is holding all requests. */
+  public boolean isHeldForTransfer() {
+    return heldForTransfer;
   }
 
   /** Retries all waiting requests now. */

@@ -24,20 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a starting replica may vote. Its disk may have lost votes and acknowledged entries.
- * If it voted at once, it could help to elect a leader that lacks committed entries. So it first
- * asks the other replicas, and then one of three cases applies:
+ * Decides when a starting replica may vote. The replica's disk may have lost votes, and entries
+ * that the replica has acknowledged. Voting at once could then help to elect a leader that lacks
+ * committed entries. So the replica first asks the other replicas, and then one of three cases
+ * applies:
  *
  * <ul>
- *   <li>Its disk is not empty, and no other replica knows of entries that it has lost. It then
- *       votes. Replicas keep asking each other, so that they can detect a disk that was rolled
- *       back.
- *   <li>No replica has any log entries, so the cluster is new. It then votes. After a timeout,
- *       responses from a majority are enough for this.
- *   <li>Otherwise its disk was lost or rolled back. It waits until enough replicas have reported
- *       their term that every earlier majority includes one of them. It does not follow a leader of
- *       an earlier term. It votes once it has everything that its leader has committed, including
- *       an entry of the leader's own term.
+ *   <li>Its disk is not empty, and no other replica knows of entries that are missing from that
+ *       disk. The replica may then vote. Replicas keep asking each other, so that they can detect a
+ *       disk that was rolled back.
+ *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
+ *       timeout, responses from a majority are enough for this.
+ *   <li>Otherwise its disk was lost or rolled back. The replica waits for enough responses to
+ *       include one member of every earlier majority, and so learns the latest term. It does not
+ *       follow a leader of an earlier term. It may vote once its log has everything that the leader
+ *       has committed, including an entry of the leader's own term.
  * </ul>
  *
  * <pre>{@code
@@ -58,6 +59,7 @@ public final class NonVotingRejoin {
   /**
    * What a replica reports about its own log, and about the log of the requester.
    *
+   * @param admitted whether the responder may vote
    * @param committed the last committed index on the responder's disk
    * @param requesterCommitted the last committed index that the responder knows to have been on the
    *     requester's disk
@@ -96,7 +98,7 @@ public final class NonVotingRejoin {
     this.peers = replica.messaging.peers;
     this.diskLost = !guard.hasRecord();
     if (peers.addresses().size() == 1) {
-      admitIfAlone();
+      allowVotingIfAlone();
     }
     replica.handle(SUBJECT, (from, payload) -> reportStatus(from));
   }
@@ -127,15 +129,16 @@ public final class NonVotingRejoin {
    * Returns whether the disk was empty or rolled back at the start. Any thread may call this after
    * {@link #done} has completed.
    */
-  public boolean wasLost() {
+  public boolean wasDiskLost() {
     return diskLost;
   }
 
   /** Starts asking the others. Thread-safe. */
   public void begin() {
     replica.getThreadContext().execute(this::pollOthers);
-    if (isAlone()) { // wait in case its disk predates other members, who would then contact it
-      replica.getThreadContext().schedule(settings.timing().election(), this::admitIfAlone);
+    if (isAlone()) {
+      // Wait first. Members that were added after this disk's last write would contact us.
+      replica.getThreadContext().schedule(settings.timing().election(), this::allowVotingIfAlone);
     }
   }
 
@@ -144,19 +147,19 @@ public final class NonVotingRejoin {
   }
 
   /**
-   * Lets the only voter start. It needs no votes, but it writes its vote file, so that its disk
-   * does not look empty after other replicas have joined.
+   * Lets this replica start if it is the only voter. It needs no votes from others. The vote file
+   * is still written, so that the disk does not look empty after other replicas have joined.
    */
-  private void admitIfAlone() {
+  private void allowVotingIfAlone() {
     if (isAlone() && !done.isDone() && !replica.isClosed()) {
       founded = lastIndex() == 0;
-      admit(replica.getTerm());
+      allowVoting(replica.getTerm());
     }
   }
 
   /**
-   * Records what a follower's response proves about its disk. It proves nothing if the append
-   * referred to no entry.
+   * Records which committed entries a follower has on its disk. The response proves nothing if the
+   * append referred to no entry.
    */
   void onAppendResponse(ReplicaId follower, AppendRequest request, AppendResponse response) {
     boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
@@ -170,12 +173,16 @@ public final class NonVotingRejoin {
     if (replica.isClosed()) {
       return;
     }
-    boolean waits = !done.isDone() && !knowsTerm;
+    boolean isWaitingForTerm = !done.isDone() && !knowsTerm;
     Duration retryDelay =
-        peers.exclusion().isEmpty() ? settings.timing().heartbeat() : settings.timing().election();
-    replica.getThreadContext().schedule(waits ? retryDelay : POLL_INTERVAL, this::pollOthers);
+        peers.exclusionReason().isEmpty()
+            ? settings.timing().heartbeat()
+            : settings.timing().election();
+    replica
+        .getThreadContext()
+        .schedule(isWaitingForTerm ? retryDelay : POLL_INTERVAL, this::pollOthers);
     // The stored members may all have been replaced while this replica was away.
-    for (Replica each : waits ? peers.addresses() : peers.members()) {
+    for (Replica each : isWaitingForTerm ? peers.addresses() : peers.members()) {
       ReplicaId other = each.id();
       if (other.equals(settings.local())) {
         continue;
@@ -224,16 +231,16 @@ public final class NonVotingRejoin {
             || statusesOfVoters().count() == voters.others().size();
     if (isNew && canDecide && haveResponded(settings.timing().election().multipliedBy(3))) {
       founded = true;
-      admit(0);
+      allowVoting(0);
       return;
     }
     int members = voters.ids().size();
     long admitted = statusesOfVoters().filter(LogStatus::admitted).count();
     // If the voters have ever changed, only a majority of the last known voters is sure to know of
     // newer ones.
-    boolean changed = peers.system().hasChanged() || voters.current().hasChanged();
-    int enough = changed ? members / 2 + 1 : (members + 1) / 2;
-    int needed = Math.min(voters.others().size(), enough);
+    boolean votersHaveChanged = peers.system().hasChanged() || voters.current().hasChanged();
+    int quorum = votersHaveChanged ? members / 2 + 1 : (members + 1) / 2;
+    int needed = Math.min(voters.others().size(), quorum);
     if (!isNew && !warned) {
       warned = true;
       LOG.info(
@@ -243,30 +250,31 @@ public final class NonVotingRejoin {
           settings.local(),
           needed);
     }
-    boolean isPair = isVoter && members == 2;
-    // With two voters, one may have made the joining replica a voter before the other knew of it.
+    boolean hasTwoVoters = isVoter && members == 2;
+    // With two voters, the other voter may have promoted a joining replica without our knowledge.
+    // So the joining replica must respond too.
     Optional<ReplicaId> joining = peers.membership().change().joining().map(Replica::id);
     boolean joinerResponded =
-        !isPair
+        !hasTwoVoters
             || joining.stream()
                 .allMatch(id -> id.equals(settings.local()) || statuses.containsKey(id));
     if (admitted >= Math.max(needed, 1) && joinerResponded) {
       knowsTerm = true;
-      if (isPair) {
+      if (hasTwoVoters) {
         // The other voter has every committed entry, and it cannot lead without this replica's
         // vote.
-        admit(replica.getTerm());
+        allowVoting(replica.getTerm());
       }
     }
   }
 
   /** Returns whether all other voters have responded. After the timeout, a majority is enough. */
   private boolean haveResponded(Duration timeout) {
-    boolean late = System.nanoTime() - firstResponseNanos > timeout.toNanos();
+    boolean hasTimedOut = System.nanoTime() - firstResponseNanos > timeout.toNanos();
     long responses = statusesOfVoters().count();
-    int own = voters.ids().contains(settings.local()) ? 1 : 0;
+    int ownVote = voters.ids().contains(settings.local()) ? 1 : 0;
     return responses == voters.others().size()
-        || (late && own + responses > voters.ids().size() / 2);
+        || (hasTimedOut && ownVote + responses > voters.ids().size() / 2);
   }
 
   private Stream<LogStatus> statusesOfVoters() {
@@ -280,12 +288,12 @@ public final class NonVotingRejoin {
   CompletableFuture<AppendResponse> follow(
       AppendRequest request, Supplier<CompletableFuture<AppendResponse>> handling) {
     ReplicaId leader = EngineMembers.replicaOf(request.leader());
-    if (!voters.hasExchangedWith(
-        leader)) { // the leader may have sent its voters only to our previous process
+    if (!voters.hasExchangedWith(leader)) {
+      // The leader may have sent its voter list only to our previous process.
       return voters
           .exchange(leader)
           .thenCompose(
-              met ->
+              exchangedLists ->
                   CompletableFuture.failedFuture(
                       new IllegalStateException(
                           settings.local() + " had to ask for the members first")));
@@ -303,8 +311,8 @@ public final class NonVotingRejoin {
         .get()
         .thenApplyAsync(
             response -> {
-              if (response.succeeded() && !done.isDone() && hasAllOf(request)) {
-                admit(replica.getTerm());
+              if (response.succeeded() && !done.isDone() && hasAllCommittedEntries(request)) {
+                allowVoting(replica.getTerm());
               }
               return response;
             },
@@ -316,7 +324,7 @@ public final class NonVotingRejoin {
    * append. A leader knows all earlier commits once an entry of its own term is committed (Raft,
    * section 5.4.2).
    */
-  private boolean hasAllOf(AppendRequest request) {
+  private boolean hasAllCommittedEntries(AppendRequest request) {
     long committed = replica.getCommitIndex();
     return !replica.isClosed()
         && request.term() == replica.getTerm()
@@ -325,7 +333,7 @@ public final class NonVotingRejoin {
         && replica.hasEntry(committed, request.term());
   }
 
-  private void admit(long lastTerm) {
+  private void allowVoting(long lastTerm) {
     guard.renounce(lastTerm);
     done.complete(null);
   }

@@ -47,9 +47,11 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile AppendWindow window;
   private volatile CommitNotices notices;
   volatile SnapshotSender sender;
-  private volatile Function<CommandRequest, CompletableFuture<CommandResponse>> commands;
-  private volatile Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> opens;
-  private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> keepAlives;
+  private volatile Function<CommandRequest, CompletableFuture<CommandResponse>> commandHandler;
+  private volatile Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>>
+      openSessionHandler;
+  private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>>
+      keepAliveHandler;
 
   /** When this replica last heard from a leader that is not outdated. */
   private volatile long lastLeaderContactNanos;
@@ -86,7 +88,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         () -> {
           DefaultRaftMember leader = replica.getLeader();
           return leader == null || leader.memberId().equals(replica.localMemberId())
-              ? commands.apply(request)
+              ? commandHandler.apply(request)
               : command(leader.memberId(), request).exceptionally(error -> noLeader());
         });
   }
@@ -99,23 +101,23 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   public CompletableFuture<OpenSessionResponse> submit(OpenSessionRequest request) {
-    return opens.apply(request);
+    return openSessionHandler.apply(request);
   }
 
   public CompletableFuture<KeepAliveResponse> submit(KeepAliveRequest request) {
-    return keepAlives.apply(request);
+    return keepAliveHandler.apply(request);
   }
 
   @Override
   public void registerCommandHandler(
       Function<CommandRequest, CompletableFuture<CommandResponse>> handler) {
-    commands =
+    commandHandler =
         request -> {
           replica.maintenance.onCommand();
           return handler.apply(request);
         };
     Function<CommandRequest, CompletableFuture<CommandResponse>> log =
-        request -> replica.waitQueue.pass(() -> commands.apply(request));
+        request -> replica.waitQueue.pass(() -> commandHandler.apply(request));
     super.registerCommandHandler(
         request -> {
           notices.proposed(request);
@@ -127,22 +129,22 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   public void registerOpenSessionHandler(
       Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> handler) {
     // Never retry, because a session whose response was lost stays open for a long time.
-    opens = request -> replica.waitQueue.passOnce(() -> handler.apply(request));
-    super.registerOpenSessionHandler(opens);
+    openSessionHandler = request -> replica.waitQueue.passOnce(() -> handler.apply(request));
+    super.registerOpenSessionHandler(openSessionHandler);
   }
 
   @Override
   public void registerKeepAliveHandler(
       Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> handler) {
-    keepAlives = request -> replica.waitQueue.pass(() -> handler.apply(request));
-    super.registerKeepAliveHandler(keepAlives);
+    keepAliveHandler = request -> replica.waitQueue.pass(() -> handler.apply(request));
+    super.registerKeepAliveHandler(keepAliveHandler);
   }
 
   // ---- elections
 
   @Override
   public CompletableFuture<VoteResponse> vote(MemberId to, VoteRequest request) {
-    return replica.mayLead() && claim(request)
+    return replica.mayLead() && castVote(request)
         ? super.vote(to, request)
         : CompletableFuture.failedFuture(
             new IllegalStateException("cannot vote for itself in term " + request.term()));
@@ -155,9 +157,9 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   /**
-   * Registers the pre-vote handler. It refuses a pre-vote if it would refuse the real vote. It also
-   * refuses while this replica hears from a leader, because the candidate would needlessly depose
-   * that leader.
+   * Registers the pre-vote handler. A pre-vote is refused if the real vote would be refused. It is
+   * also refused while this replica hears from a leader, because the candidate would needlessly
+   * depose that leader.
    *
    * <p>A pre-vote also resets the back-off towards the candidate. The leader may have given up on
    * the candidate, and would otherwise not contact it for up to a minute.
@@ -175,7 +177,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
               .apply(request)
               .thenApplyAsync(
                   response ->
-                      response.accepted() && lacksSnapshot(request.lastLogIndex())
+                      response.accepted() && isBehindOurSnapshot(request.lastLogIndex())
                           ? refusal(request)
                           : response,
                   replica.getThreadContext());
@@ -194,26 +196,28 @@ public final class PartitionProtocol extends RaftServerCommunicator {
                     .thenApplyAsync(
                         response ->
                             response.voted()
-                                    && (lacksSnapshot(request.lastLogIndex()) || !claim(request))
+                                    && (isBehindOurSnapshot(request.lastLogIndex())
+                                        || !castVote(request))
                                 ? refusal(response.term())
                                 : response,
                         replica.getThreadContext()));
   }
 
   /** Casts this replica's only vote in a term, using {@link VoteGuard#claim}. */
-  private boolean claim(VoteRequest request) {
+  private boolean castVote(VoteRequest request) {
     return guard.claim(request.term(), request.candidate().id());
   }
 
   /**
    * Records a message from a leader, unless that leader is outdated.
    *
-   * @param due the index that a follower must have applied in order not to count as lagging
+   * @param minAppliedIndex the index that a follower must have applied in order not to count as
+   *     lagging
    */
-  private void recordLeaderContact(long term, long due) {
+  private void recordLeaderContact(long term, long minAppliedIndex) {
     if (term >= replica.getTerm()) {
       lastLeaderContactNanos = System.nanoTime();
-      replica.expectedIndex = due;
+      replica.expectedIndex = minAppliedIndex;
     }
   }
 
@@ -230,7 +234,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    *
    * @param lastIndex last index of the candidate's log
    */
-  private boolean lacksSnapshot(long lastIndex) {
+  private boolean isBehindOurSnapshot(long lastIndex) {
     return replica.getLogWriter().getLastEntry() == null && lastIndex < replica.snapshotIndex();
   }
 
@@ -278,11 +282,11 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   public CompletableFuture<AppendResponse> append(MemberId to, AppendRequest request) {
     if (replica.getCluster().getMemberState(to) == null) {
       return new CompletableFuture<>(); // the engine keeps sending to removed members
-    } else if (sender.holdsBack(to, request)) {
+    } else if (sender.cancelIfSnapshotIsNeeded(to, request)) {
       return new CompletableFuture<>();
     }
     AppendRequest outgoing =
-        replica.knowsCommitted() ? request : AppendHandler.withoutCommit(request);
+        replica.knowsAllEarlierCommits() ? request : AppendHandler.withoutCommit(request);
     if (!outgoing.entries().isEmpty()) {
       replica.flushSoon();
     }
@@ -357,8 +361,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
         request -> {
           // The engine sends no heartbeats while it sends a snapshot.
           recordLeaderContact(request.term(), request.snapshotIndex());
-          long before = installTerm.getAndAccumulate(request.term(), Math::max);
-          return request.term() > before
+          long previousTerm = installTerm.getAndAccumulate(request.term(), Math::max);
+          return request.term() > previousTerm
               ? handler
                   .apply(discardRequest(request))
                   .thenCompose(dropped -> handler.apply(request))
@@ -367,8 +371,9 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   /**
-   * Returns a request that makes the engine discard its partial snapshot. The request continues a
-   * snapshot with another index that was never started, so the engine refuses it.
+   * Returns a request that makes the engine discard its partial snapshot. The request looks like
+   * the second chunk of a different snapshot, so the engine drops what it has and refuses the
+   * request.
    */
   private static InstallRequest discardRequest(InstallRequest request) {
     return new InstallRequest(

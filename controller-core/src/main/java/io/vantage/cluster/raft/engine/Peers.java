@@ -35,7 +35,7 @@ public final class Peers {
    */
   public volatile BooleanSupplier mayJoin = () -> true;
 
-  private volatile Optional<Replica> candidate = Optional.empty();
+  private volatile Optional<Replica> joiningReplica = Optional.empty();
   private volatile List<Replica> members;
 
   /**
@@ -70,22 +70,22 @@ public final class Peers {
     return members;
   }
 
-  /** Returns all replicas that this replica may call. */
+  /** Returns all replicas to which this replica may send requests. */
   List<Replica> addresses() {
     Map<ReplicaId, Replica> all = new LinkedHashMap<>();
-    Stream.of(members, candidate.stream().toList(), settings.members())
+    Stream.of(members, joiningReplica.stream().toList(), settings.members())
         .flatMap(List::stream)
         .forEach(replica -> all.putIfAbsent(replica.id(), replica));
     return List.copyOf(all.values());
   }
 
   /** Returns whether this replica accepts requests from the given one. */
-  boolean admits(ReplicaId id) {
+  boolean acceptsRequestsFrom(ReplicaId id) {
     return !foreign.contains(id) && members.stream().anyMatch(member -> member.id().equals(id));
   }
 
   /** Returns whether these are the agreed voters of every data partition. */
-  boolean dataPartitionsHave(List<ReplicaId> voters) {
+  boolean allDataPartitionsHaveVoters(List<ReplicaId> voters) {
     return system().partitions().ids().stream()
         .map(voterLists::get)
         .allMatch(each -> each != null && each.agreed() && each.hasVoters(voters));
@@ -106,16 +106,17 @@ public final class Peers {
   }
 
   /** Returns why this replica is excluded from the cluster, or empty if it is not. */
-  public Optional<String> exclusion() {
-    VoterList now = system();
+  public Optional<String> exclusionReason() {
+    VoterList systemVoters = system();
     ReplicaId local = settings.local();
-    if (now.membership().removed().contains(local)) {
+    if (systemVoters.membership().removed().contains(local)) {
       return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
-    if (now.voters().isEmpty() || now.membership().find(local).isEmpty()) {
+    if (systemVoters.voters().isEmpty() || systemVoters.membership().find(local).isEmpty()) {
       return Optional.of(local + " is not a member yet. It is waiting for \"vantage replica add\"");
     }
-    if (2 * now.voters().stream().filter(foreign::contains).count() > now.voters().size()) {
+    if (2 * systemVoters.voters().stream().filter(foreign::contains).count()
+        > systemVoters.voters().size()) {
       return Optional.of("its data belongs to another cluster than the data of " + foreign);
     }
     return Optional.empty();
@@ -126,9 +127,9 @@ public final class Peers {
     listeners.add(listener);
   }
 
-  /** Adds the address of a replica that is about to join, so that it can be called. */
-  void expect(Replica replica) {
-    candidate = Optional.of(replica);
+  /** Adds the address of a replica that is about to join, so that requests can be sent to it. */
+  void addJoiningReplica(Replica replica) {
+    joiningReplica = Optional.of(replica);
     listeners.forEach(Runnable::run);
   }
 

@@ -51,8 +51,8 @@ public final class RaftReplica extends RaftContext {
   private static final Duration FILE_CHECK_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * The partition that this instance belongs to. The fields below are its parts. Each of their
-   * classes documents which threads may use it.
+   * The partition that this instance belongs to. The fields below are the components of this
+   * instance. The class of each component documents which threads may use it.
    */
   public final PartitionId partition;
 
@@ -77,12 +77,21 @@ public final class RaftReplica extends RaftContext {
   private final SnapshotStore snapshots;
   private final RaftSessionRegistry sessions = new SessionRegistry();
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
+
+  /** The applied index below which this replica {@linkplain #lags lags} behind its leader. */
   volatile long expectedIndex;
+
   private volatile Leadership leadership;
-  private volatile long settleIndex = Long.MAX_VALUE;
+
+  /**
+   * The index of this leader's first entry in its term, or {@code Long.MAX_VALUE} if this replica
+   * does not lead.
+   */
+  private volatile long firstIndexOfTerm = Long.MAX_VALUE;
+
   private volatile boolean closed;
   private volatile boolean retired;
-  private Indexed<RaftLogEntry> flushed;
+  private Indexed<RaftLogEntry> lastFlushedEntry;
 
   /** Opens the partition's files. The observer is not called before {@link #start}. */
   public RaftReplica(
@@ -186,7 +195,7 @@ public final class RaftReplica extends RaftContext {
 
   /** Returns whether this replica leads and has applied the first entry of its term. */
   public boolean isSettled() {
-    return !recovery.lost && isLeader() && getLastApplied() >= settleIndex;
+    return !recovery.lost && isLeader() && getLastApplied() >= firstIndexOfTerm;
   }
 
   /** Returns whether the state holds everything that was committed when this replica joined. */
@@ -212,12 +221,13 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Returns whether this leader knows everything that was committed before its term. It does once
-   * an entry of its own term is committed (Raft, section 5.4.2). Until then it must not announce
-   * its commit index, or a replica that has just started would wrongly consider itself up to date.
+   * Returns whether this leader knows everything that was committed before its term. That is the
+   * case once an entry of its own term is committed (Raft, section 5.4.2). Until then, the leader
+   * must not announce its commit index, or a replica that has just started would wrongly consider
+   * itself up to date.
    */
-  boolean knowsCommitted() {
-    return getCommitIndex() >= settleIndex;
+  boolean knowsAllEarlierCommits() {
+    return getCommitIndex() >= firstIndexOfTerm;
   }
 
   /** Returns the number of committed entries not yet applied here. */
@@ -284,11 +294,11 @@ public final class RaftReplica extends RaftContext {
     MemberId vote = getLastVotedFor();
     long term = getTerm();
     disk.watch(() -> super.setLeader(leader));
-    boolean forgotten = vote != null && getLastVotedFor() == null && term == getTerm();
-    if (forgotten && getCluster().getMember(vote) != null) {
+    boolean engineForgotVote = vote != null && getLastVotedFor() == null && term == getTerm();
+    if (engineForgotVote && getCluster().getMember(vote) != null) {
       super.setLastVotedFor(vote);
     }
-    publish();
+    publishLeadership();
   }
 
   /**
@@ -300,19 +310,19 @@ public final class RaftReplica extends RaftContext {
     checkThread(); // on another thread, a leader could keep leading in the new term
     boolean deposed = term > getTerm() && getRole() == RaftServer.Role.LEADER;
     disk.watch(() -> super.setTerm(term));
-    publish();
+    publishLeadership();
     if (deposed) {
       transition(RaftServer.Role.FOLLOWER);
     }
   }
 
-  private void publish() {
+  private void publishLeadership() {
     DefaultRaftMember leader = getLeader();
     Optional<ReplicaId> id =
         Optional.ofNullable(leader).map(m -> EngineMembers.replicaOf(m.memberId()));
-    Leadership now = new Leadership(partition, getTerm(), id);
-    if (!now.equals(leadership)) {
-      leadership = now;
+    Leadership current = new Leadership(partition, getTerm(), id);
+    if (!current.equals(leadership)) {
+      leadership = current;
       observer.leadershipChanged();
     }
   }
@@ -329,12 +339,12 @@ public final class RaftReplica extends RaftContext {
     if (role == RaftServer.Role.CANDIDATE && !voters.ids().contains(settings.local())) {
       return; // the engine would elect a replica that knows no other voter
     }
-    boolean led = getRole() == RaftServer.Role.LEADER;
-    boolean changes = getRole() != role;
-    if (changes) {
-      settleIndex = Long.MAX_VALUE;
+    boolean wasLeader = getRole() == RaftServer.Role.LEADER;
+    boolean roleChanges = getRole() != role;
+    if (roleChanges) {
+      firstIndexOfTerm = Long.MAX_VALUE;
     }
-    if (changes && role == RaftServer.Role.LEADER) {
+    if (roleChanges && role == RaftServer.Role.LEADER) {
       voters.onElected();
     }
     try {
@@ -348,16 +358,16 @@ public final class RaftReplica extends RaftContext {
       }
       throw e;
     }
-    if (!changes) {
+    if (!roleChanges) {
       return;
     }
-    if (led) {
+    if (wasLeader) {
       maintenance.end();
       protocol().sender.end();
     }
     if (getRole() == RaftServer.Role.LEADER) {
       // The engine has appended the first entry of the term before returning.
-      settleIndex = getLogWriter().getLastIndex();
+      firstIndexOfTerm = getLogWriter().getLastIndex();
       maintenance.begin();
       protocol().sender.begin();
     }
@@ -385,7 +395,7 @@ public final class RaftReplica extends RaftContext {
    */
   @Override
   public void setFirstCommitIndex(long index) {
-    flushNew();
+    flushNewEntries();
     manager.skipEntriesInSnapshot();
     recordLeaderCommit(index);
     super.setFirstCommitIndex(index);
@@ -393,7 +403,7 @@ public final class RaftReplica extends RaftContext {
 
   /**
    * Returns 0, so that a follower may start an election before it has caught up. The engine's
-   * followers use this value only for that decision.
+   * followers use this value for nothing else.
    */
   @Override
   public long getFirstCommitIndex() {
@@ -402,7 +412,7 @@ public final class RaftReplica extends RaftContext {
 
   @Override
   public long setCommitIndex(long index) {
-    flushNew();
+    flushNewEntries();
     long before = disk.watch(() -> super.setCommitIndex(index));
     if (index > before && getRole() == RaftServer.Role.LEADER) {
       protocol().committed();
@@ -419,7 +429,7 @@ public final class RaftReplica extends RaftContext {
         .execute(
             () -> {
               if (!closed) {
-                flushNew();
+                flushNewEntries();
               }
             });
   }
@@ -428,11 +438,11 @@ public final class RaftReplica extends RaftContext {
    * Flushes new entries before this replica acknowledges them, so that they survive a power
    * failure.
    */
-  private void flushNew() {
+  private void flushNewEntries() {
     Indexed<RaftLogEntry> last = writer.getLastEntry();
-    if (last != null && last != flushed) {
+    if (last != null && last != lastFlushedEntry) {
       writer.flush();
-      flushed = last;
+      lastFlushedEntry = last;
     }
   }
 

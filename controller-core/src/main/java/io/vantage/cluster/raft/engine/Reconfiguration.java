@@ -41,8 +41,8 @@ public final class Reconfiguration {
   private final Peers peers;
   private final ReplicaId local;
   private final Function<ReplicaId, CompletableFuture<?>> transfer;
-  private CompletableFuture<?> handingOver = CompletableFuture.completedFuture(null);
-  private int handOvers;
+  private CompletableFuture<?> pendingTransfer = CompletableFuture.completedFuture(null);
+  private int transferCount;
   private long stepTerm;
   private long stepIndex;
   private long stepNanos = System.nanoTime();
@@ -75,15 +75,16 @@ public final class Reconfiguration {
       return;
     } else if (!current.hasVoters(membership.staying())) {
       voters.exchangeWithAll(membership.ids()); // to learn who is ready
-      if (!replica.partition.isSystem() || peers.dataPartitionsHave(membership.staying())) {
+      if (!replica.partition.isSystem()
+          || peers.allDataPartitionsHaveVoters(membership.staying())) {
         stepTowardsTarget(current, membership);
       }
     } else if (replica.partition.isSystem()
         && membership.isChanging()
-        && peers.dataPartitionsHave(membership.staying())
+        && peers.allDataPartitionsHaveVoters(membership.staying())
         && (membership.change().leaving().isEmpty()
             || System.nanoTime() - stepNanos > LEAVE_GRACE_NANOS)) {
-      step(current.voters(), membership.finish());
+      storeStep(current.voters(), membership.finish());
       voters.exchangeWithAll(membership.ids());
     }
   }
@@ -100,43 +101,45 @@ public final class Reconfiguration {
    */
   private void stepTowardsTarget(VoterList current, ClusterMembership membership) {
     List<ReplicaId> ids = current.voters();
-    Optional<ReplicaId> missing =
+    Optional<ReplicaId> toAdd =
         membership.staying().stream().filter(id -> !ids.contains(id)).findFirst();
-    Optional<ReplicaId> surplus =
+    Optional<ReplicaId> toRemove =
         ids.stream()
             .filter(id -> membership.change().removes(id) || membership.removed().contains(id))
             .findFirst();
     if (!current.hasChanged()) {
-      step(ids, current.membership()); // see Voters.onElected
-    } else if (missing.isPresent() && isHealthy(missing.get())) {
-      stepIfMajorityIsHealthy(Stream.concat(ids.stream(), missing.stream()).toList());
-    } else if (surplus.isEmpty() || missing.filter(membership.change()::adds).isPresent()) {
+      storeStep(ids, current.membership()); // see Voters.onElected
+    } else if (toAdd.isPresent() && isHealthy(toAdd.get())) {
+      stepIfMajorityIsHealthy(Stream.concat(ids.stream(), toAdd.stream()).toList());
+    } else if (toRemove.isEmpty() || toAdd.filter(membership.change()::adds).isPresent()) {
       return;
-    } else if (surplus.get().equals(local)) {
-      handOver(voters.others().stream().filter(this::isHealthy).toList());
+    } else if (toRemove.get().equals(local)) {
+      transferLeadership(voters.others().stream().filter(this::isHealthy).toList());
     } else {
-      stepIfMajorityIsHealthy(ids.stream().filter(id -> !id.equals(surplus.get())).toList());
+      stepIfMajorityIsHealthy(ids.stream().filter(id -> !id.equals(toRemove.get())).toList());
     }
   }
 
-  private void handOver(List<ReplicaId> successors) {
-    if (handingOver.isDone() && !successors.isEmpty()) {
-      int turn = replica.partition.name().hashCode() + handOvers++; // spreads the partitions
-      handingOver = transfer.apply(successors.get(Math.floorMod(turn, successors.size())));
+  private void transferLeadership(List<ReplicaId> successors) {
+    if (pendingTransfer.isDone() && !successors.isEmpty()) {
+      int rotation =
+          replica.partition.name().hashCode()
+              + transferCount++; // Spread the partitions over the successors.
+      pendingTransfer = transfer.apply(successors.get(Math.floorMod(rotation, successors.size())));
     }
   }
 
   private void stepIfMajorityIsHealthy(List<ReplicaId> next) {
     if (2 * next.stream().filter(this::isHealthy).count() > next.size()) {
-      step(next, voters.current().membership());
+      storeStep(next, voters.current().membership());
     }
   }
 
-  private void step(List<ReplicaId> ids, ClusterMembership membership) {
-    step(voters.current().next(replica.getTerm(), ids, membership));
+  private void storeStep(List<ReplicaId> ids, ClusterMembership membership) {
+    storeStep(voters.current().next(replica.getTerm(), ids, membership));
   }
 
-  private void step(VoterList next) {
+  private void storeStep(VoterList next) {
     stepTerm = replica.getTerm();
     stepIndex = replica.getLogWriter().getLastIndex();
     stepNanos = System.nanoTime();
@@ -158,7 +161,7 @@ public final class Reconfiguration {
 
   /** Checks that a joining replica responds and does not belong to another cluster. Thread-safe. */
   public CompletableFuture<Void> probe(Replica candidate) {
-    peers.expect(candidate);
+    peers.addJoiningReplica(candidate);
     return voters.exchange(candidate.id());
   }
 
@@ -177,7 +180,7 @@ public final class Reconfiguration {
     if (change.equals(MemberChange.NONE)) {
       return cancel(current);
     }
-    if (membership.reflects(change)) {
+    if (membership.isInProgressOrDone(change)) {
       return true;
     }
     ClusterMembership begun = membership.begin(change);
@@ -196,16 +199,16 @@ public final class Reconfiguration {
           "%s would have no majority without %s, which must be up to date first"
               .formatted(begun.staying(), unhealthy));
     }
-    if (peers.dataPartitionsHave(membership.staying())) {
-      step(current.voters(), begun);
+    if (peers.allDataPartitionsHaveVoters(membership.staying())) {
+      storeStep(current.voters(), begun);
     }
     return false;
   }
 
   /**
    * Adds a partition to the count, if this replica leads and the previous step is agreed. The new
-   * partition starts with the voters of the system partition. Those cannot change until the new
-   * partition has changed its own voters.
+   * partition starts with the voters of the system partition. The system partition's voters cannot
+   * change until the new partition has made the same change.
    *
    * @return whether a majority has stored the new count. If not, call this method again later
    * @throws MemberChangeException if it is refused
@@ -228,7 +231,7 @@ public final class Reconfiguration {
               + current.membership().change()
               + "). Wait for it, or cancel it");
     }
-    step(
+    storeStep(
         current
             .next(replica.getTerm(), current.voters(), current.membership())
             .with(new PartitionCount(count.initial(), count.current() + 1)));
@@ -236,10 +239,10 @@ public final class Reconfiguration {
   }
 
   /**
-   * Returns whether this leader can accept or refuse a request for good. The initial voter list
-   * does not override other lists (see {@link Voters#onElected}), so an unfinished change of an
-   * earlier leader could still reappear. To rule that out, this method first takes a step that
-   * changes nothing.
+   * Returns whether this leader can give a final answer to a request. The initial voter list does
+   * not override other lists (see {@link Voters#onElected}), so an unfinished change of an earlier
+   * leader could still reappear. To rule that out, this method first takes a step that changes
+   * nothing.
    */
   private boolean mayDecide() {
     VoterList current = voters.current();
@@ -247,7 +250,7 @@ public final class Reconfiguration {
       return false;
     }
     if (!current.hasChanged()) {
-      step(current.voters(), current.membership());
+      storeStep(current.voters(), current.membership());
     }
     return current.hasChanged();
   }
@@ -263,7 +266,7 @@ public final class Reconfiguration {
         && change.leaving().filter(current.voters()::contains).isEmpty()) {
       return true;
     }
-    step(current.voters(), membership.cancel());
+    storeStep(current.voters(), membership.cancel());
     return false;
   }
 }

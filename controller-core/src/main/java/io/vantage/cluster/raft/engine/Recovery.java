@@ -12,13 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers a state that can no longer follow its log. This happens when a snapshot is missing or
- * damaged, when the state machine failed halfway through an update, or when committed entries have
- * not been applied for a long time.
+ * Restores the state machine from the leader's snapshot when the log can no longer be applied to
+ * it. The state then counts as lost. This happens when a snapshot is missing or damaged, when the
+ * state machine failed halfway through an update, or when committed entries have not been applied
+ * for a long time.
  *
  * <p>During recovery the replica does not lead. It keeps storing entries and voting, because
- * neither needs the state. It asks the leader for a snapshot that is newer than everything it has
- * applied, and continues from there.
+ * neither needs the state. It asks the leader for a snapshot that is newer than all applied
+ * entries, and continues from there.
  *
  * <pre>{@code
  * follows the log --- state lost ---> asks the leader --- newer snapshot ---> restores it
@@ -46,8 +47,8 @@ public final class Recovery {
   private static final int MAX_STALLED_CHECKS = 10;
 
   /**
-   * A busy apply thread gets this many times longer, because one step may be slow, such as
-   * restoring a large snapshot.
+   * While the apply thread is busy, this many times more checks are allowed, because one step may
+   * be slow, such as restoring a large snapshot.
    */
   private static final int BUSY_FACTOR = 12;
 
@@ -63,7 +64,7 @@ public final class Recovery {
   private long lastApplied;
   private int stalledChecks;
   private long lostSnapshotIndex;
-  private long restored;
+  private long restoredSnapshotIndex;
   private boolean resuming;
   private volatile boolean applyThreadFree = true;
 
@@ -84,18 +85,18 @@ public final class Recovery {
    */
   public void start() {
 
-    replica.getThreadContext().execute(this::checkBeginning);
+    replica.getThreadContext().execute(this::checkThatSnapshotCoversLogStart);
     replica.getThreadContext().schedule(CHECK_INTERVAL, this::check);
   }
 
-  private void checkBeginning() {
+  private void checkThatSnapshotCoversLogStart() {
     long first = replica.getLogReader().getFirstIndex();
     if (isPossible() && replica.snapshotIndex() < first - 1) {
       begin(new IllegalStateException("no snapshot covers the log before entry " + first));
     }
   }
 
-  /** Returns why the state does not follow its log, or empty if it does. Thread-safe. */
+  /** Returns why the log cannot be applied, or empty if it can. Thread-safe. */
   public Optional<String> fault() {
     return Optional.ofNullable(fault);
   }
@@ -140,7 +141,7 @@ public final class Recovery {
       } else if (applyThreadFree) {
         fetchSnapshot();
       }
-    } else if (fault != null && replica.getLastApplied() > restored) {
+    } else if (fault != null && replica.getLastApplied() > restoredSnapshotIndex) {
       LOG.info("{}: the state has been recovered", replica.partition);
       fault = null;
     } else if (isPossible()) {
@@ -168,8 +169,9 @@ public final class Recovery {
   }
 
   /**
-   * Returns whether entries have been applied since the state was declared lost. A step that takes
-   * minutes may be slow on every replica, and then there is no leader to ask.
+   * Returns whether entries have been applied since the state was declared lost, which means that
+   * the apply thread was only slow. If it is equally slow on every replica, no leader is left that
+   * could send a snapshot.
    */
   private boolean wasOnlySlow() {
     return fault != null
@@ -181,25 +183,25 @@ public final class Recovery {
   private void fetchSnapshot() {
     // The snapshot must cover every entry that was handed to the state machine or counted as
     // applied.
-    long needed =
+    long minSnapshotIndex =
         Longs.max(lostSnapshotIndex + 1, replica.getLastApplied(), replica.manager.handedOver());
     long snapshot = replica.snapshotIndex();
-    if (snapshot >= needed) {
+    if (snapshot >= minSnapshotIndex) {
       resume(snapshot);
       return;
     }
-    Leadership now = replica.leadership();
-    if (now.term() != requestTerm) {
+    Leadership current = replica.leadership();
+    if (current.term() != requestTerm) {
       backoff = MIN_BACKOFF;
       nextRequestNanos = System.nanoTime();
     }
-    if (now.leader().isPresent() && System.nanoTime() - nextRequestNanos >= 0) {
-      requestTerm = now.term();
+    if (current.leader().isPresent() && System.nanoTime() - nextRequestNanos >= 0) {
+      requestTerm = current.term();
       nextRequestNanos = System.nanoTime() + backoff.toNanos();
       Duration longer = backoff.multipliedBy(2);
       backoff = longer.compareTo(MAX_BACKOFF) < 0 ? longer : MAX_BACKOFF;
-      byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(needed).array();
-      replica.request(now.leader().get(), SUBJECT, payload);
+      byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(minSnapshotIndex).array();
+      replica.request(current.leader().get(), SUBJECT, payload);
     }
   }
 
@@ -215,7 +217,7 @@ public final class Recovery {
     Runnable reapply =
         () -> {
           resuming = false;
-          restored = snapshot;
+          restoredSnapshotIndex = snapshot;
           replica.manager.restartAtFirstEntry();
           regainState();
         };
@@ -230,13 +232,13 @@ public final class Recovery {
    * Sends this leader's snapshot to a replica that asked for it. If the snapshot is too old, this
    * takes a new one first.
    */
-  private byte[] sendSnapshot(ReplicaId to, long needed) {
+  private byte[] sendSnapshot(ReplicaId to, long minSnapshotIndex) {
     RaftMemberContext member = replica.getCluster().getMemberState(EngineMembers.idOf(to));
     if (!replica.isSettled() || member == null) {
       return new byte[0];
     }
     long snapshot = replica.snapshotIndex();
-    if (snapshot < needed) {
+    if (snapshot < minSnapshotIndex) {
       replica.compactor.compactNow();
     } else if (member.getSnapshotIndex() > 0
         || member.getLogReader().getNextIndex() != snapshot + 1) {

@@ -38,7 +38,7 @@ public final class ReplicaMessaging
   private final ClusterSettings settings;
   public final Peers peers;
   private volatile Transport.Endpoint endpoint;
-  private volatile Optional<PartitionId> withheld = Optional.empty();
+  private volatile Optional<PartitionId> partitionBeingOpened = Optional.empty();
 
   public ReplicaMessaging(ClusterSettings settings) {
     this.settings = settings;
@@ -61,14 +61,14 @@ public final class ReplicaMessaging
    * Opens a partition, and rejects requests for it until that is done. Only one partition may be
    * opened at a time.
    */
-  public void withhold(PartitionId partition, Runnable opening) {
-    withheld = Optional.of(partition);
+  public void openPartition(PartitionId partition, Runnable opening) {
+    partitionBeingOpened = Optional.of(partition);
     opening.run();
-    withheld = Optional.empty();
+    partitionBeingOpened = Optional.empty();
   }
 
-  private boolean isWithheld(String subject) {
-    return withheld
+  private boolean isForPartitionBeingOpened(String subject) {
+    return partitionBeingOpened
         .filter(id -> subject.endsWith("/" + id) || subject.startsWith(ENGINE + id + "-"))
         .isPresent();
   }
@@ -84,11 +84,11 @@ public final class ReplicaMessaging
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
     // Non-members may ask for the voter list, because that is how a replica learns that it was
     // removed.
-    if (!peers.admits(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
+    if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
       return CompletableFuture.failedFuture(new IllegalStateException(from + " is not a member"));
     }
     Handler handler = handlers.get(subject);
-    if (handler == null || isWithheld(subject)) {
+    if (handler == null || isForPartitionBeingOpened(subject)) {
       return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
     }
     try {
@@ -99,7 +99,7 @@ public final class ReplicaMessaging
   }
 
   /** Registers a listener for replicas whose process has ended. It runs on a network thread. */
-  public void onEnded(Consumer<ReplicaId> listener) {
+  public void onProcessEnded(Consumer<ReplicaId> listener) {
     endListeners.add(listener);
   }
 

@@ -45,7 +45,9 @@ public class ReplicatedService implements PrimitiveService {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedService.class);
 
-  /** The prefix of an update that raises the level. One byte with the new level follows it. */
+  /**
+   * The prefix of an update that raises the feature level. One byte with the new level follows it.
+   */
   private static final byte[] RAISE_PREFIX = "\0level".getBytes(StandardCharsets.US_ASCII);
 
   /** The last batch of a queue and the response to it. */
@@ -59,7 +61,7 @@ public class ReplicatedService implements PrimitiveService {
   /** The index of the newest update or snapshot in the state. */
   volatile long stateIndex;
 
-  /** The level of the state. Thread-safe. */
+  /** The feature level of the state. Thread-safe. */
   public volatile FeatureLevel level = FeatureLevel.FIRST;
 
   /** The alarm for the last skipped update, or null if none was skipped. Thread-safe. */
@@ -86,12 +88,12 @@ public class ReplicatedService implements PrimitiveService {
     this.onStop = onStop;
   }
 
-  /** Returns the update that raises the level. */
+  /** Returns the update that raises the feature level. */
   public static byte[] raise(FeatureLevel level) {
     return Bytes.concat(RAISE_PREFIX, new byte[] {(byte) level.number()});
   }
 
-  private static boolean isRaise(byte[] update) {
+  private static boolean raisesLevel(byte[] update) {
     return update.length == RAISE_PREFIX.length + 1
         && Arrays.equals(update, 0, RAISE_PREFIX.length, RAISE_PREFIX, 0, RAISE_PREFIX.length);
   }
@@ -102,7 +104,7 @@ public class ReplicatedService implements PrimitiveService {
    */
   public Optional<String> validate(byte[] update) {
     try {
-      if (isRaise(update)) {
+      if (raisesLevel(update)) {
         new FeatureLevel(update[RAISE_PREFIX.length]).requireSupported();
       } else {
         machine.check(update);
@@ -180,7 +182,7 @@ public class ReplicatedService implements PrimitiveService {
 
   private Batch.Response.Result applyOne(long index, byte[] update) {
     try {
-      if (isRaise(update)) {
+      if (raisesLevel(update)) {
         enter(
             Comparators.max(
                 level, new FeatureLevel(update[RAISE_PREFIX.length]).requireSupported()));
@@ -198,9 +200,9 @@ public class ReplicatedService implements PrimitiveService {
 
   /** Returns whether the engine has restored a snapshot since the last call. */
   boolean takeRestored() {
-    boolean was = restored;
+    boolean wasRestored = restored;
     restored = false;
-    return was;
+    return wasRestored;
   }
 
   /** Resets this service before a snapshot is restored. */

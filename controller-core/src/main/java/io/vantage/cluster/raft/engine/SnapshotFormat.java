@@ -21,7 +21,7 @@ import java.util.zip.CRC32;
  * bytes.
  *
  * <pre>{@code
- * mark 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
+ * magic 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
  * }</pre>
  */
 final class SnapshotFormat {
@@ -70,7 +70,7 @@ final class SnapshotFormat {
     }
   }
 
-  /** Writes each chunk as soon as it gets it. */
+  /** A stream that writes its input as chunks, without buffering. */
   private static final class ChunkOutput extends OutputStream {
     private final BackupOutput output;
     private final CRC32 crc = new CRC32();

@@ -26,17 +26,17 @@ final class SnapshotSender {
   private static final int MAX_WINDOW = 32;
 
   /**
-   * The snapshot index that makes the engine believe that a follower needs no snapshot. Setting the
-   * index to 0 makes it send one.
+   * The snapshot index that makes the engine believe that a follower needs no snapshot. With the
+   * index 0, the engine sends a snapshot.
    */
-  private static final long NEEDS_NONE = Long.MAX_VALUE;
+  private static final long NO_SNAPSHOT_NEEDED = Long.MAX_VALUE;
 
   private final RaftReplica replica;
   private final BiFunction<MemberId, InstallRequest, CompletableFuture<InstallResponse>> install;
   private final Map<MemberId, Transfer> transfers = new HashMap<>();
 
   /** The index of the snapshot that each follower has received in this term. */
-  private final Map<MemberId, Long> delivered = new HashMap<>();
+  private final Map<MemberId, Long> deliveredSnapshotIndex = new HashMap<>();
 
   SnapshotSender(
       RaftReplica replica,
@@ -48,12 +48,15 @@ final class SnapshotSender {
   /** Resets all state when this replica becomes the leader. */
   void begin() {
     end();
-    replica.getCluster().getRemoteMemberStates().forEach(each -> each.setSnapshotIndex(NEEDS_NONE));
+    replica
+        .getCluster()
+        .getRemoteMemberStates()
+        .forEach(each -> each.setSnapshotIndex(NO_SNAPSHOT_NEEDED));
   }
 
   void end() {
     transfers.clear();
-    delivered.clear();
+    deliveredSnapshotIndex.clear();
   }
 
   /**
@@ -63,7 +66,7 @@ final class SnapshotSender {
   void onAppendResponse(MemberId from, AppendResponse response) {
     boolean refused = response.status() == Status.OK && !response.succeeded();
     if (refused && member(from) != null && response.lastLogIndex() < firstIndex()) {
-      delivered.remove(from);
+      deliveredSnapshotIndex.remove(from);
       member(from).setSnapshotIndex(0);
     }
   }
@@ -73,16 +76,16 @@ final class SnapshotSender {
    * so. An append without a previous entry resets the follower's log, so the follower must have a
    * snapshot of all earlier entries.
    */
-  boolean holdsBack(MemberId to, AppendRequest append) {
-    long before = append.prevLogIndex();
+  boolean cancelIfSnapshotIsNeeded(MemberId to, AppendRequest append) {
+    long previousIndex = append.prevLogIndex();
     if (append.prevLogTerm() != 0
         || append.entries().isEmpty()
-        || delivered.getOrDefault(to, 0L) >= before
-        || replica.snapshotIndex() < before) {
+        || deliveredSnapshotIndex.getOrDefault(to, 0L) >= previousIndex
+        || replica.snapshotIndex() < previousIndex) {
       return false;
     }
     member(to).completeAppend();
-    member(to).getLogReader().reset(before + 1);
+    member(to).getLogReader().reset(previousIndex + 1);
     member(to).setSnapshotIndex(0);
     return true;
   }
@@ -126,7 +129,9 @@ final class SnapshotSender {
     private final Snapshot snapshot;
     private final byte[] content;
     private final int chunks;
-    private int confirmed;
+
+    /** The number of chunks that the follower has confirmed. */
+    private int confirmedChunks;
 
     Transfer(Snapshot snapshot) {
       this.snapshot = snapshot;
@@ -156,7 +161,7 @@ final class SnapshotSender {
     Attempt(MemberId to, Transfer transfer) {
       this.to = to;
       this.transfer = transfer;
-      first = transfer.confirmed;
+      first = transfer.confirmedChunks;
       next = first;
     }
 
@@ -195,18 +200,19 @@ final class SnapshotSender {
       if (error != null) {
         outcome.completeExceptionally(error);
       } else if (response.status() != Status.OK) {
-        if (number == first) { // the follower has lost the earlier chunks
-          transfer.confirmed = 0;
+        if (number == first) {
+          // The follower has lost the earlier chunks.
+          transfer.confirmedChunks = 0;
         }
         outcome.complete(response);
       } else if (number == transfer.chunks - 1) {
         transfers.remove(to);
-        delivered.put(to, transfer.snapshot.index());
-        member.setSnapshotIndex(NEEDS_NONE);
+        deliveredSnapshotIndex.put(to, transfer.snapshot.index());
+        member.setSnapshotIndex(NO_SNAPSHOT_NEEDED);
         member.setNextSnapshotIndex(0);
         outcome.complete(response);
       } else {
-        transfer.confirmed = Math.max(transfer.confirmed, number + 1);
+        transfer.confirmedChunks = Math.max(transfer.confirmedChunks, number + 1);
         // The engine sends no heartbeats during a transfer, and would conclude that it is cut off.
         member.setHeartbeatTime(System.currentTimeMillis());
         member.setResponseTime(System.currentTimeMillis());
@@ -219,8 +225,9 @@ final class SnapshotSender {
     private void adjustWindow(long roundTripNanos) {
       inFlight--;
       fastestNanos = Math.min(fastestNanos, roundTripNanos);
-      boolean queued = roundTripNanos - fastestNanos > replica.getHeartbeatInterval().toNanos() / 2;
-      window = Math.max(1, Math.min(MAX_WINDOW, window + (queued ? -1 : 1)));
+      boolean linkIsCongested =
+          roundTripNanos - fastestNanos > replica.getHeartbeatInterval().toNanos() / 2;
+      window = Math.max(1, Math.min(MAX_WINDOW, window + (linkIsCongested ? -1 : 1)));
     }
   }
 }

@@ -54,9 +54,9 @@ public final class StateComparison {
    * The delay of the first comparison. It is short, because the replica has just replayed its log,
    * perhaps with new code.
    */
-  private static final Duration AFTER_START = Duration.ofSeconds(10);
+  private static final Duration FIRST_COMPARISON_DELAY = Duration.ofSeconds(10);
 
-  private static final Duration DEADLINE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(6);
 
@@ -72,7 +72,7 @@ public final class StateComparison {
   private final Map<Long, CompletableFuture<StateHashes>> requests = new ConcurrentHashMap<>();
   private final AtomicLong requestIds = new AtomicLong(System.nanoTime());
 
-  private long discardedAt;
+  private long discardedAtIndex;
 
   /** The alarm for the last difference, or null if none was found. Thread-safe. */
   public volatile PartitionAlarm alarm;
@@ -84,7 +84,7 @@ public final class StateComparison {
 
   /** Schedules one comparison soon, and periodic ones while this replica leads. Thread-safe. */
   void start() {
-    replica.getThreadContext().schedule(AFTER_START, this::afterStart);
+    replica.getThreadContext().schedule(FIRST_COMPARISON_DELAY, this::compareAfterStart);
     replica
         .getThreadContext()
         .schedule(
@@ -97,9 +97,9 @@ public final class StateComparison {
             });
   }
 
-  private void afterStart() {
+  private void compareAfterStart() {
     if (!replica.isCaughtUp()) {
-      replica.getThreadContext().schedule(AFTER_START, this::afterStart);
+      replica.getThreadContext().schedule(FIRST_COMPARISON_DELAY, this::compareAfterStart);
     } else if (!replica.rejoin.founded) {
       var unused = request();
     }
@@ -112,13 +112,13 @@ public final class StateComparison {
     requests.put(requestId, result);
     submit(requestId, replica.settings.timing().maxResponseWait());
     return result
-        .orTimeout(DEADLINE.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .whenComplete((found, error) -> requests.remove(requestId));
   }
 
   /**
-   * Appends the marker repeatedly until this replica has applied one. It misses a marker that
-   * reaches it inside a snapshot.
+   * Appends the marker repeatedly until this replica has applied one. One attempt is not enough,
+   * because a marker that arrives inside a snapshot is never applied.
    */
   private void submit(long requestId, Duration pause) {
     if (requests.containsKey(requestId) && !replica.isClosed()) {
@@ -142,11 +142,12 @@ public final class StateComparison {
 
   /** Captures the state on the apply thread, and hashes it on another thread. */
   private void capture(long index, long requestId) {
-    boolean follows =
+    boolean hasStateAtIndex =
         !replica.recovery.lost
             && replica.service.stopped == null
             && replica.snapshotIndex() < index;
-    if (!follows || (hashes.size() == MAX_HASHES && !hashes.firstEntry().getValue().isDone())) {
+    if (!hasStateAtIndex
+        || (hashes.size() == MAX_HASHES && !hashes.firstEntry().getValue().isDone())) {
       return;
     }
     if (hashes.size() == MAX_HASHES) {
@@ -158,7 +159,7 @@ public final class StateComparison {
             () -> hash(image), task -> Async.daemon("state-hash", task).start());
     hashes.put(index, hash);
     CompletableFuture<StateHashes> result = requests.remove(requestId);
-    hash.thenComposeAsync(own -> compare(index, own), replica.getThreadContext())
+    hash.thenComposeAsync(ownHash -> compare(index, ownHash), replica.getThreadContext())
         .thenAccept(found -> Optional.ofNullable(result).ifPresent(it -> it.complete(found)));
   }
 
@@ -178,8 +179,9 @@ public final class StateComparison {
     return hash == null ? "" : hash.getNow("");
   }
 
-  private CompletableFuture<StateHashes> compare(long index, String own) {
-    Map<ReplicaId, String> found = new ConcurrentHashMap<>(Map.of(replica.settings.local(), own));
+  private CompletableFuture<StateHashes> compare(long index, String ownHash) {
+    Map<ReplicaId, String> found =
+        new ConcurrentHashMap<>(Map.of(replica.settings.local(), ownHash));
     List<ReplicaId> members = replica.messaging.peers.membership().ids();
     return Async.allOf(
             members.stream()
@@ -191,7 +193,7 @@ public final class StateComparison {
               found.values().removeIf(String::isEmpty);
               StateHashes result = new StateHashes(index, found);
               if (!result.areEqual()) {
-                handleMismatch(result, own, members.size());
+                handleMismatch(result, ownHash, members.size());
               }
               return result;
             });
@@ -217,7 +219,7 @@ public final class StateComparison {
    * Raises the alarm for differing hashes, and discards this replica's state if it differs from the
    * majority. Thread-safe.
    */
-  private void handleMismatch(StateHashes found, String own, int members) {
+  private void handleMismatch(StateHashes found, String ownHash, int members) {
     Collection<String> all = found.byReplica().values();
     Optional<String> majority =
         all.stream().filter(hash -> 2 * Collections.frequency(all, hash) > members).findFirst();
@@ -234,7 +236,7 @@ public final class StateComparison {
             .formatted(outliers, found.index());
     LOG.error("{}: {}: {}", replica.partition, message, found.byReplica());
     alarm = new PartitionAlarm(PartitionAlarm.Kind.STATE_DIFFERS, Instant.now(), message);
-    if (majority.isPresent() && !majority.get().equals(own)) {
+    if (majority.isPresent() && !majority.get().equals(ownHash)) {
       replica.onApplyThread(() -> discard(found.index(), message));
     }
   }
@@ -243,8 +245,8 @@ public final class StateComparison {
    * Discards the state, unless it was already replaced after this index. Runs on the apply thread.
    */
   private void discard(long index, String reason) {
-    if (index > discardedAt) {
-      discardedAt = replica.getLastApplied();
+    if (index > discardedAtIndex) {
+      discardedAtIndex = replica.getLastApplied();
       replica.service.stop(new IllegalStateException(reason));
     }
   }

@@ -7,14 +7,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One version of a partition's voters. It is stored beside the log, so it is never truncated or
- * compacted. Of two versions, the one with the later term wins (ADR 39).
+ * One version of a partition's voters. It is stored beside the log, so truncating or compacting the
+ * log does not affect it. Of two versions, the one with the later term wins (ADR 39).
  *
  * @param cluster the ID that distinguishes this cluster from others, or 0 while it is unknown
  * @param term the term of the leader that wrote this version
  * @param version 0 for a list from the settings, 1 for the first leader's list, and one more for
  *     each change
- * @param agreed whether a majority of the voters has stored it, so that every later leader has it
+ * @param agreed whether a majority of the voters has stored this version, which every later leader
+ *     therefore has
  * @param membership the cluster's membership. It is used only in the system partition
  * @param partitions the number of data partitions. It is used only in the system partition
  */

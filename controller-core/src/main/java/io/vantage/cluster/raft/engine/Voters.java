@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A leader exchanges lists with each follower before it sends entries, in every term and after
  * every change. So a replica that holds an entry also knows the voters at the time of that entry,
- * or later ones. Raft's proof needs nothing more from a configuration in the log (ADR 39).
+ * or later ones. That is all that Raft's safety proof requires, so the list need not be in the log
+ * (ADR 39).
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -45,7 +46,7 @@ public final class Voters {
   private final EngineMembers engine;
 
   /** The replicas that this process has exchanged lists with, and whether each was ready. */
-  private final Map<ReplicaId, Boolean> contacted = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, Boolean> readyByReplica = new ConcurrentHashMap<>();
 
   private volatile VoterList current;
   private boolean started;
@@ -146,7 +147,7 @@ public final class Voters {
   /**
    * Returns whether leadership may be moved to a replica. It must be a voter that is not leaving.
    */
-  public boolean mayTakeOver(ReplicaId id) {
+  public boolean mayBecomeLeader(ReplicaId id) {
     return ids().contains(id) && !peers.membership().change().removes(id);
   }
 
@@ -155,11 +156,11 @@ public final class Voters {
    * entries from that replica.
    */
   boolean hasExchangedWith(ReplicaId other) {
-    return contacted.containsKey(other);
+    return readyByReplica.containsKey(other);
   }
 
   boolean isReady(ReplicaId other) {
-    return contacted.getOrDefault(other, false);
+    return readyByReplica.getOrDefault(other, false);
   }
 
   // ---- exchanges
@@ -198,21 +199,21 @@ public final class Voters {
     VoterList remote = message.voterList;
     boolean foreign = current.belongsToAnotherCluster(remote);
     if (replica.partition.isSystem()) {
-      noteForeign(other, foreign);
+      recordWhetherForeign(other, foreign);
     }
     if (foreign) {
-      contacted.remove(other);
+      readyByReplica.remove(other);
       return false;
     }
     boolean isEmpty = current.version() == 0 && !replica.rejoin.done.isDone();
-    if (isEmpty || current.cluster() == remote.cluster() || peers.admits(other)) {
+    if (isEmpty || current.cluster() == remote.cluster() || peers.acceptsRequestsFrom(other)) {
       adopt(remote);
-      contacted.put(other, message.ready);
+      readyByReplica.put(other, message.ready);
     }
     return true;
   }
 
-  private void noteForeign(ReplicaId other, boolean foreign) {
+  private void recordWhetherForeign(ReplicaId other, boolean foreign) {
     if (!foreign) {
       peers.foreign.remove(other);
     } else if (peers.addresses().stream().anyMatch(each -> each.id().equals(other))
@@ -252,15 +253,15 @@ public final class Voters {
     ClusterMembership membership = next.membership();
     if (next.hasChanged() && !membership.equals(before.membership())) {
       LOG.info("members: {} {}", membership.ids(), membership.change());
-      peers.exclusion().ifPresent(LOG::warn);
+      peers.exclusionReason().ifPresent(LOG::warn);
     }
   }
 
   // ---- as the leader
 
   /**
-   * Stamps the list with this leader's term, before the term's first entry. The initial list
-   * (version 1) needs no stamp, because its first change does not alter the voters.
+   * Writes this leader's term into the list, before the term's first entry. The initial list
+   * (version 1) keeps its term, because the first change of that list does not alter the voters.
    */
   void onElected() {
     if (current.version() != 1) {

@@ -54,7 +54,7 @@ public final class DiskGuard {
   }
 
   /** Registers an open file for {@link #checkFiles}. */
-  public void hold(Path file) throws IOException {
+  public void registerOpenFile(Path file) throws IOException {
     openFiles.put(file, identity(file));
   }
 
@@ -76,7 +76,10 @@ public final class DiskGuard {
     }
   }
 
-  /** Returns the device and inode, which no other file gets while this one is open. */
+  /**
+   * Returns the file's device and inode numbers. No other file can get the same numbers while this
+   * file is open.
+   */
   private static Optional<Object> identity(Path file) throws IOException {
     return Optional.ofNullable(Files.readAttributes(file, BasicFileAttributes.class).fileKey());
   }

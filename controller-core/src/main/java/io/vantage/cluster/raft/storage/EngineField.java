@@ -3,9 +3,9 @@ package io.vantage.cluster.raft.storage;
 import java.lang.reflect.Field;
 
 /**
- * Gives a workaround access to a private field of the engine. Keep instances in constants. If
- * another version of the engine lacks the field, the class then fails to load, and the problem
- * shows at once.
+ * Gives a workaround access to a private field of the engine. Keep instances in static constants.
+ * If another version of the engine lacks the field, the class with the constant fails to load, so
+ * the problem is noticed at once.
  */
 public record EngineField(Field field) {
   public static EngineField of(Class<?> type, String name) {

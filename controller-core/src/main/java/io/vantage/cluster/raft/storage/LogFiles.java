@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
  * Repairs log files after a crash or a power failure, and writes files durably.
  *
  * <p>The engine creates a new file without flushing it. If power fails before the first entry is
- * flushed, the file exists but is empty. The engine then treats the whole log as empty, so it votes
- * for a leader that lacks this replica's entries. If the header is missing too, it cannot open the
- * log.
+ * flushed, the file exists but is empty. The engine then treats the whole log as empty, so the
+ * replica may vote for a leader that lacks this replica's entries. If the header is missing too,
+ * the engine cannot open the log.
  *
  * <p>Parts of a half-written or truncated entry may also remain after the last entry. The engine
  * reads them as the length of the next entry. A leader then fails to send an entry to its
@@ -32,15 +32,15 @@ import org.slf4j.LoggerFactory;
 public final class LogFiles {
   private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
   private static final int VERSION = 1;
-  private static final int HEADER = 64;
+  private static final int HEADER_BYTES = 64;
 
   private LogFiles() {}
 
   /**
    * Repairs a log before the engine opens it. The newest file is deleted if it holds no entry,
    * because nothing in it was acknowledged. In the other files, everything after the last entry is
-   * cleared. A newest file with entries is rewritten to force it to disk, because after a failed
-   * flush its content may exist only in the page cache.
+   * cleared. A newest file with entries is written again and flushed, because after a failed flush
+   * its content may exist only in the page cache.
    *
    * @throws IllegalStateException if any other file is damaged
    */
@@ -59,16 +59,16 @@ public final class LogFiles {
               "%s is damaged. If there are other replicas, move %s away, and they will send its contents"
                   .formatted(file, directory));
         }
-        if (clearAfter(end(content), content, file)) {
+        if (clearAfter(endOfEntries(content), content, file)) {
           write(content, file);
         }
       }
       ByteBuffer content = read(newest);
-      if (!hasHeader(content) || end(content) == HEADER) {
+      if (!hasHeader(content) || endOfEntries(content) == HEADER_BYTES) {
         LOG.info("deleted {}, which had no entries", newest);
         Files.delete(newest);
       } else {
-        clearAfter(end(content), content, newest);
+        clearAfter(endOfEntries(content), content, newest);
         write(content, newest);
       }
     } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class LogFiles {
    * valid entries may follow it.
    */
   private static boolean hasPartialEntry(ByteBuffer content) {
-    int end = end(content);
+    int end = endOfEntries(content);
     return end + Integer.BYTES <= content.capacity() && content.getInt(end) != 0;
   }
 
@@ -148,12 +148,12 @@ public final class LogFiles {
   }
 
   private static boolean hasHeader(ByteBuffer file) {
-    return file.remaining() >= HEADER && file.getInt(0) == VERSION;
+    return file.remaining() >= HEADER_BYTES && file.getInt(0) == VERSION;
   }
 
   /** Returns the offset after the last entry. An entry is stored as length, checksum, content. */
-  private static int end(ByteBuffer file) {
-    int end = HEADER;
+  private static int endOfEntries(ByteBuffer file) {
+    int end = HEADER_BYTES;
     while (true) {
       int begin = end + 2 * Integer.BYTES;
       int length = begin < file.capacity() ? file.getInt(end) : 0;

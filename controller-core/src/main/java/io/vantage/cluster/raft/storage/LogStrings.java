@@ -17,8 +17,8 @@ public final class LogStrings extends Serializer<String> {
   /** Kryo's type ID for strings. */
   private static final int ID = 1;
 
-  private static final int LAST = 0x80;
-  private static final int ASCII = 0x7f;
+  private static final int FLAG_BIT = 0x80;
+  private static final int ASCII_MASK = 0x7f;
 
   /** The engine's entry types with this string serializer. The encoding is unchanged. */
   public static final Namespace ENTRIES =
@@ -45,15 +45,15 @@ public final class LogStrings extends Serializer<String> {
   public String read(Kryo kryo, Input input, Class<String> type) {
     int start = input.position();
     int next = input.readByte();
-    if ((next & LAST) != 0) {
+    if ((next & FLAG_BIT) != 0) {
       input.setPosition(start);
       return input.readString();
     }
     StringBuilder text = new StringBuilder();
-    while ((next & LAST) == 0) {
+    while ((next & FLAG_BIT) == 0) {
       text.append((char) next);
       next = input.readByte();
     }
-    return text.append((char) (next & ASCII)).toString();
+    return text.append((char) (next & ASCII_MASK)).toString();
   }
 }

@@ -36,10 +36,10 @@ public final class SnapshotFiles extends SnapshotStore {
   private static final String DAMAGED = "damaged";
 
   /** The position of our checksum, in an unused part of the engine's header. */
-  private static final int CHECKSUM_AT = SnapshotDescriptor.BYTES - Long.BYTES;
+  private static final int CHECKSUM_OFFSET = SnapshotDescriptor.BYTES - Long.BYTES;
 
-  private static final int CONTENT_AT = SnapshotDescriptor.BYTES;
-  private static final int SERVICE_AT = CONTENT_AT + 2 * Integer.BYTES;
+  private static final int CONTENT_OFFSET = SnapshotDescriptor.BYTES;
+  private static final int SERVICE_OFFSET = CONTENT_OFFSET + 2 * Integer.BYTES;
 
   private final RaftStorage storage;
   private final DiskGuard disk;
@@ -77,23 +77,23 @@ public final class SnapshotFiles extends SnapshotStore {
    */
   private static boolean isIntact(Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-    if (bytes.capacity() < SERVICE_AT) {
+    if (bytes.capacity() < SERVICE_OFFSET) {
       return false;
     }
-    int content = bytes.getInt(CONTENT_AT);
-    int service = bytes.getInt(CONTENT_AT + Integer.BYTES);
-    long checksum = bytes.getLong(CHECKSUM_AT);
+    int contentLength = bytes.getInt(CONTENT_OFFSET);
+    int serviceLength = bytes.getInt(CONTENT_OFFSET + Integer.BYTES);
+    long checksum = bytes.getLong(CHECKSUM_OFFSET);
     return file.toString().endsWith("-" + bytes.getLong(0) + SUFFIX)
-        && content == Integer.BYTES + service
-        && service >= 0
-        && service <= bytes.capacity() - SERVICE_AT
-        && checksum == checksum(bytes.array(), content);
+        && contentLength == Integer.BYTES + serviceLength
+        && serviceLength >= 0
+        && serviceLength <= bytes.capacity() - SERVICE_OFFSET
+        && checksum == checksum(bytes.array(), contentLength);
   }
 
   /** Returns the checksum of the content and its length. */
-  private static long checksum(byte[] file, int content) {
+  private static long checksum(byte[] file, int contentLength) {
     CRC32C checksum = new CRC32C();
-    checksum.update(file, CONTENT_AT, Integer.BYTES + content);
+    checksum.update(file, CONTENT_OFFSET, Integer.BYTES + contentLength);
     return checksum.getValue();
   }
 
@@ -130,9 +130,9 @@ public final class SnapshotFiles extends SnapshotStore {
   }
 
   /**
-   * A snapshot in the engine's format that is written once and is readable only when complete. It
-   * is written to disk in one operation, because after a failed write the engine would continue and
-   * write the end twice.
+   * A snapshot in the engine's format that is written once and is readable only when complete. The
+   * file is written in one operation. With several writes, the engine would continue after a failed
+   * one, and write the end of the snapshot twice.
    */
   private final class Draft extends Snapshot {
     private final Path file;
@@ -155,9 +155,9 @@ public final class SnapshotFiles extends SnapshotStore {
     @Override
     protected void closeWriter(SnapshotWriter writer) {
       Buffer buffer = writer.buffer();
-      int content = buffer.position() - CONTENT_AT - Integer.BYTES;
-      byte[] bytes = buffer.writeInt(CONTENT_AT, content).array();
-      buffer.writeLong(CHECKSUM_AT, checksum(bytes, content));
+      int contentLength = buffer.position() - CONTENT_OFFSET - Integer.BYTES;
+      byte[] bytes = buffer.writeInt(CONTENT_OFFSET, contentLength).array();
+      buffer.writeLong(CHECKSUM_OFFSET, checksum(bytes, contentLength));
       try {
         // Write the unused rest of the buffer too, because the engine damages files whose size is
         // not a power of two.

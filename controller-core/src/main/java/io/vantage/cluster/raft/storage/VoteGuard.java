@@ -11,16 +11,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32;
 
 /**
- * Ensures that a replica votes at most once per term, by storing each vote on disk before it counts
- * (Raft, section 5.2). The engine's own record can forget a vote, which allows two leaders in one
- * term.
+ * Ensures that a replica votes at most once per term, by storing each vote on disk before the vote
+ * is sent (Raft, section 5.2). The engine's own record can forget a vote, which allows two leaders
+ * in one term.
  *
  * <p>The file has two slots with checksums, which are written alternately. A torn write therefore
  * leaves the previous vote intact. Thread-safe.
  */
 public final class VoteGuard implements AutoCloseable {
-  private static final int SLOT = 512;
-  private static final int NAME_LIMIT = 64;
+  private static final int SLOT_BYTES = 512;
+  private static final int MAX_NAME_BYTES = 64;
 
   private final FileChannel file;
   private final DiskGuard disk;
@@ -39,7 +39,7 @@ public final class VoteGuard implements AutoCloseable {
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
-      disk.hold(directory.resolve("vote"));
+      disk.registerOpenFile(directory.resolve("vote"));
       load(0);
       load(1);
     } catch (IOException e) {
@@ -53,13 +53,13 @@ public final class VoteGuard implements AutoCloseable {
   }
 
   private void load(int slot) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(SLOT);
-    if (file.read(bytes, (long) slot * SLOT) < SLOT) {
+    ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
+    if (file.read(bytes, (long) slot * SLOT_BYTES) < SLOT_BYTES) {
       return;
     }
     bytes.flip();
     long readTerm = bytes.getLong();
-    byte[] name = new byte[Math.min(Math.max(bytes.getInt(), 0), NAME_LIMIT)];
+    byte[] name = new byte[Math.min(Math.max(bytes.getInt(), 0), MAX_NAME_BYTES)];
     bytes.get(name);
     if (bytes.getLong() == checksum(readTerm, name) && readTerm >= term) {
       term = readTerm;
@@ -93,7 +93,7 @@ public final class VoteGuard implements AutoCloseable {
 
   /** Erases the voting record, so that the disk counts as empty until {@link #renounce}. */
   public synchronized void forget() {
-    write(ByteBuffer.allocate(2 * SLOT), 0);
+    write(ByteBuffer.allocate(2 * SLOT_BYTES), 0);
     hasRecord = false;
   }
 
@@ -107,10 +107,10 @@ public final class VoteGuard implements AutoCloseable {
 
   private void store(long newTerm, String newCandidate) {
     byte[] name = newCandidate.getBytes(StandardCharsets.UTF_8);
-    ByteBuffer bytes = ByteBuffer.allocate(SLOT);
+    ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES);
     bytes.putLong(newTerm).putInt(name.length).put(name).putLong(checksum(newTerm, name));
-    bytes.position(0).limit(SLOT);
-    write(bytes, (long) nextSlot * SLOT);
+    bytes.position(0).limit(SLOT_BYTES);
+    write(bytes, (long) nextSlot * SLOT_BYTES);
     term = newTerm;
     candidate = newCandidate;
     nextSlot = 1 - nextSlot;

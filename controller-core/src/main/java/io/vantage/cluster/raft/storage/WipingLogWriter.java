@@ -24,8 +24,8 @@ import java.util.Collection;
  * A log writer that erases the entries that it truncates. The engine's own writer only marks the
  * new end of the log, and leaves the old entries in the file. If a new entry happens to end where
  * an old one starts, readers treat the old one as the next entry, although it was never committed.
- * The replica then applies it or gets stuck, and after a restart it is part of the log. All methods
- * run on the Raft thread.
+ * The replica then applies the old entry or gets stuck, and after a restart the old entry is part
+ * of the log. All methods run on the Raft thread.
  */
 public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField DELEGATE =
@@ -39,10 +39,10 @@ public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
 
   /**
-   * The size of each write of zeros. Linux caches a larger write as one unit, and would flush all
-   * of it with each entry.
+   * The size of each write of zeros. Linux caches a larger write as one unit, and would flush the
+   * whole unit with each entry.
    */
-  private static final int PAGE = 4096;
+  private static final int PAGE_BYTES = 4096;
 
   private final SegmentedJournalWriter<RaftLogEntry> journal;
   private final DiskGuard disk;
@@ -88,8 +88,9 @@ public final class WipingLogWriter extends RaftLogWriter {
   }
 
   /**
-   * Creates the next segment's file and fills it with zeros. The engine's own files are sparse. If
-   * the disk were full when an entry is written to a hole in mapped memory, the JVM would crash.
+   * Creates the next log file (a segment, in the engine's terms) and fills it with zeros. The
+   * engine's own files are sparse. If the disk were full when an entry is written to a hole in
+   * mapped memory, the JVM would crash.
    */
   private void allocateNext() {
     super.flush(); // only the newest file may end in half an entry
@@ -110,10 +111,10 @@ public final class WipingLogWriter extends RaftLogWriter {
   }
 
   /**
-   * Resets the log to start at this index, and then resets all readers. The engine does not reset
-   * readers at or after the index, although it has closed their segment, so they could never read
-   * again. It also keeps earlier entries in other files, even uncommitted ones from a deposed
-   * leader.
+   * Resets the log to start at this index, and then resets all readers. The engine closes the log
+   * files but does not reset the readers at or after the index, so those readers could never read
+   * again. The engine also keeps earlier entries in other files, even uncommitted ones from a
+   * deposed leader.
    */
   @Override
   public void reset(long index) {
@@ -128,7 +129,7 @@ public final class WipingLogWriter extends RaftLogWriter {
     wipe();
   }
 
-  /** Clears the segment from the position of the next entry. */
+  /** Fills the current log file with zeros from the position of the next entry. */
   private void wipe() {
     Object writer = writer();
     Object mapped = EngineField.of(writer.getClass(), "writer").get(writer);
@@ -149,11 +150,13 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   private void clear(Path file, int from) {
     int size = segment().descriptor().maxSegmentSize();
-    ByteBuffer zeros = ByteBuffer.allocate(PAGE);
+    ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       for (int at = from; at < size; ) {
-        at += channel.write(zeros.clear().limit(Math.min(PAGE - at % PAGE, size - at)), at);
+        at +=
+            channel.write(
+                zeros.clear().limit(Math.min(PAGE_BYTES - at % PAGE_BYTES, size - at)), at);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
