@@ -239,8 +239,8 @@ public final class NonVotingRejoin {
     // If the voters have ever changed, only a majority of the last known voters is sure to know of
     // newer ones.
     boolean votersHaveChanged = peers.system().hasChanged() || voters.current().hasChanged();
-    int quorum = votersHaveChanged ? members / 2 + 1 : (members + 1) / 2;
-    int needed = Math.min(voters.others().size(), quorum);
+    int requiredResponses = votersHaveChanged ? members / 2 + 1 : (members + 1) / 2;
+    int needed = Math.min(voters.others().size(), requiredResponses);
     if (!isNew && !warned) {
       warned = true;
       LOG.info(
