@@ -148,7 +148,7 @@ Module = tuple[str, int]
 
 def modules() -> None:
     """Draws the modules before and after ADR 49. The height of a box shows the size of the module."""
-    picture = Picture("modules.svg", 720, 540, "The modules before and after the tools were separated from the product")
+    picture = Picture("modules.svg", 810, 550, "The modules before and after the tools were separated from the product")
 
     def stack(left: int, top: float, title: str, contents: list[Module], kind: str) -> float:
         picture.text(left, top, title, "bold")
@@ -157,15 +157,15 @@ def modules() -> None:
         for name, lines in contents:
             height = max(22, round(lines / 170))
             on = " on" if kind == "leads" else ""
-            picture.box(left, top, 210, height, kind)
+            picture.box(left, top, 245, height, kind)
             picture.text(left + 8, top + height / 2 + 5, name, on)
-            picture.text(left + 202, top + height / 2 + 5, f"{lines:,}", "end small" + on)
+            picture.text(left + 237, top + height / 2 + 5, f"{lines:,}", "end small" + on)
             top += height + 4
         return top
 
     picture.text(10, 20, "BEFORE", "small")
-    picture.text(270, 20, "AFTER", "small")
-    picture.line(245, 8, 245, 532, "line faint")
+    picture.text(295, 20, "AFTER", "small")
+    picture.line(275, 8, 275, 542, "line faint")
     before = [
         ("testbed", 11_289),
         ("simulator", 1_673),
@@ -183,9 +183,9 @@ def modules() -> None:
         ("controller-core", 18_878),
     ]
     stack(10, 44, "A replica's class path", before, "leads")
-    stack(270, 44, "A replica's class path", product, "leads")
-    bottom = stack(500, 44, "Shipped beside it", [("testbed", 7_329), ("simulator", 1_848)], "box")
-    stack(500, bottom + 36, "Not shipped", [("devtools", 3_883), ("switch-fixtures", 623)], "box faint")
+    stack(295, 44, "A replica's class path", product, "leads")
+    bottom = stack(555, 44, "Shipped beside it", [("testbed", 7_329), ("simulator", 1_848)], "box")
+    stack(555, bottom + 36, "Not shipped", [("devtools", 3_883), ("switch-fixtures", 623)], "box faint")
     picture.save()
 
 
