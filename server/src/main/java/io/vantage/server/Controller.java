@@ -88,11 +88,10 @@ public final class Controller implements AutoCloseable {
   }
 
   /** Configuration keys that the API neither shows nor changes. */
-  private static final Predicate<String> HIDDEN_KEYS =
+  static final Predicate<String> HIDDEN_KEYS =
       key ->
           Set.of(LinkDiscovery.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
-              || key.startsWith(Tokens.KEY_PREFIX)
-              || key.startsWith(ManualTransfers.KEY);
+              || key.startsWith(Tokens.KEY_PREFIX);
 
   private final ReplicaSettings settings;
   private final Cluster cluster;
@@ -180,7 +179,7 @@ public final class Controller implements AutoCloseable {
             apps,
             settings.assignment(),
             BaseRules.OWNER::equals,
-            HIDDEN_KEYS);
+            HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
   }
 
   private static Cluster openCluster(

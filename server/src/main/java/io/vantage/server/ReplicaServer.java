@@ -126,7 +126,8 @@ public final class ReplicaServer implements AutoCloseable {
             controller.apps(),
             controller.backups(),
             controller.paths,
-            new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS));
+            new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS),
+            Controller.HIDDEN_KEYS);
     return new RestServer(settings, identity, services, switchParts, this::health);
   }
 

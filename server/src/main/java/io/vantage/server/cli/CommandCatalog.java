@@ -44,6 +44,9 @@ import picocli.CommandLine.Command;
  * parsers of all commands takes longer than most commands run.
  */
 final class CommandCatalog {
+  static final String SUMMARY =
+      "Vantage is a distributed SDN controller that moves its leaders to the best-placed replicas.";
+
   /** Other spellings that help does not show: plurals, older names, and the terms of ONOS. */
   private static final Map<String, String> ALIASES =
       Map.ofEntries(
@@ -145,8 +148,9 @@ final class CommandCatalog {
   static String help() {
     StringBuilder text =
         new StringBuilder(
-            """
-            Vantage is a distributed SDN controller that moves its leaders to the best-placed replicas.
+            SUMMARY
+                + """
+
             Usage: vantage COMMAND [OPTIONS]. For details and an example, type 'vantage COMMAND --help'.
             """);
     for (CommandGroup group : CommandGroup.values()) {

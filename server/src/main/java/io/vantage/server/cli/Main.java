@@ -41,7 +41,11 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of the {@code vantage} command. */
-@Command(name = "vantage", mixinStandardHelpOptions = true, versionProvider = Version.class)
+@Command(
+    name = "vantage",
+    description = CommandCatalog.SUMMARY,
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class)
 public final class Main implements Runnable {
   @Spec private CommandSpec spec;
 
@@ -50,8 +54,8 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     if (args.length == 0
         || (args.length == 1 && Set.of("--help", "-h", "help").contains(args[0]))) {
-      System.out.print(
-          CommandCatalog.help()); // This needs no parser, and so is five times as fast.
+      // This needs no parser, and so is five times as fast.
+      System.out.print(CommandCatalog.help());
       return;
     }
     System.exit(commandLine(args).execute(args));

@@ -87,14 +87,19 @@ public final class RestServer implements AutoCloseable {
       "Every replica serves the whole API. Reads return what this replica has applied, and changes are"
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
-  /** The parts of a replica that exist without servers, and so in simulations too. */
+  /**
+   * The parts of a replica that exist without servers, and so in simulations too.
+   *
+   * @param isHiddenKey selects the configuration keys that clients can neither see nor change
+   */
   public record Services(
       ReplicatedState state,
       Seer seer,
       AppControl apps,
       Backups backups,
       Paths paths,
-      Subscribers events) {}
+      Subscribers events,
+      Predicate<String> isHiddenKey) {}
 
   /**
    * The parts of a replica that talk to switches.
@@ -204,7 +209,7 @@ public final class RestServer implements AutoCloseable {
     router.add(
         "configuration",
         ConfigurationApi.class,
-        new ConfigurationResource(state, seer, services.backups.isInternalKey()));
+        new ConfigurationResource(state, seer, services.isHiddenKey));
     router.add("backup", BackupApi.class, new BackupResource(services.backups, seer));
     router.addPerRequest(
         "access",

@@ -165,7 +165,8 @@ class EventsClusterTest {
             new Backups(
                 cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
             new Paths(view::topology),
-            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS));
+            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
+            key -> false);
     RestServer server =
         new RestServer(
             served, TestApi.identity(served), services, switches, () -> new Health(List.of()));

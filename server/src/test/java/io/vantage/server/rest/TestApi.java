@@ -247,7 +247,7 @@ public final class TestApi implements AutoCloseable {
             cluster, state.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
     identity = identity(settings);
     RestServer.Services services =
-        new RestServer.Services(state, seer, apps, backups, paths, subscriptions);
+        new RestServer.Services(state, seer, apps, backups, paths, subscriptions, HIDDEN);
     server = new RestServer(settings, identity, services, switches, () -> health);
   }
 

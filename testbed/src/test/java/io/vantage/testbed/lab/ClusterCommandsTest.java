@@ -236,7 +236,12 @@ class ClusterCommandsTest {
       throws IOException, InterruptedException {
     new LocalCluster(directory.resolve("bob/.vantage/cluster"))
         .setUp(new LocalClusterPlan(3, 3, List.of("forwarding"), "text"));
-    byte[] answer = "{\"replica\":\"r1\",\"data\":\"/run/data\",\"ready\":true}".getBytes(UTF_8);
+    // This one text is a valid response both to 'GET health' and to 'GET local'.
+    byte[] answer =
+        """
+        {"replica": "r1", "ready": true, "reasons": [], "warnings": [],
+         "process": 0, "data": "/run/data", "replicas": [], "tokenFiles": [], "proof": ""}"""
+            .getBytes(UTF_8);
     String last = "127.0.0." + LocalCluster.MAX_REPLICAS;
     HttpServer controller =
         HttpServer.create(new InetSocketAddress(last, LocalReplica.HTTP_PORT), 0);
