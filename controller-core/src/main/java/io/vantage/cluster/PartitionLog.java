@@ -24,15 +24,15 @@ public interface PartitionLog {
    * entry of its term. Its state then contains all updates that earlier leaders acknowledged. Use
    * this to decide which replica controls the switches.
    */
-  boolean isSettledLeader();
+  boolean isUpToDateLeader();
 
   /**
-   * Returns whether this replica is the {@linkplain #isSettledLeader settled leader} in exactly
+   * Returns whether this replica is the {@linkplain #isUpToDateLeader settled leader} in exactly
    * this term. Check this before acting on an earlier decision, because the replica may have lost
    * and regained leadership since then.
    */
   default boolean leadsIn(long term) {
-    return isSettledLeader() && leadership().term() == term; // read the term last: it only grows
+    return isUpToDateLeader() && leadership().term() == term; // read the term last: it only grows
   }
 
   /**

@@ -182,7 +182,7 @@ public enum Field {
   }
 
   /** Returns the field with this code in the OXM basic class. The code must be below 128. */
-  public static Optional<Field> coded(int oxm) {
+  public static Optional<Field> fromOxmCode(int oxm) {
     return Optional.ofNullable(BY_OXM[oxm]);
   }
 

@@ -116,7 +116,8 @@ public final class Drain {
    * Forgets who led a partition before a drain. Call this after a user has chosen the partition's
    * leader, so that no undrained replica takes the partition back.
    */
-  public static CompletableFuture<Receipt> keep(PartitionId partition, Network network) {
+  public static CompletableFuture<Receipt> forgetFormerLeader(
+      PartitionId partition, Network network) {
     return network.change(() -> new ForgetFormerLeader(partition, false));
   }
 
@@ -134,7 +135,7 @@ public final class Drain {
   private void handOverSystemIfStale() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     boolean stale = !cluster.isOperational();
-    staleChecks = stale && system.isSettledLeader() ? staleChecks + 1 : 0;
+    staleChecks = stale && system.isUpToDateLeader() ? staleChecks + 1 : 0;
     maxStaleChecks = stale ? maxStaleChecks : INITIAL_MAX_STALE_CHECKS;
     if (staleChecks > maxStaleChecks) {
       staleChecks = 0;
@@ -161,7 +162,7 @@ public final class Drain {
         mayLead(cluster, network.view()).stream()
             .filter(id -> !id.equals(cluster.local()))
             .toList();
-    if (!others.isEmpty() && log.isSettledLeader() && transferring.add(log.id())) {
+    if (!others.isEmpty() && log.isUpToDateLeader() && transferring.add(log.id())) {
       ReplicaId target =
           log.preferredSuccessors().stream()
               .filter(id -> others.contains(id) && !declinedBySuccessor.contains(log.id()))

@@ -271,7 +271,7 @@ public final class LocalView implements NetworkView {
   }
 
   @Override
-  public NetworkView subscribingBy(Function<NetworkListener, Subscription> newSubscriber) {
+  public NetworkView withSubscriber(Function<NetworkListener, Subscription> newSubscriber) {
     return new LocalView(this, newSubscriber);
   }
 

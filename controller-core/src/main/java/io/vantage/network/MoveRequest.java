@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Requests the move of a switch from any replica, and waits for the result. A {@link MoveDriver}
- * carries the move out.
+ * Requests the move of a switch from any replica, and waits for the result. A {@link
+ * SwitchMoveCoordinator} carries the move out.
  */
 public final class MoveRequest implements NetworkListener {
   private final Network network;
@@ -61,7 +61,7 @@ public final class MoveRequest implements NetworkListener {
         .whenComplete(
             (applied, error) -> {
               if (error != null) {
-                result.completeExceptionally(MoveDriver.unwrap(error));
+                result.completeExceptionally(SwitchMoveCoordinator.unwrap(error));
               } else if (lastChangeIndex < beginIndex) {
                 // The command changed nothing, or its event came before we knew its index.
                 completeFromView();

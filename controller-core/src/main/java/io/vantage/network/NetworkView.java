@@ -97,7 +97,7 @@ public interface NetworkView {
    * Returns this view with another implementation of {@link #subscribe}, for example one that calls
    * listeners on an app's thread.
    */
-  NetworkView subscribingBy(Function<NetworkListener, Subscription> subscriber);
+  NetworkView withSubscriber(Function<NetworkListener, Subscription> subscriber);
 
   /** The handle of a subscription. */
   @FunctionalInterface

@@ -95,7 +95,7 @@ public final class ReplicatedNetwork implements Network {
                 if (error == null) {
                   result.complete(receipt);
                 } else {
-                  result.completeExceptionally(MoveDriver.unwrap(error));
+                  result.completeExceptionally(SwitchMoveCoordinator.unwrap(error));
                 }
               });
       return result;

@@ -89,7 +89,7 @@ public record Topology(
   }
 
   /** Returns the same topology with only some of its links. */
-  public Topology only(Predicate<Link> filter) {
+  public Topology filterLinks(Predicate<Link> filter) {
     SortedSet<Link> filtered = ImmutableSortedSet.copyOf(Sets.filter(links, filter::test));
     return new Topology(version, switches, ports, filtered, hosts);
   }

@@ -71,7 +71,7 @@ public final class Upgrade {
       return false;
     }
     return readyChecks.incrementAndGet() > GRACE.dividedBy(INTERVAL)
-        && cluster.partition(PartitionId.SYSTEM).isSettledLeader();
+        && cluster.partition(PartitionId.SYSTEM).isUpToDateLeader();
   }
 
   /** Returns whether the upgrade is on hold, so that the level rises only on request. */

@@ -218,7 +218,7 @@ public final class Paths {
           links.add(link.reversed());
         }
       }
-      return new Routes(topology.only(links::contains));
+      return new Routes(topology.filterLinks(links::contains));
     }
   }
 }

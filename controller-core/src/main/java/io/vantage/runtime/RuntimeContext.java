@@ -152,7 +152,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public NetworkView network() {
-    return app.isolated ? view.subscribingBy(this::subscribe) : view;
+    return app.isolated ? view.withSubscriber(this::subscribe) : view;
   }
 
   @Override
@@ -205,12 +205,12 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public boolean leads(DatapathId dpid) {
-    return hasCaughtUp() && switches.logOf(dpid).filter(PartitionLog::isSettledLeader).isPresent();
+    return hasCaughtUp() && switches.logOf(dpid).filter(PartitionLog::isUpToDateLeader).isPresent();
   }
 
   @Override
   public boolean leadsCluster() {
-    return cluster.partition(PartitionId.SYSTEM).isSettledLeader()
+    return cluster.partition(PartitionId.SYSTEM).isUpToDateLeader()
         && hasCaughtUp()
         && settings.map(current -> current.readable).orElse(true)
         && app.isEnabled();

@@ -48,7 +48,7 @@ public final class Cookies {
   /**
    * Returns the cookie as its owner chose it. The cookie of a foreign rule is returned unchanged.
    */
-  public static long ownerCookie(long onSwitch) {
+  public static long withoutTag(long onSwitch) {
     return isForeign(onSwitch) ? onSwitch : onSwitch & OWNER_BITS;
   }
 

@@ -102,7 +102,7 @@ public final class SharedLogReplica implements FixedCluster {
     }
 
     @Override
-    public boolean isSettledLeader() {
+    public boolean isUpToDateLeader() {
       return !closed && log.fault().isEmpty() && leadership().isLedBy(local);
     }
 

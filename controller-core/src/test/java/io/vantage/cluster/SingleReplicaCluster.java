@@ -225,7 +225,7 @@ public final class SingleReplicaCluster implements FixedCluster {
     }
 
     @Override
-    public boolean isSettledLeader() {
+    public boolean isUpToDateLeader() {
       return fault.isEmpty() && leadership.isLedBy(local);
     }
 

@@ -192,7 +192,7 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
     long cookie =
         rule.filter(any -> version != OpenFlowVersion.OF_1_0)
-            .map(met -> Cookies.ownerCookie(met.cookie()))
+            .map(met -> Cookies.withoutTag(met.cookie()))
             .orElse(NO_COOKIE);
     int number = rule.map(FlowRule::table).orElse(0);
     fabric.packetIn(

@@ -85,7 +85,7 @@ class DrainTest {
     time.advance(Duration.ofSeconds(1));
     assertThat(List.of(leader(P1), leader(P2))).containsOnly(OTHER);
 
-    network.cluster().finish(Drain.keep(P1, network.network())).join();
+    network.cluster().finish(Drain.forgetFormerLeader(P1, network.network())).join();
     undrain();
     time.advance(Duration.ofSeconds(30));
 

@@ -98,7 +98,7 @@ final class LaggingCluster {
     private final TreeMap<PartitionId, Log> logs = new TreeMap<>();
     final ReplicatedNetwork network =
         new ReplicatedNetwork(new Facade(false), view, Duration.ofHours(1));
-    private MoveDriver driver;
+    private SwitchMoveCoordinator driver;
     private boolean dead;
 
     private Member(ReplicaId id) {
@@ -107,7 +107,7 @@ final class LaggingCluster {
     }
 
     void startDriver() {
-      driver = new MoveDriver(new Facade(true), view, time, time::nanoTime);
+      driver = new SwitchMoveCoordinator(new Facade(true), view, time, time::nanoTime);
     }
 
     /** The process dies: nothing of it happens any more, and what is under way gets no answer. */
@@ -276,7 +276,7 @@ final class LaggingCluster {
     }
 
     @Override
-    public boolean isSettledLeader() {
+    public boolean isUpToDateLeader() {
       return leadership().isLedBy(log.member.id) && log.member.isAlive();
     }
 

@@ -112,7 +112,7 @@ class MapUpdatesTest {
         .until(() -> calls.stream().filter(call -> call.result.isDone()).count() >= 20);
     Node leader =
         nodes.stream()
-            .filter(node -> node.cluster.partition(PartitionId.data(1)).isSettledLeader())
+            .filter(node -> node.cluster.partition(PartitionId.data(1)).isUpToDateLeader())
             .findFirst()
             .orElseThrow();
     assertThat(calls).anyMatch(call -> call.node != leader && !call.result.isDone());

@@ -13,9 +13,9 @@ import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
 import io.vantage.network.Drain;
 import io.vantage.network.LocalView;
-import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.ReplicatedNetwork;
+import io.vantage.network.SwitchMoveCoordinator;
 import io.vantage.network.Upgrade;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.discovery.LinkDiscovery;
@@ -105,7 +105,7 @@ public final class Controller implements AutoCloseable {
   private final AppControl apps;
   private final Backups backups;
   private final ScheduledExecutorService timers = Async.thread("southbound-timers");
-  private final MoveDriver moves;
+  private final SwitchMoveCoordinator moves;
   private final Drain drain;
   private final SwitchLoop upgradeTimer = new SwitchLoop(timers, "the upgrade");
   private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
@@ -160,7 +160,7 @@ public final class Controller implements AutoCloseable {
             settings.seer(),
             name -> apps().strategy(name, settings.seer().vantage()));
     southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
-    this.moves = new MoveDriver(cluster, view, timers, System::nanoTime);
+    this.moves = new SwitchMoveCoordinator(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, uncounted, settings.seer().transferTimeout());
     this.externalNetwork = traffic.fromOutside(uncounted, cluster);
     this.apps =

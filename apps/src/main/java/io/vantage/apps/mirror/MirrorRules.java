@@ -72,7 +72,8 @@ final class MirrorRules {
   private static Paths transitPaths(Topology topology) {
     Predicate<ConnectPoint> hasMirrorTable = end -> topology.table(end.dpid(), Stage.MIRRORS) > 0;
     Topology usable =
-        topology.only(link -> hasMirrorTable.test(link.from()) && hasMirrorTable.test(link.to()));
+        topology.filterLinks(
+            link -> hasMirrorTable.test(link.from()) && hasMirrorTable.test(link.to()));
     return new Paths(() -> usable);
   }
 

@@ -122,8 +122,8 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   @Override
-  public boolean isSettledLeader() {
-    return stopped == null && replica.isSettled();
+  public boolean isUpToDateLeader() {
+    return stopped == null && replica.isUpToDateLeader();
   }
 
   @Override
@@ -255,7 +255,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private void publishLeadership() {
     notifying.set(false);
     replica.waitQueue.release();
-    Notification current = new Notification(replica.leadership(), replica.isSettled());
+    Notification current = new Notification(replica.leadership(), replica.isUpToDateLeader());
     if (current.leadership.leader().isPresent()) {
       queues.all.forEach(ProposalQueue::leadershipChanged);
     }

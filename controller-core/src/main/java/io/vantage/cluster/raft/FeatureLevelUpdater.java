@@ -69,7 +69,7 @@ final class FeatureLevelUpdater {
   }
 
   private void raise(AtomixPartition log, Supplier<CompletableFuture<FeatureLevel>> target) {
-    if (log.isSettledLeader() && beingRaised.add(log.id())) {
+    if (log.isUpToDateLeader() && beingRaised.add(log.id())) {
       var unused =
           target
               .get()

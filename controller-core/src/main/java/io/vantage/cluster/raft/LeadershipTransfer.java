@@ -195,7 +195,7 @@ final class LeadershipTransfer {
       term = replica.getTerm();
       role = replica.getRaftRole();
       member = replica.getCluster().getMemberState(EngineMembers.idOf(target));
-      if (role.role() != RaftServer.Role.LEADER || !replica.isSettled()) {
+      if (role.role() != RaftServer.Role.LEADER || !replica.isUpToDateLeader()) {
         abort(Reason.NO_LEADER, local + " does not lead or has not settled");
       } else if (target.equals(local)) {
         finish(new AlreadyThere(id, local, term));

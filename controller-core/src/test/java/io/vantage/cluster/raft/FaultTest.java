@@ -267,7 +267,7 @@ class FaultTest {
                 () ->
                     cluster.ids().stream()
                         .anyMatch(
-                            id -> !id.equals(leader) && cluster.log(id, P1).isSettledLeader()));
+                            id -> !id.equals(leader) && cluster.log(id, P1).isUpToDateLeader()));
         awaitProgress(200);
         network.heal();
       }
@@ -379,7 +379,7 @@ class FaultTest {
       ReplicaId next = cluster.follower(P1);
       network.isolate(old, cluster.running());
       cluster.stand(P1, next, old);
-      Awaitility.await().atMost(SOON).until(() -> cluster.log(next, P1).isSettledLeader());
+      Awaitility.await().atMost(SOON).until(() -> cluster.log(next, P1).isUpToDateLeader());
       cluster.log(next, P1).propose(RecordingMachine.update("second")).join();
       network.cut(next, late);
 

@@ -193,7 +193,7 @@ final class LocalCluster implements AutoCloseable {
 
   private ReplicaId settledLeader(PartitionId partition) {
     for (var entry : running.entrySet()) {
-      if (entry.getValue().partition(partition).isSettledLeader()) {
+      if (entry.getValue().partition(partition).isUpToDateLeader()) {
         return entry.getKey();
       }
     }

@@ -86,7 +86,7 @@ class NonVotingRejoinTest {
             () ->
                 cluster.ids().stream()
                     .filter(id -> !id.equals(leader))
-                    .noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
+                    .noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
     cluster.launch(leader);
     assertThat(cluster.agreed(P1)).containsExactly("before", "kept");
   }
@@ -152,7 +152,7 @@ class NonVotingRejoinTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(10))
           .during(Duration.ofSeconds(2))
-          .until(() -> replaced.stream().noneMatch(id -> cluster.log(id, P1).isSettledLeader()));
+          .until(() -> replaced.stream().noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
       assertThat(cluster.machine(kept, P1).applied()).containsExactly("kept");
     }
   }

@@ -257,7 +257,7 @@ class ProposalTest {
       cluster.log(other, P1).propose(RecordingMachine.update("later")).join();
       assertThat(cluster.leader(P1)).isNotEqualTo(old);
       assertThat(cluster.machine(old, P1).applied()).containsExactly("known");
-      assertThat(cluster.log(old, P1).isSettledLeader()).isFalse();
+      assertThat(cluster.log(old, P1).isUpToDateLeader()).isFalse();
       assertThatThrownBy(() -> cluster.log(old, P1).propose(RecordingMachine.update("here")).join())
           .hasMessageContaining("p1 has stopped on " + old);
       cluster.stop(old);

@@ -274,7 +274,7 @@ class RecoveryTest {
       cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
       network.isolate(old, cluster.ids());
       partition.stop(new OutOfMemoryError("a test"));
-      assertThat(partition.isSettledLeader()).isFalse();
+      assertThat(partition.isUpToDateLeader()).isFalse();
       assertThat(partition.fault().orElseThrow()).contains("a test");
       assertThat(cluster.at(old).isOperational()).isFalse();
       assertThat(onRaftThread(replica, replica::getRole)).isEqualTo(RaftServer.Role.FOLLOWER);
@@ -306,7 +306,7 @@ class RecoveryTest {
       log.propose(RecordingMachine.update("slow"));
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds - 1));
       assertThat(log.fault().isPresent()).isEqualTo(lost);
-      assertThat(log.isSettledLeader()).isNotEqualTo(lost);
+      assertThat(log.isUpToDateLeader()).isNotEqualTo(lost);
     }
   }
 

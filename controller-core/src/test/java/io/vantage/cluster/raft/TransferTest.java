@@ -220,7 +220,7 @@ class TransferTest {
           .onLeadership(
               leadership -> {
                 seen.add(leadership);
-                if (cluster.log(target, P1).isSettledLeader()) {
+                if (cluster.log(target, P1).isUpToDateLeader()) {
                   settled.add(leadership.term());
                 }
               });

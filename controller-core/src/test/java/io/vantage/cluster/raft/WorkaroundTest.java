@@ -129,7 +129,7 @@ class WorkaroundTest {
       network.isolate(old, cluster.ids());
       TimeUnit.SECONDS.sleep(10);
 
-      assertThat(cluster.log(old, P1).isSettledLeader()).isFalse();
+      assertThat(cluster.log(old, P1).isUpToDateLeader()).isFalse();
     }
   }
 
@@ -253,7 +253,7 @@ class WorkaroundTest {
         .until(
             () ->
                 cluster.ids().stream()
-                    .filter(id -> !id.equals(old) && cluster.log(id, P1).isSettledLeader())
+                    .filter(id -> !id.equals(old) && cluster.log(id, P1).isUpToDateLeader())
                     .findFirst()
                     .orElse(null),
             id -> id != null);

@@ -116,7 +116,7 @@ final class DatapathSwitch implements Datapath.Outlet {
             packet.bufferId(),
             packet.reason(),
             packet.table(),
-            Cookies.ownerCookie(packet.cookie()),
+            Cookies.withoutTag(packet.cookie()),
             packet.data());
     controllers.listening().forEach(to -> to.tell(() -> to.listener.packetIn(to, read)));
   }

@@ -85,7 +85,7 @@ public final class ControllerReplica implements AnyReplica {
 
   @Override
   public boolean leadsSystemPartition() {
-    return controller.cluster().partition(PartitionId.SYSTEM).isSettledLeader();
+    return controller.cluster().partition(PartitionId.SYSTEM).isUpToDateLeader();
   }
 
   @Override

@@ -21,10 +21,10 @@ import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Events;
-import io.vantage.openflow.protocol.InexpressibleException;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.protocol.UnsupportedFeatureException;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.session.Backoff;
@@ -268,7 +268,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     SwitchListener.FlowRemoved removed;
     try {
       removed = Events.flowRemoved(frame, dpid());
-    } catch (InexpressibleException | IllegalArgumentException e) {
+    } catch (UnsupportedFeatureException | IllegalArgumentException e) {
       // The rule belongs to another controller.
       return;
     }

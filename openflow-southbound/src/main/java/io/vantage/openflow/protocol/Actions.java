@@ -1,6 +1,6 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.InexpressibleException.skipIfUnsupported;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Action;
@@ -83,7 +83,7 @@ final class Actions {
         case METER -> rule.meter(body.readInt());
         case APPLY_ACTIONS ->
             rule.actions(read(body.skipBytes(4), /* v10= */ false, /* udp= */ false, skipped));
-        default -> skipped.accept(new InexpressibleException(describe("instruction", type)));
+        default -> skipped.accept(new UnsupportedFeatureException(describe("instruction", type)));
       }
     }
   }
@@ -183,7 +183,7 @@ final class Actions {
         return each.maker().apply(in.readInt() >>> (Integer.SIZE - each.bits()));
       }
     }
-    throw new InexpressibleException(describe("action", type));
+    throw new UnsupportedFeatureException(describe("action", type));
   }
 
   private static Action read10(int type, ByteBuf in, boolean udp) {
@@ -199,6 +199,6 @@ final class Actions {
         return new Action.SetField(Match10.readValue(field, 0, in));
       }
     }
-    throw new InexpressibleException(describe("action", type));
+    throw new UnsupportedFeatureException(describe("action", type));
   }
 }

@@ -1,6 +1,6 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.InexpressibleException.STRICT;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.STRICT;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -93,7 +93,7 @@ public final class Commands {
   /**
    * Reads what {@link #write} has written.
    *
-   * @throws InexpressibleException if Vantage does not send such messages
+   * @throws UnsupportedFeatureException if Vantage does not send such messages
    * @throws RuntimeException if it is malformed
    */
   public static SwitchMessage read(ByteBuf frame, DatapathId dpid) {
@@ -109,7 +109,7 @@ public final class Commands {
     } else if (type == MessageType.METER_MOD && !v10) {
       return readMeterMod(in, dpid);
     }
-    throw new InexpressibleException("message " + type);
+    throw new UnsupportedFeatureException("message " + type);
   }
 
   // ---- flow-mod (OpenFlow 1.3, section A.3.4.1; 1.0, section 5.3.3)
@@ -176,7 +176,7 @@ public final class Commands {
     if (command == DELETE && match.equals(Match.ANY)) {
       return new ClearCookies(cookie & mask, mask);
     } else if (command != ADD && command != DELETE_STRICT) {
-      throw new InexpressibleException("flow-mod command " + command);
+      throw new UnsupportedFeatureException("flow-mod command " + command);
     }
     FlowRule.Builder rule = FlowRule.on(dpid).table(table).priority(priority).cookie(cookie);
     rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);

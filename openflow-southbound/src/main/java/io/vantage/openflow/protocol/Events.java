@@ -56,7 +56,7 @@ public final class Events {
         frame.getInt(start + 8),
         frame.getUnsignedByte(start + 14),
         frame.getUnsignedByte(start + 15),
-        Cookies.ownerCookie(frame.getLong(start + 16)),
+        Cookies.withoutTag(frame.getLong(start + 16)),
         data);
   }
 
@@ -91,7 +91,7 @@ public final class Events {
   /**
    * Reads a flow-removed message.
    *
-   * @throws InexpressibleException if the match has a field that Vantage does not know
+   * @throws UnsupportedFeatureException if the match has a field that Vantage does not know
    * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
   public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId dpid) {

@@ -139,7 +139,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
       while (in.readableBytes() >= MIN_ITEM_BYTES) {
         try {
           items.add(reader.read(in, v10, dpid));
-        } catch (InexpressibleException | IllegalArgumentException e) {
+        } catch (UnsupportedFeatureException | IllegalArgumentException e) {
           continue;
         }
       }

@@ -1,7 +1,7 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.InexpressibleException.STRICT;
-import static io.vantage.openflow.protocol.InexpressibleException.skipIfUnsupported;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.STRICT;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.Field;
@@ -36,8 +36,8 @@ final class Oxm {
     out.setShort(start + 2, length);
     out.writeZero(padding(length));
   }
-  /** Returns the number of bytes that pad a length to a multiple of 8. */
 
+  /** Returns the number of bytes that pad a length to a multiple of 8. */
   static int padding(int length) {
     return Math.floorMod(-length, 8);
   }
@@ -101,7 +101,7 @@ final class Oxm {
    * Reads an ofp_match with its padding. The reader index moves past the match even if it is not
    * supported.
    *
-   * @throws InexpressibleException if the match has a field that {@link Field} lacks
+   * @throws UnsupportedFeatureException if the match has a field that {@link Field} lacks
    * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
   static Match readMatch(ByteBuf in) {
@@ -115,7 +115,7 @@ final class Oxm {
     ByteBuf fields = in.slice(start + 4, length - 4);
     in.skipBytes(length + padding(length));
     if (in.getUnsignedShort(start) != 1) {
-      throw new InexpressibleException("a match without OXMs");
+      throw new UnsupportedFeatureException("a match without OXMs");
     }
     List<MatchField> read = new ArrayList<>();
     while (fields.isReadable()) {
@@ -131,10 +131,10 @@ final class Oxm {
     int length = in.readUnsignedByte();
     ByteBuf value = in.readSlice(length);
     int code = codeAndMask >> 1;
-    if (oxmClass != BASIC_CLASS || Field.coded(code).isEmpty()) {
-      throw new InexpressibleException("field " + code + " of OXM class " + oxmClass);
+    if (oxmClass != BASIC_CLASS || Field.fromOxmCode(code).isEmpty()) {
+      throw new UnsupportedFeatureException("field " + code + " of OXM class " + oxmClass);
     }
-    Field field = Field.coded(code).get();
+    Field field = Field.fromOxmCode(code).get();
     boolean ipv6 = code != field.oxm(false);
     boolean masked = (codeAndMask & 1) == 1;
     int bytes = bytes(field, ipv6);
@@ -146,7 +146,7 @@ final class Oxm {
     long highMask = !ipv6 ? 0 : masked ? value.readLong() : -1;
     long mask = masked ? readLong(value, bytes) : -1;
     if (ipv6 && highMask == 0 && mask != 0) {
-      throw new InexpressibleException("an IPv6 mask that is no prefix");
+      throw new UnsupportedFeatureException("an IPv6 mask that is no prefix");
     }
     return new MatchField(field, high, low, highMask, mask);
   }

@@ -13,9 +13,9 @@ import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.VirtualTime;
 import io.vantage.network.LocalView;
-import io.vantage.network.MoveDriver;
 import io.vantage.network.Network;
 import io.vantage.network.ReplicatedNetwork;
+import io.vantage.network.SwitchMoveCoordinator;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -128,7 +128,7 @@ public final class FakeCluster {
 
     /** Carries out moves of switches while it leads the system partition. */
     void drive(VirtualTime timers) {
-      new MoveDriver(this, view, timers, timers::nanoTime);
+      new SwitchMoveCoordinator(this, view, timers, timers::nanoTime);
     }
 
     @Override
@@ -242,7 +242,7 @@ public final class FakeCluster {
     }
 
     @Override
-    public boolean isSettledLeader() {
+    public boolean isUpToDateLeader() {
       return known.isLedBy(member.id);
     }
 

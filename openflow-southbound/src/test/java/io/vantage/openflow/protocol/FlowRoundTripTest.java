@@ -235,7 +235,7 @@ class FlowRoundTripTest {
     byte[] oxm = ByteBufUtil.decodeHexDump("80003720" + "00".repeat(16) + mask);
 
     assertThatThrownBy(() -> Oxm.read(Unpooled.wrappedBuffer(oxm)))
-        .isInstanceOf(InexpressibleException.class);
+        .isInstanceOf(UnsupportedFeatureException.class);
   }
 
   /** {@link OpenFlowJavaTest} checks what it writes. */

@@ -64,7 +64,7 @@ class LivePlacementTest {
 
       await(name + ": best by search " + found)
           .atMost(PATIENCE)
-          .until(() -> cluster.at(best).cluster().partition(P1).isSettledLeader());
+          .until(() -> cluster.at(best).cluster().partition(P1).isUpToDateLeader());
       await("a settled opinion")
           .atMost(PATIENCE)
           .untilAsserted(

@@ -193,7 +193,7 @@ final class SeerCluster implements AutoCloseable {
         .until(
             () ->
                 running().stream()
-                    .filter(id -> at(id).cluster().partition(partition).isSettledLeader())
+                    .filter(id -> at(id).cluster().partition(partition).isUpToDateLeader())
                     .findFirst(),
             Optional::isPresent)
         .orElseThrow();
@@ -210,7 +210,7 @@ final class SeerCluster implements AutoCloseable {
                   .transfer(replica, Duration.ofSeconds(3))
                   .orTimeout(10, TimeUnit.SECONDS)
                   .join();
-              return at(replica).cluster().partition(partition).isSettledLeader();
+              return at(replica).cluster().partition(partition).isUpToDateLeader();
             });
   }
 

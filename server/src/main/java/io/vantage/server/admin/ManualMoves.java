@@ -83,7 +83,7 @@ public record ManualMoves(
     NetworkCommand command = ManualTransfers.command(partition, term, Instant.now());
     try {
       Await.result(
-          Drain.keep(partition, state.network())
+          Drain.forgetFormerLeader(partition, state.network())
               .thenCompose(done -> state.network().submit(command)),
           SYSTEM_TIMEOUT,
           "");

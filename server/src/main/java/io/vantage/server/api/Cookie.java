@@ -13,7 +13,7 @@ public record Cookie(long value) {
     try {
       long value = Field.unsigned(text);
       checkArgument(value >>> 48 == 0 || Cookies.isReplicated(value));
-      return new Cookie(Cookies.ownerCookie(value));
+      return new Cookie(Cookies.withoutTag(value));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(rule, e);
     }

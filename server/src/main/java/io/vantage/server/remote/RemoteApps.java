@@ -105,7 +105,7 @@ public final class RemoteApps implements AutoCloseable {
    */
   public FlowRule withOwner(FlowRule found) {
     return running.keySet().stream()
-        .filter(app -> SwitchCommand.cookie(app) == Cookies.ownerCookie(found.cookie()))
+        .filter(app -> SwitchCommand.cookie(app) == Cookies.withoutTag(found.cookie()))
         .findAny()
         .map(app -> found.toBuilder().owner(app).build())
         .orElse(found);

@@ -25,11 +25,11 @@ import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Events;
-import io.vantage.openflow.protocol.InexpressibleException;
 import io.vantage.openflow.protocol.MalformedMessageException;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
+import io.vantage.openflow.protocol.UnsupportedFeatureException;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
@@ -266,7 +266,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
         handle(message);
       } catch (SwitchRefusedException refused) {
         refuse(refused.error(), message);
-      } catch (InexpressibleException e) {
+      } catch (UnsupportedFeatureException e) {
         refuse(Errors.named("OFPBRC_BAD_TYPE"), message);
       } catch (MalformedMessageException | IndexOutOfBoundsException | IllegalArgumentException e) {
         refuse(Errors.named("OFPBRC_BAD_LEN"), message);

@@ -229,7 +229,7 @@ public final class SimulatedCluster {
     return running.values().stream()
         .filter(replica -> replica.controller() != null)
         .filter(replica -> replica.controller().cluster().partitions().containsKey(partition))
-        .filter(replica -> replica.controller().cluster().partition(partition).isSettledLeader())
+        .filter(replica -> replica.controller().cluster().partition(partition).isUpToDateLeader())
         .map(SimulatedReplica::id)
         .findFirst();
   }

@@ -160,7 +160,8 @@ class LeadersTest {
     call(
         other,
         at ->
-            Drain.keep(moved, at.network()).thenCompose(kept -> Drain.end(drained, at.network())));
+            Drain.forgetFormerLeader(moved, at.network())
+                .thenCompose(kept -> Drain.end(drained, at.network())));
     led.remove(moved);
     await(() -> ledBy(drained).equals(led));
     simulation.sleep(Duration.ofSeconds(3));

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Holds requests while there is no {@linkplain RaftReplica#isSettled settled} leader, because the
- * engine would reject them. They wait until {@link #release()}. Both the waiting time and the
- * number of requests are limited. Thread-safe.
+ * Holds requests while there is no {@linkplain RaftReplica#isUpToDateLeader up-to-date} leader,
+ * because the engine would reject them. They wait until {@link #release()}. Both the waiting time
+ * and the number of requests are limited. Thread-safe.
  */
 public final class LeaderWaitQueue {
   private static final int CAPACITY = 1024;
@@ -127,7 +127,7 @@ public final class LeaderWaitQueue {
   public boolean mustWait() {
     return heldForTransfer
         || replica.getLeader() == null
-        || (replica.isLeader() && !replica.isSettled());
+        || (replica.isLeader() && !replica.isUpToDateLeader());
   }
 
   /** Starts or stops holding all requests, for a leadership transfer. */

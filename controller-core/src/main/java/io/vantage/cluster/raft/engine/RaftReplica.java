@@ -194,19 +194,19 @@ public final class RaftReplica extends RaftContext {
   }
 
   /** Returns whether this replica leads and has applied the first entry of its term. */
-  public boolean isSettled() {
+  public boolean isUpToDateLeader() {
     return !recovery.lost && isLeader() && getLastApplied() >= firstIndexOfTerm;
   }
 
   /** Returns whether the state holds everything that was committed when this replica joined. */
   public boolean isCaughtUp() {
     long committed = committedAtJoin.get();
-    return isSettled() || (committed >= 0 && visibleIndex() >= committed);
+    return isUpToDateLeader() || (committed >= 0 && visibleIndex() >= committed);
   }
 
   /** Returns whether the state is far behind what the leader has last announced. Thread-safe. */
   public boolean lags() {
-    return !isSettled() && visibleIndex() < expectedIndex;
+    return !isUpToDateLeader() && visibleIndex() < expectedIndex;
   }
 
   /**
@@ -448,9 +448,9 @@ public final class RaftReplica extends RaftContext {
 
   @Override
   public void setLastApplied(long index) {
-    boolean settledBefore = isSettled();
+    boolean settledBefore = isUpToDateLeader();
     super.setLastApplied(index);
-    if (!settledBefore && isSettled()) {
+    if (!settledBefore && isUpToDateLeader()) {
       observer.leadershipChanged();
     }
     observer.applied(index);

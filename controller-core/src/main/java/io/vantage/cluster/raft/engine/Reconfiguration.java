@@ -90,7 +90,7 @@ public final class Reconfiguration {
   }
 
   private boolean isLastStepCommitted() {
-    return replica.isSettled()
+    return replica.isUpToDateLeader()
         && (stepTerm != replica.getTerm() || replica.getCommitIndex() > stepIndex);
   }
 

@@ -234,7 +234,7 @@ public final class Recovery {
    */
   private byte[] sendSnapshot(ReplicaId to, long minSnapshotIndex) {
     RaftMemberContext member = replica.getCluster().getMemberState(EngineMembers.idOf(to));
-    if (!replica.isSettled() || member == null) {
+    if (!replica.isUpToDateLeader() || member == null) {
       return new byte[0];
     }
     long snapshot = replica.snapshotIndex();

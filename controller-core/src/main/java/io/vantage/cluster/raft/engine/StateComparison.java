@@ -91,7 +91,7 @@ public final class StateComparison {
             INTERVAL,
             INTERVAL,
             () -> {
-              if (replica.isSettled()) {
+              if (replica.isUpToDateLeader()) {
                 var unused = request();
               }
             });

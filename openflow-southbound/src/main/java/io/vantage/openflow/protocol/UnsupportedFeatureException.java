@@ -6,7 +6,7 @@ import java.util.function.Consumer;
  * Thrown if Vantage's records cannot express a part of a message, such as another controller's
  * extensions. It has no stack trace, so that it is cheap to throw.
  */
-public final class InexpressibleException extends RuntimeException {
+public final class UnsupportedFeatureException extends RuntimeException {
   /**
    * Rethrows the exception. Pass it as {@code skipped} if an unsupported part must fail the whole
    * message.
@@ -23,12 +23,12 @@ public final class InexpressibleException extends RuntimeException {
   static void skipIfUnsupported(Consumer<RuntimeException> skipped, Runnable reading) {
     try {
       reading.run();
-    } catch (InexpressibleException | IllegalArgumentException e) {
+    } catch (UnsupportedFeatureException | IllegalArgumentException e) {
       skipped.accept(e);
     }
   }
 
-  InexpressibleException(String message) {
+  UnsupportedFeatureException(String message) {
     super(message, null, false, false);
   }
 }

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe, and never blocks.
  */
-public final class MoveDriver implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MoveDriver.class);
+public final class SwitchMoveCoordinator implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SwitchMoveCoordinator.class);
 
   /** A move that cannot be prepared within this time is aborted. */
   public static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
@@ -60,7 +60,7 @@ public final class MoveDriver implements AutoCloseable {
    * added to the OpenFlow generation ID of the new master. So leaders of the old partition can
    * serve the switch until the new master takes over, but not afterwards.
    */
-  private static final long LATER_TERMS = 1 << 24;
+  private static final long GENERATION_GAP = 1 << 24;
 
   private final Cluster cluster;
   private final LocalView view;
@@ -81,7 +81,7 @@ public final class MoveDriver implements AutoCloseable {
    *
    * @param nanoTime returns nanoseconds since an arbitrary origin
    */
-  public MoveDriver(
+  public SwitchMoveCoordinator(
       Cluster cluster, LocalView view, ScheduledExecutorService timers, LongSupplier nanoTime) {
     this.cluster = cluster;
     this.view = view;
@@ -109,7 +109,7 @@ public final class MoveDriver implements AutoCloseable {
   }
 
   private void resumeMoves() {
-    if (closed || !system.isSettledLeader()) {
+    if (closed || !system.isUpToDateLeader()) {
       return;
     }
     for (SwitchMove move : view.moves().values()) {
@@ -222,7 +222,7 @@ public final class MoveDriver implements AutoCloseable {
     }
     NetworkCommand.ActivateSwitch activation =
         new NetworkCommand.ActivateSwitch(
-            move.dpid(), move.id(), frozenState.generation() + LATER_TERMS);
+            move.dpid(), move.id(), frozenState.generation() + GENERATION_GAP);
     return propose(move.to(), activation)
         .exceptionallyCompose(
             error ->
