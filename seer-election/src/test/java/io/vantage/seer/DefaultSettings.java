@@ -9,7 +9,7 @@ import io.vantage.seer.placement.VantageSettings;
 /** The settings of a cluster whose user has set nothing, except for the strategy. */
 public final class DefaultSettings {
   public static final PlacementSettings LIMITS = DEFAULTS.limits();
-  public static final VantageSettings VANTAGE = DEFAULTS.vantage();
+  public static final VantageSettings VANTAGE = DEFAULTS.vantageStrategy();
 
   private DefaultSettings() {}
 

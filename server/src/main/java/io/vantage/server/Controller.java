@@ -158,7 +158,7 @@ public final class Controller implements AutoCloseable {
             traffic,
             environment.load(),
             settings.seer(),
-            name -> apps().strategy(name, settings.seer().vantage()));
+            name -> apps().strategy(name, settings.seer().vantageStrategy()));
     southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new SwitchMoveCoordinator(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, uncounted, settings.seer().transferTimeout());

@@ -108,7 +108,7 @@ final class LoadBalancer {
     }
     // No path from a disconnected switch is known, but its present rules may still work.
     if (!sw.connected() || awaitsFirstCheck()) {
-      return DesiredRules.present(context.network(), sw.id(), Balancer.NAME);
+      return DesiredRules.requestedBy(context.network(), sw.id(), Balancer.NAME);
     }
     boolean isEdgeSwitch = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
     List<FlowRule> rules = new ArrayList<>();

@@ -168,7 +168,7 @@ public final class Limits implements App {
     if (limits.isEmpty() || !sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
-    DesiredRules before = DesiredRules.present(view, sw.id(), NAME);
+    DesiredRules before = DesiredRules.requestedBy(view, sw.id(), NAME);
     Map<Long, Set<Integer>> meterIdsByCookie = new HashMap<>();
     for (FlowRule rule : before.rules()) {
       rule.meter()

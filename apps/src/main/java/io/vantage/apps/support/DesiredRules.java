@@ -56,7 +56,7 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
    * Returns the rules, meters and groups that an app has on a switch in the replicated state,
    * except those that are being removed.
    */
-  public static DesiredRules present(NetworkView view, DatapathId dpid, String owner) {
+  public static DesiredRules requestedBy(NetworkView view, DatapathId dpid, String owner) {
     return new DesiredRules(
         rulesOn(view, dpid, rule -> rule.owner().equals(owner)).toList(),
         requested(view.meters(dpid), MeterEntry::meter)

@@ -80,7 +80,7 @@ public final class RuleReconciler {
 
   /** Returns the rules, meters and groups that the app has on a switch in the replicated state. */
   public DesiredRules present(SwitchInfo sw, Topology topology) {
-    return DesiredRules.present(context.network(), sw.id(), owner);
+    return DesiredRules.requestedBy(context.network(), sw.id(), owner);
   }
 
   /**

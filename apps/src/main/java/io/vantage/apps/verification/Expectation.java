@@ -42,6 +42,6 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
    * their link-local ones.
    */
   public Trace test(PacketTracer tracer) {
-    return Trace.firstUnlike(outcome, traffic.follow(tracer, outcome == Outcome.DENIED));
+    return Trace.firstUnexpected(outcome, traffic.trace(tracer, outcome == Outcome.DENIED));
   }
 }

@@ -69,7 +69,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
   }
 
   /** Returns the traffic of the replies, or empty if the receiver is not a known host. */
-  public Optional<TestTraffic> answers(Topology topology) {
+  public Optional<TestTraffic> replies(Topology topology) {
     return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort))
         .filter(any -> !hosts(to, topology).isEmpty());
   }
@@ -81,7 +81,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
    * @param linkLocal whether to use link-local addresses even if the hosts have others
    * @return at least one trace
    */
-  public List<Trace> follow(PacketTracer tracer, boolean linkLocal) {
+  public List<Trace> trace(PacketTracer tracer, boolean linkLocal) {
     List<Host> senders = hosts(from, tracer.topology);
     List<Host> receivers = hosts(to, tracer.topology);
     boolean mayBeService = to.prefix().isPresent() && receivers.isEmpty();

@@ -58,7 +58,7 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
    * Returns the first trace whose outcome is not the expected one, or the first trace if all are as
    * expected.
    */
-  public static Trace firstUnlike(Outcome expected, List<Trace> traces) {
+  public static Trace firstUnexpected(Outcome expected, List<Trace> traces) {
     return traces.stream()
         .filter(trace -> trace.outcome != expected)
         .findFirst()

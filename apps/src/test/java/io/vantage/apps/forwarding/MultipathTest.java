@@ -105,10 +105,10 @@ class MultipathTest {
                 new DatapathId(5), List.of(FlowRule.on(new DatapathId(5)).priority(500).build())));
 
     PacketTracer tracer = PacketTracer.ofDesiredRules(fabric.network().view(), true);
-    List<Trace> traces = TestTraffic.parse("h1", "h2", "udp/9").follow(tracer, false);
+    List<Trace> traces = TestTraffic.parse("h1", "h2", "udp/9").trace(tracer, false);
 
     assertThat(traces).hasSize(4);
-    assertThat(Trace.firstUnlike(Trace.Outcome.ALLOWED, traces).reason())
+    assertThat(Trace.firstUnexpected(Trace.Outcome.ALLOWED, traces).reason())
         .contains("switch 0000000000000005", "drops it");
   }
 

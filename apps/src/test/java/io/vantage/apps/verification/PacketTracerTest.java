@@ -55,7 +55,7 @@ class PacketTracerTest {
   }
 
   private Trace trace(PacketTracer tracer) {
-    return TestTraffic.parse("h1", "h2", "tcp,80").follow(tracer, false).get(0);
+    return TestTraffic.parse("h1", "h2", "tcp,80").trace(tracer, false).get(0);
   }
 
   private Trace trace() {

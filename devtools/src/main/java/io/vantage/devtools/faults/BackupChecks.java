@@ -194,7 +194,8 @@ final class BackupChecks {
   private void compare(SimulatedReplica replica, BackupFile file, String owner) {
     NetworkView view = replica.controller().network().view();
     Set<Object> inView = new HashSet<>();
-    world.switches.forEach(sw -> inView.addAll(DesiredRules.present(view, sw.id(), owner).rules()));
+    world.switches.forEach(
+        sw -> inView.addAll(DesiredRules.requestedBy(view, sw.id(), owner).rules()));
     Stream.of("m", ApiClients.MAP)
         .flatMap(map -> view.states(owner, StateKey.ofMap(map)).values().stream())
         .forEach(entry -> inView.add(Map.entry(entry.key(), entry.value())));

@@ -323,7 +323,7 @@ public final class Seer implements AutoCloseable {
         cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
         deciding ? placement.explain(moves::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
-        settings.vantage(),
+        settings.vantageStrategy(),
         new Counters(
             transfers.refused(),
             inbox.lost(),

@@ -19,7 +19,7 @@ public record SeerSettings(
     Duration period,
     Duration transferTimeout,
     PlacementSettings limits,
-    VantageSettings vantage) {
+    VantageSettings vantageStrategy) {
   /** The strategy name that turns SEER off, so that it neither measures nor decides. */
   public static final String OFF = "off";
 

@@ -23,7 +23,7 @@ import java.util.SortedMap;
  * @param partitions the latest decisions and their reasons
  * @param trackRecord the response time that SEER's moves have saved. It is empty if SEER is off and
  *     has made no moves.
- * @param vantage the settings of the strategy {@code vantage}
+ * @param vantageStrategy the settings of the strategy {@code vantage}
  */
 public record SeerStatus(
     ReplicaId replica,
@@ -35,7 +35,7 @@ public record SeerStatus(
     List<ReplicaId> silent,
     SortedMap<PartitionId, Explanation> partitions,
     Optional<TrackRecord> trackRecord,
-    VantageSettings vantage,
+    VantageSettings vantageStrategy,
     Counters counters) {
 
   /**

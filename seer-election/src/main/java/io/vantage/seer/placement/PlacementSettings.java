@@ -5,9 +5,9 @@ package io.vantage.seer.placement;
  *
  * @param transfersPerMinute the maximum number of leadership transfers in the whole cluster in any
  *     minute
- * @param minimumTermMillis the minimum time before a leader is moved again
+ * @param minTimeAsLeaderMillis the minimum time before a leader is moved again
  * @param staleMillis a replica whose latest observation is older than this counts as silent, and is
  *     not a candidate
  */
 public record PlacementSettings(
-    int transfersPerMinute, double minimumTermMillis, double staleMillis) {}
+    int transfersPerMinute, double minTimeAsLeaderMillis, double staleMillis) {}

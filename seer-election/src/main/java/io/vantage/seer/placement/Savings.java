@@ -40,7 +40,7 @@ final class Savings {
   private long failedMoves;
 
   /** The total time that all requests would have taken under the leaders in {@link #stayed}. */
-  private double stayedMillis;
+  private double baselineMillis;
 
   private double savedMillis;
   private TrackRecord.Minutes minutes = TrackRecord.Minutes.NONE;
@@ -53,7 +53,7 @@ final class Savings {
   private double suspendedUntil;
 
   /** The sums at the beginning of a minute or an hour. */
-  private record Totals(double atMillis, long moves, double stayedMillis, double savedMillis) {}
+  private record Totals(double atMillis, long moves, double baselineMillis, double savedMillis) {}
 
   /**
    * Starts counting.
@@ -74,7 +74,7 @@ final class Savings {
     since = atMillis - before.ageMillis();
     moves = before.moves();
     failedMoves = before.failedMoves();
-    stayedMillis = before.stayedMillis();
+    baselineMillis = before.baselineMillis();
     savedMillis = before.savedMillis();
     suspendedUntil = atMillis + before.suspendedMillis();
     minutes = before.minutes();
@@ -119,10 +119,11 @@ final class Savings {
           count(id, leader, requests * seconds, candidates, recent);
         });
     if (now - atMinuteStart.atMillis >= MINUTE_MILLIS) {
-      if (stayedMillis > atMinuteStart.stayedMillis) {
+      if (baselineMillis > atMinuteStart.baselineMillis) {
         minutes =
             minutes.and(
-                stayedMillis - atMinuteStart.stayedMillis, savedMillis - atMinuteStart.savedMillis);
+                baselineMillis - atMinuteStart.baselineMillis,
+                savedMillis - atMinuteStart.savedMillis);
       }
       atMinuteStart = totalsAt(now);
     }
@@ -148,7 +149,7 @@ final class Savings {
   }
 
   private Totals totalsAt(double now) {
-    return new Totals(now, moves, stayedMillis, savedMillis);
+    return new Totals(now, moves, baselineMillis, savedMillis);
   }
 
   private void count(
@@ -169,7 +170,7 @@ final class Savings {
     double millisWithoutSeer = Candidate.scoreOf(candidates, Optional.of(other));
     double saved = millisWithoutSeer - Candidate.scoreOf(candidates, Optional.of(leader));
     if (!Double.isNaN(saved)) {
-      stayedMillis += requests * millisWithoutSeer;
+      baselineMillis += requests * millisWithoutSeer;
       savedMillis += requests * saved;
     }
   }
@@ -228,6 +229,6 @@ final class Savings {
     double age = nowMillis - since;
     double suspended = Math.max(0, suspendedUntil - nowMillis);
     return new TrackRecord(
-        age, moves, failedMoves, stayedMillis, savedMillis, suspended, minutes, stayed);
+        age, moves, failedMoves, baselineMillis, savedMillis, suspended, minutes, stayed);
   }
 }

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param ageMillis the time since counting began, or NaN if it has not begun
  * @param moves the number of completed moves
  * @param failedMoves the number of failed moves
- * @param stayedMillis the total time that all requests would have taken if no leader had been moved
+ * @param baselineMillis the total time that all requests would have taken if no leader had been
+ *     moved
  * @param savedMillis how much less they took, minus the pauses of the moves. It is negative if they
  *     took longer.
  * @param suspendedMillis how much longer SEER is suspended, or 0 if it is not
@@ -22,7 +23,7 @@ public record TrackRecord(
     double ageMillis,
     long moves,
     long failedMoves,
-    double stayedMillis,
+    double baselineMillis,
     double savedMillis,
     double suspendedMillis,
     Minutes minutes,
@@ -37,11 +38,11 @@ public record TrackRecord(
    * Sums over the complete minutes with requests.
    *
    * @param count number of minutes
-   * @param stayedSquares squares of the time that the requests of each minute would have taken
+   * @param baselineSquares squares of the time that the requests of each minute would have taken
    * @param savedSquares squares of the time saved in each minute
    * @param products products of both
    */
-  public record Minutes(long count, double stayedSquares, double savedSquares, double products) {
+  public record Minutes(long count, double baselineSquares, double savedSquares, double products) {
     /** The minimum number of minutes for a confidence interval. */
     private static final int MIN_COUNT = 5;
 
@@ -50,7 +51,7 @@ public record TrackRecord(
     Minutes and(double stayed, double saved) {
       return new Minutes(
           count + 1,
-          stayedSquares + stayed * stayed,
+          baselineSquares + stayed * stayed,
           savedSquares + saved * saved,
           products + stayed * saved);
     }
@@ -61,7 +62,7 @@ public record TrackRecord(
    * The value is unreliable while {@link #savedPercentError} is NaN.
    */
   public double savedPercent() {
-    return stayedMillis > 0 ? 100 * savedMillis / stayedMillis : Double.NaN;
+    return baselineMillis > 0 ? 100 * savedMillis / baselineMillis : Double.NaN;
   }
 
   /**
@@ -69,13 +70,15 @@ public record TrackRecord(
    * there are fewer than five minutes of data.
    */
   public double savedPercentError() {
-    if (minutes.count < Minutes.MIN_COUNT || !(stayedMillis > 0)) {
+    if (minutes.count < Minutes.MIN_COUNT || !(baselineMillis > 0)) {
       return Double.NaN;
     }
-    double ratio = savedMillis / stayedMillis;
+    double ratio = savedMillis / baselineMillis;
     double squares =
-        minutes.savedSquares - 2 * ratio * minutes.products + ratio * ratio * minutes.stayedSquares;
+        minutes.savedSquares
+            - 2 * ratio * minutes.products
+            + ratio * ratio * minutes.baselineSquares;
     double variance = Math.max(0, squares) * minutes.count / (minutes.count - 1);
-    return 100 * NORMAL_95 * Math.sqrt(variance) / stayedMillis;
+    return 100 * NORMAL_95 * Math.sqrt(variance) / baselineMillis;
   }
 }

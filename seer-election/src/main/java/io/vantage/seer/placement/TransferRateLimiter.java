@@ -44,7 +44,7 @@ final class TransferRateLimiter {
             .anyMatch(backoff -> nowMillis < backoff.sinceMillis + FIRST_BACKOFF_MILLIS);
     double term = nowMillis - ledSince.getOrDefault(partition, Double.NEGATIVE_INFINITY);
     return !justFailed
-        && term >= settings.minimumTermMillis()
+        && term >= settings.minTimeAsLeaderMillis()
         && (transfers.remainingCapacity() > 0 || nowMillis - transfers.element() >= MINUTE_MILLIS);
   }
 

@@ -40,7 +40,7 @@ class DeadReplicaTest {
       Thread.sleep(15_000);
 
       TrackRecord after = record(cluster);
-      assertThat(after.stayedMillis() - before.stayedMillis()).isLessThan(15 * 20 * 100);
+      assertThat(after.baselineMillis() - before.baselineMillis()).isLessThan(15 * 20 * 100);
     }
   }
 

@@ -257,7 +257,7 @@ class PlacementTest {
 
     TrackRecord record = placement.trackRecord(0);
     assertThat(record.moves()).isEqualTo(1);
-    assertThat(record.stayedMillis()).isCloseTo(3 * 100 * 10, within(1e-9));
+    assertThat(record.baselineMillis()).isCloseTo(3 * 100 * 10, within(1e-9));
     // Two requests came during the pause and waited for half of it.
     assertThat(record.savedMillis()).isCloseTo(2 * 100 * (10 - 4) - 2 * 10, within(1e-9));
     assertThat(placement.explain(id -> List.of()).get(P1).stayed()).contains(replica(1));
@@ -410,10 +410,10 @@ class PlacementTest {
         new TrackRecord(0, 7, 1, 900, 90, 0, TrackRecord.Minutes.NONE, Map.of()), 99_000);
 
     decideAt(100_000, 1);
-    assertThat(placement.trackRecord(0).stayedMillis()).isEqualTo(900);
+    assertThat(placement.trackRecord(0).baselineMillis()).isEqualTo(900);
 
     decideAt(101_000, 1);
-    assertThat(placement.trackRecord(0).stayedMillis()).isCloseTo(900 + 100 * 10, within(1e-9));
+    assertThat(placement.trackRecord(0).baselineMillis()).isCloseTo(900 + 100 * 10, within(1e-9));
   }
 
   private void decideAt(double now, int leader) {

@@ -55,7 +55,7 @@ class VantageStrategyTest {
     run(200);
     assertThat(leader).isNotEqualTo(2);
     cluster.rtt(1, 2, 10).rtt(2, 3, 10);
-    run(200 + LIMITS.minimumTermMillis());
+    run(200 + LIMITS.minTimeAsLeaderMillis());
 
     assertThat(leader).isEqualTo(2);
     assertThat(moves).hasSize(3);

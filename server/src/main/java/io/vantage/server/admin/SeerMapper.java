@@ -37,8 +37,10 @@ final class SeerMapper {
             .map(each -> summary(each, status.nowMillis()))
             .toList(),
         status.trackRecord().map(SeerMapper::trackRecord),
-        status.vantage().sites().stream().map(site -> site.stream().sorted().toList()).toList(),
-        rounded(status.vantage().tailMillis()),
+        status.vantageStrategy().sites().stream()
+            .map(site -> site.stream().sorted().toList())
+            .toList(),
+        rounded(status.vantageStrategy().tailMillis()),
         status.counters(),
         configured,
         strategies);

@@ -345,7 +345,7 @@ public final class AppControl implements AutoCloseable {
     }
     List<FlowKey> flows = new ArrayList<>();
     for (DatapathId dpid : view.assignments().keySet()) {
-      DesiredRules owned = DesiredRules.present(view, dpid, name);
+      DesiredRules owned = DesiredRules.requestedBy(view, dpid, name);
       owned.rules().forEach(rule -> flows.add(rule.key()));
       owned.groups().forEach(group -> commands.add(new RemoveGroup(dpid, group.id())));
       owned.meters().forEach(meter -> commands.add(new RemoveMeter(dpid, meter.id())));

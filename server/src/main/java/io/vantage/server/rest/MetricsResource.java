@@ -124,7 +124,7 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
             registry,
             "seer_response_milliseconds",
             "Total response time if SEER had moved no leader.")
-        .set(Math.round(record.stayedMillis()));
+        .set(Math.round(record.baselineMillis()));
     String saved = "Part of seer_response_milliseconds saved by moving leaders.";
     new Metric(registry, "seer_saved_milliseconds", saved).set(Math.round(record.savedMillis()));
   }

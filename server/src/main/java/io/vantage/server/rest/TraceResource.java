@@ -40,7 +40,7 @@ record TraceResource(Tracers tracers) implements TraceApi {
     TracedPacket packet = follow(packets, tracer);
     Optional<TracedPacket> reply =
         packets
-            .answers(tracers.state().topology())
+            .replies(tracers.state().topology())
             .filter(any -> packet.arrives())
             .map(replies -> follow(replies, tracer));
     return new TracedExchange(
@@ -49,7 +49,7 @@ record TraceResource(Tracers tracers) implements TraceApi {
 
   /** Follows the packets to all addresses or backends, and returns one that is lost, if any is. */
   private TracedPacket follow(TestTraffic traffic, PacketTracer tracer) {
-    Trace trace = Trace.firstUnlike(Trace.Outcome.ALLOWED, traffic.follow(tracer, false));
+    Trace trace = Trace.firstUnexpected(Trace.Outcome.ALLOWED, traffic.trace(tracer, false));
     boolean arrives = trace.outcome() == Trace.Outcome.ALLOWED;
     List<String> remoteApps = tracers.remoteForwarders();
     String reason = trace.reason();

@@ -142,7 +142,7 @@ class EventsClusterTest {
             new RequestCounters(),
             () -> new Load(0.25, 0.1, 0.5),
             served.seer(),
-            name -> Strategies.named(name, List.of(replica), served.seer().vantage(), 0));
+            name -> Strategies.named(name, List.of(replica), served.seer().vantageStrategy(), 0));
     ReplicatedState state = new ReplicatedState(cluster, network);
     SwitchConnectivity nowhere =
         new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());

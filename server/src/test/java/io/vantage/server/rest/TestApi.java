@@ -206,7 +206,7 @@ public final class TestApi implements AutoCloseable {
             new RequestCounters(),
             () -> new Load(0.25, 0.1, 0.5),
             settings.seer(),
-            name -> apps().strategy(name, settings.seer().vantage()));
+            name -> apps().strategy(name, settings.seer().vantageStrategy()));
     Paths paths = new Paths(view::topology);
     dispatcher =
         new Dispatcher(
