@@ -96,7 +96,7 @@ public final class Simulation implements AutoCloseable {
   private long eventsSoFar;
   private long threadsSoFar;
   private long now;
-  private long trace;
+  private long runHash;
   private volatile long steps;
   private volatile boolean closed;
 
@@ -104,7 +104,7 @@ public final class Simulation implements AutoCloseable {
   public Simulation(long seed) {
     Rewriter.install();
     this.seed = seed;
-    this.trace = seed;
+    this.runHash = seed;
     Machine outside =
         new Machine(this, "outside", Integer.MAX_VALUE, thread -> TASK_NANOS_OUTSIDE_MACHINES);
     this.root = new SimulatedThread(outside, new Thread(null, null, "main"));
@@ -281,17 +281,18 @@ public final class Simulation implements AutoCloseable {
   }
 
   /** Returns a hash of all events so far. Equal seeds give equal hashes. */
-  public long trace() {
-    return trace;
+  public long runHash() {
+    return runHash;
   }
 
   /**
-   * Adds an event to the trace, such as the arrival of a message.
+   * Adds an event to the {@link #runHash} and to the recorded steps, such as the arrival of a
+   * message.
    *
    * @param what values whose hash codes are the same in every JVM
    */
   public void trace(Object... what) {
-    trace = mix(mix(trace, now), Arrays.hashCode(what));
+    runHash = mix(mix(runHash, now), Arrays.hashCode(what));
     if (recorder != null) {
       String text = Arrays.stream(what).map(String::valueOf).collect(Collectors.joining(" "));
       recorder.accept(

@@ -150,7 +150,7 @@ class SimulationTest {
                   () -> simulation.trace("drew " + random.nextInt()), i, TimeUnit.MILLISECONDS);
             }
             Thread.sleep(1000);
-            return simulation.trace();
+            return simulation.runHash();
           });
     }
   }

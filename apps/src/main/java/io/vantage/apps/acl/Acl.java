@@ -46,8 +46,7 @@ public final class Acl implements App {
    *
    * @param rules the ACL rules in order, one line of text each, such as {@code deny src=10.0.0.1
    *     dst=10.0.1.0/24 proto=tcp dport=80}
-   * @param switches where the list is enforced: {@code edge} for the switches with edge ports, or
-   *     {@code all}
+   * @param switches where the list is enforced: "edge" for the switches with edge ports, or "all"
    */
   public record Settings(List<String> rules, String switches) implements CheckedSettings {
     public static final Settings DEFAULT = new Settings(List.of(), EDGE);

@@ -37,8 +37,8 @@ record Backend(InetAddress address, int weight) {
   }
 
   /**
-   * Returns a number that is unique to this backend. The hash code of an IPv4 address is the
-   * address itself.
+   * Returns the backend's IPv4 address as a number, which is unique to this backend. It relies on
+   * the hash code of an IPv4 address being the address itself.
    */
   int number() {
     return address.hashCode();

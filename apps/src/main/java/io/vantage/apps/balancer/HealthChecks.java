@@ -112,7 +112,8 @@ final class HealthChecks {
     boolean isHealthy = healthy.get(server).isPresent();
     if (sw.isPresent()) {
       // A backend whose switch port is down is unhealthy at once. The host may be restarting, and
-      // then its server process starts later than its switch port comes up.
+      // its port comes up before its server process does. So the backend must answer a probe before
+      // it gets connections again.
       boolean isReachable = Neighbours.isReachable(host.get(), topology, context.paths());
       int missed =
           Math.max(unansweredProbes.merge(server, 1, Integer::sum) - 1, isReachable ? 0 : misses);
@@ -134,7 +135,8 @@ final class HealthChecks {
       unansweredProbes.remove(server);
     }
     if (!isHealthy && context.leadsCluster() && recentlySearched.add(server)) {
-      // The host may not have been seen yet, or may have moved silently.
+      // The host may not have been seen yet, or may have moved to another port without sending
+      // anything.
       byte[] search = Frames.arpRequest(Balancer.MAC, service.address(), backend.address(), 0);
       context.broadcast(search, host.map(Host::location).orElse(ConnectPoint.NOWHERE));
     }

@@ -106,7 +106,8 @@ final class LoadBalancer {
     if (!sw.supportsPolicyTables()) {
       return DesiredRules.NOTHING;
     }
-    // No path from a disconnected switch is known, but its present rules may still work.
+    // Keep the current rules. No path from a disconnected switch is known, so new rules cannot be
+    // computed, but the current ones may still work.
     if (!sw.connected() || awaitsFirstCheck()) {
       return DesiredRules.requestedBy(context.network(), sw.id(), Balancer.NAME);
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Assigns IPv4 addresses to hosts. An address is acknowledged only once its lease is committed, so
- * no two hosts get the same address, and another leader can renew the lease. The server accepts
+ * no two hosts get the same address, and any replica can renew the lease. The server accepts
  * requests only at edge ports, and does nothing until a subnet is set.
  */
 @AutoService(App.class)
@@ -16,7 +16,7 @@ public final class DhcpServer implements App {
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:44");
 
   /**
-   * The number of messages that the server accepts from one switch port in a burst. They are
+   * The number of messages that the server accepts from one switch port in a burst. Messages are
    * rate-limited, because each message may cost a commit or a search of the pool.
    */
   static final int BURST = 1_000;

@@ -35,7 +35,8 @@ final class Leases {
 
   /**
    * The clients at one switch port may hold up to this many times as many addresses as are still
-   * free. So a single port can get at most four fifths of the pool.
+   * free. So a single port reaches its limit when it holds four fifths of the pool, and one fifth
+   * is free.
    */
   private static final int PORT_LIMIT_FACTOR = 4;
 
@@ -217,8 +218,8 @@ final class Leases {
       return CompletableFuture.completedFuture(false);
     }
     if (failedVersion.filter(known -> known == version).isPresent()) {
-      // This replica does not show the newer lease yet. Do not send a NAK, because that lease may
-      // belong to this client.
+      // Another replica has committed a newer lease, which this replica's view does not show yet.
+      // Do not refuse the request with a DHCPNAK, because that lease may belong to this client.
       return CompletableFuture.failedFuture(
           new IllegalStateException("this replica does not know yet which client has " + key));
     }

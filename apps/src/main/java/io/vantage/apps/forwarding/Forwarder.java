@@ -109,7 +109,9 @@ final class Forwarder {
   private void handleMulticast(
       EthernetFrame frame, PacketIn packet, Switch from, boolean isEdgePort) {
     if (strays.correctLearning(frame, packet.receivedAt())) {
-      // Flood without installing a rule, because the next frame needs the same correction.
+      // An unmanaged switch has learned a wrong port from this frame, and has been corrected. Flood
+      // without installing a rule, so that the next frame reaches the controller and is corrected
+      // too.
       from.flood(packet);
     } else if (!isEdgePort || !neighbours.answer(frame, packet, from)) {
       from.floodMulticast(packet);

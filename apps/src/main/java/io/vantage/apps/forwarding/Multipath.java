@@ -173,8 +173,8 @@ final class Multipath {
 
   /**
    * Deletes the groups that were unused both at this call and at the previous one, on the switches
-   * that this replica leads. Rejected groups are kept, so that they are not tried again. Must be
-   * called on the app's thread.
+   * whose master is this replica. Rejected groups are kept, so that they are not tried again. Must
+   * be called on the app's thread.
    */
   void sweep() {
     Set<Group> unusedNow = new HashSet<>();

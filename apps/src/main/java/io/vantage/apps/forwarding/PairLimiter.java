@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits how many host pairs get flow rules, and how fast, for each switch port with senders. This
- * keeps spoofed addresses from filling the flow tables. Packets of a pair that exceeds the limit
- * are still delivered, but through the controller. Thread-safe.
+ * Limits how many host pairs get flow rules, and how fast, for each edge port at which their
+ * traffic enters. This keeps spoofed addresses from filling the flow tables. Packets of a pair that
+ * exceeds the limit are still delivered, but through the controller. Thread-safe.
  */
 final class PairLimiter {
   private static final int BURST = 200;

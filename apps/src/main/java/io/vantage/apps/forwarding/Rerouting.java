@@ -34,11 +34,11 @@ import java.util.stream.Collectors;
 /**
  * Repairs an app's rules for pairs of hosts when the network changes.
  *
- * <p>Each replica checks the rules of the switches that it leads, after each change that can break
- * rules and also periodically. If a pair has a rule that is no longer {@linkplain RuleCheck valid},
- * the pair's rules on all switches are replaced with those of the current shortest path. If there
- * is no path, the rules stay, because they may still work, for example when a switch has only lost
- * its connection to the controller. The rules are deleted when their destination is gone.
+ * <p>Each replica checks the rules of the switches whose master it is, after each change that can
+ * break rules and also periodically. If a pair has a rule that is no longer {@linkplain RuleCheck
+ * valid}, the pair's rules on all switches are replaced with those of the current shortest path. If
+ * there is no path, the rules stay, because they may still work, for example when a switch has only
+ * lost its connection to the controller. The rules are deleted when their destination is gone.
  *
  * <p>If two switches of a path break at once, their masters compute the same rules, because paths
  * are the same on every replica. Runs on the app's thread.
@@ -66,8 +66,8 @@ public final class Rerouting {
   private volatile Duration delay = Duration.ZERO;
 
   /**
-   * The delay of a check after a host has changed. The delay limits such checks to a tenth of the
-   * thread's time, because an attacker can cause such changes continuously.
+   * The delay of a check after a host has changed. An attacker with spoofed addresses can change
+   * hosts continuously, so the delay limits these checks to a tenth of the thread's time.
    */
   private volatile Duration hostDelay = Duration.ZERO;
 
@@ -126,7 +126,7 @@ public final class Rerouting {
       replace(changed, desired, topology);
       context.schedule(SETTLE_TIME, () -> removeLateRules(changed, desired));
     }
-    // Pause nine times as long as this check took.
+    // Pause nine times as long as this check took, so that checks use a tenth of the time.
     hostDelay = Duration.ofNanos(Math.min(9 * (context.nanoTime() - start), SETTLE_TIME.toNanos()));
   }
 
@@ -137,7 +137,7 @@ public final class Rerouting {
   private void removeLateRules(Set<HostPair> changed, DesiredRules desired) {
     Topology topology = context.network().topology();
     RuleCheck ruleCheck = new RuleCheck(topology);
-    RuleChanges difference = RuleChanges.between(presentRules(changed, topology), desired);
+    RuleChanges difference = RuleChanges.between(requestedRules(changed, topology), desired);
     Set<HostPair> movedAgain = pairsOf(difference.missing());
     Set<HostPair> routed = pairsOf(desired);
     List<FlowKey> late = new ArrayList<>();
@@ -164,7 +164,7 @@ public final class Rerouting {
   }
 
   private void replace(Set<HostPair> pairs, DesiredRules desired, Topology topology) {
-    RuleChanges changes = RuleChanges.between(presentRules(pairs, topology), desired);
+    RuleChanges changes = RuleChanges.between(requestedRules(pairs, topology), desired);
     if (changes.isEmpty()) {
       return;
     }
@@ -194,7 +194,7 @@ public final class Rerouting {
   }
 
   /** Returns the rules for some pairs on all switches. */
-  private DesiredRules presentRules(Set<HostPair> pairs, Topology topology) {
+  private DesiredRules requestedRules(Set<HostPair> pairs, Topology topology) {
     return DesiredRules.of(
         topology.switches().keySet().stream()
             .flatMap(dpid -> rulesOn(dpid).stream())

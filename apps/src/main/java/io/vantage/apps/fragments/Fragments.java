@@ -44,7 +44,7 @@ public final class Fragments implements App {
     new RuleReconciler(context, NAME, Fragments::isRelevant)
         .setDesired(
             (sw, topology) -> {
-              if (context.network().flows(sw.id(), Fragments::ignoresFragments).isEmpty()) {
+              if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
                 return DesiredRules.of(List.of());
               }
               List<FlowRule> others =
@@ -70,11 +70,12 @@ public final class Fragments implements App {
   private static boolean isRelevant(NetworkEvent event) {
     return event instanceof NetworkEvent.SwitchChanged
         || event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.FlowChanged changed && ignoresFragments(changed.entry()));
+        || (event instanceof NetworkEvent.FlowChanged changed
+            && needsFragmentRule(changed.entry()));
   }
 
-  private static boolean ignoresFragments(FlowEntry entry) {
-    return FragmentRules.ignoresFragments(entry.rule().match())
+  private static boolean needsFragmentRule(FlowEntry entry) {
+    return FragmentRules.needsFragmentRule(entry.rule().match())
         && !RuleList.isPolicyRule(entry.rule());
   }
 

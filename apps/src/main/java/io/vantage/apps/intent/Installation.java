@@ -248,8 +248,8 @@ final class Installation {
       }
       if (steps.isEmpty()) {
         inUse.clear();
-        // If a route has a backup path, no rule is marked as in use, because the rules of the
-        // backup path carry no traffic yet.
+        // The rules of a backup path carry no traffic yet, and the target does not say which rules
+        // those are. So if any route has a backup path, no rule is marked as in use.
         if (target.routes().stream().allMatch(route -> route.backup().isEmpty())) {
           target.rules().forEach(rule -> inUse.put(rule.key(), rule));
         }
@@ -296,7 +296,8 @@ final class Installation {
         .filter(rule -> !rule.equals(inUse.get(rule.key())))
         .forEach(rule -> inUse.remove(rule.key()));
     step.stale().rules().forEach(rule -> inUse.remove(rule.key()));
-    // Deletions are not awaited, because a disconnected switch confirms them only when it returns.
+    // Do not wait for deletions, because a disconnected switch would block the installation until
+    // it reconnects.
     step.stale().rules().forEach(rule -> rules.remove(rule.key()));
     step.stale().groups().forEach(group -> groups.remove(group.dpid()));
     commit = CompletableFuture.allOf(step.missing().put(context), step.stale().remove(context));

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains all intents while this replica leads the system partition. It needs no handover from
- * the previous leader, because everything is in the replicated state: the intents, their statuses,
- * and their flow rules. The cookie of each rule is the {@linkplain IntentId serial number} of its
+ * Maintains all intents while this replica leads the system partition. It needs no data from the
+ * previous leader, because everything is in the replicated state: the intents, their statuses, and
+ * their flow rules. The cookie of each rule is the {@linkplain IntentId serial number} of its
  * intent. Non-blocking and not thread-safe.
  */
 final class IntentReconciler {
@@ -116,7 +116,7 @@ final class IntentReconciler {
       Optional<IntentStatus> reported =
           statuses.get(managed.key).filter(status -> status.version() == managed.version());
       // While an intent is being installed, its rules may belong to the old routes or to the new
-      // ones.
+      // ones, so the routes in its status are not reliable.
       reported.ifPresent(
           status ->
               managed.setInstalledRoutes(
@@ -235,8 +235,8 @@ final class IntentReconciler {
   }
 
   /**
-   * Compiles an intent again that has failed, or that lacks a backup path that it asks for. If the
-   * result is the same, its installation continues undisturbed.
+   * Recompiles an intent that has failed, or that has not got the backup path that it asks for. If
+   * the result is the same, its installation continues undisturbed.
    */
   private void recompileIncomplete(ManagedIntent managed, long nowNanos) {
     Compilation result = computeCompilation(managed);
@@ -386,8 +386,8 @@ final class IntentReconciler {
     if (!unknown.isEmpty() && intents.all().containsValue(Optional.<Intent>empty())) {
       return; // the rules may belong to an unreadable intent
     }
-    // The view may show a rule before its intent, so a rule is deleted only if two audits in a row
-    // find it.
+    // The view may show a rule before it shows its intent. So a rule without an intent is deleted
+    // only if two audits in a row find it.
     unknown.entrySet().stream()
         .filter(entry -> unknownAtLastAudit.contains(entry.getKey()))
         .forEach(entry -> entry.getValue().remove(context));

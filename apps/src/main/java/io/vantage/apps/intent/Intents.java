@@ -7,7 +7,8 @@ import io.vantage.northbound.AppContext;
 /**
  * Maintains intents, which describe traffic that the network should carry (see {@link Intent}). The
  * replica that leads the system partition compiles them into rules, and compiles them again
- * whenever the network changes. The instances on other replicas only wait to become leader.
+ * whenever the network changes. On the other replicas, the app does nothing until their replica
+ * becomes that leader.
  */
 @AutoService(App.class)
 public final class Intents implements App {

@@ -21,9 +21,14 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
   }
 
   /**
-   * Returns whether an intent must be compiled again. That is the case if the change invalidates
-   * its routes, or if switches, ports or links have changed and the intent has failed or lacks a
-   * backup path. A fully satisfied intent keeps its path even if there is a better one now.
+   * Returns whether an intent must be compiled again. There are two cases:
+   *
+   * <ul>
+   *   <li>The change {@linkplain #invalidates invalidates} the intent's routes.
+   *   <li>The intent has failed or lacks a backup path, and a switch, port or link has changed.
+   * </ul>
+   *
+   * <p>A fully satisfied intent keeps its path even if there is a better one now.
    *
    * @param compilation the result for the previous topology
    */
@@ -62,12 +67,14 @@ public record TopologyChange(Topology before, Topology after, boolean onlyHosts)
 
   /**
    * Returns whether a port is down or slower than before, or its switch now uses a different
-   * version of OpenFlow.
+   * version of OpenFlow. A port that was already unusable before the change counts as degraded too,
+   * because a route through it was not working.
    */
   private boolean isDegraded(ConnectPoint port) {
-    long previous = speedKbps(port, before);
-    return previous == 0 // the port was unusable before, and its switch may be unknown
-        || speedKbps(port, after) < previous
+    long previousKbps = speedKbps(port, before);
+    // Check for an unusable port first, because its switch may be missing from the topology.
+    return previousKbps == 0
+        || speedKbps(port, after) < previousKbps
         || after.switches().get(port.dpid()).version()
             != before.switches().get(port.dpid()).version();
   }

@@ -35,8 +35,8 @@ final class MacLearner {
   private static final int IDLE_TIMEOUT_SECONDS = 10;
 
   /**
-   * The lifetime of a rule. If a host moves silently, traffic to it is flooded again after at most
-   * three times this timeout.
+   * The lifetime of a rule. If a host moves to another port and sends nothing, traffic to it is
+   * flooded again after at most three times this timeout.
    */
   private static final int HARD_TIMEOUT_SECONDS = 60;
 
@@ -47,8 +47,8 @@ final class MacLearner {
 
   /**
    * The bit that marks the cookies of this app's rules. The other bits of a cookie hold the
-   * receiver's MAC address. This is the multicast bit of a MAC address, so it is never set in the
-   * address of a host.
+   * receiver's MAC address. The marker is the multicast bit of that address, which is free because
+   * it is never set in a host's address.
    */
   private static final long COOKIE_BIT = 1L << 40;
 
@@ -150,7 +150,7 @@ final class MacLearner {
 
   /**
    * Returns the port that leads to a host. If the address has not been learned, the host's location
-   * in the topology is used, because the rules of other apps, such as segments, may forward all
+   * in the topology is used, because the rules of other apps, such as "segments", may forward all
    * packets of the host, so that this app never sees one.
    */
   private int portTo(long host, PacketIn packet, MacTable ports) {

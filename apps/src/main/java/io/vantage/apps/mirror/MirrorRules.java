@@ -79,8 +79,9 @@ final class MirrorRules {
 
   /**
    * Assigns a VLAN priority (PCP) to each analyser port that may get copies from other switches.
-   * That applies to a mirror of a host, because the host can be on any switch. The values are
-   * derived from the ports, so that few of them change when the list of mirrors changes.
+   * These are the analyser ports of the mirrors that name a host, because that host can be on any
+   * switch. The values are derived from the ports, so that few of them change when the list of
+   * mirrors changes.
    */
   static Map<ConnectPoint, Integer> assignPcpValues(List<MirrorSpec> mirrors) {
     Map<ConnectPoint, Integer> pcpValues = new TreeMap<>();
@@ -141,8 +142,9 @@ final class MirrorRules {
             port -> {
               // A packet may arrive on the port that leads to the analyser. A switch sends a frame
               // out of its ingress port only with the special port IN_PORT, so these packets need
-              // rules of their own. RuleList identifies a list entry by its cookie, so flip one bit
-              // to get a second entry with a higher priority.
+              // rules of their own. These rules must be a separate entry of the RuleList, to get a
+              // higher priority. Entries are identified by their cookie, so one bit of the cookie
+              // is flipped.
               List<Match> fromNextHop =
                   matches.stream().map(match -> match.and(Field.IN_PORT.is(port))).toList();
               long inPortCookie = spec.cookie() ^ 1;

@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import com.google.common.collect.Sets;
 import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
@@ -23,13 +24,13 @@ import java.util.stream.Collectors;
 
 /**
  * Creates the extra rules that make a switch apply other rules to IP fragments too. They are needed
- * because a switch sees TCP or UDP port 0 in every fragment, and a different protocol in IPv6
- * fragments after the first.
+ * because a switch sees TCP or UDP port 0 in every fragment, even in the first. In every IPv6
+ * fragment except the first, it also sees protocol 44 (the fragment header) instead of TCP or UDP.
  *
- * <p>Open vSwitch accepts metadata from the controller. On Open vSwitch, the fragments that a rule
- * might match go to the controller, come back with a {@link FragmentLabel}, and match a
- * <em>fragment rule</em>: a copy of the rule that matches the label. On other switches, denying a
- * TCP or UDP port drops all fragments of its protocol.
+ * <p>On Open vSwitch, the fragments that a rule might match go to the controller. The controller
+ * sends them back with a {@link FragmentLabel} in the metadata field, which other switches do not
+ * allow. They then match a <em>fragment rule</em>: a copy of the rule that matches the label. On
+ * other switches, denying a TCP or UDP port drops all fragments of its protocol.
  *
  * @param stage the part of the pipeline that the owner uses. It determines the priority of the
  *     rules that send fragments to the controller, so that the rules of two owners do not overwrite
@@ -54,22 +55,21 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
       Set.of(
           Field.IN_PORT, Field.ETH_SRC, Field.ETH_DST, Field.ETH_TYPE, Field.IP_SRC, Field.IP_DST);
 
+  private static final Set<Field> ICMP_FIELDS =
+      Set.of(Field.ICMPV4_TYPE, Field.ICMPV4_CODE, Field.ICMPV6_TYPE, Field.ICMPV6_CODE);
+
   /**
    * A rule that matches one of these fields gets no fragment rule. The label does not contain the
    * ICMP fields, and the metadata field is already used for the label.
    */
   private static final Set<Field> UNSUPPORTED_FIELDS =
-      Set.of(
-          Field.METADATA,
-          Field.ICMPV4_TYPE,
-          Field.ICMPV4_CODE,
-          Field.ICMPV6_TYPE,
-          Field.ICMPV6_CODE);
+      Sets.union(ICMP_FIELDS, Set.of(Field.METADATA));
 
   /**
-   * Returns whether a match can apply to a whole packet but not to the fragments of that packet.
+   * Returns whether a rule with this match gets a fragment rule. It does if the match can apply to
+   * a whole packet but miss its fragments, unless it has one of the {@link #UNSUPPORTED_FIELDS}.
    */
-  public static boolean ignoresFragments(Match match) {
+  public static boolean needsFragmentRule(Match match) {
     boolean onProtocol = hasAnyField(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
     return (onProtocol || hasAnyField(match, TRANSPORT_PORT_FIELDS))
         && !hasAnyField(match, UNSUPPORTED_FIELDS);
@@ -90,9 +90,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     for (FlowRule rule : originalRules) {
       if (!sw.canResubmit()) {
         dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
-      } else if (ignoresFragments(rule.match())) {
+      } else if (needsFragmentRule(rule.match())) {
         rules.addAll(rulesForLabelledFragments(rule));
-        fragmentsOf(rule.match()).forEach(each -> rules.add(toController(rule.match(), each)));
+        fragmentMatchesFor(rule.match())
+            .forEach(each -> rules.add(toController(rule.match(), each)));
       }
     }
     Set<FlowKey> taken = originalRules.stream().map(FlowRule::key).collect(Collectors.toSet());
@@ -100,10 +101,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   /**
-   * Returns the rules that treat labelled fragments as a rule treats whole packets. A switch lets a
-   * rule rewrite a port only if it matches the protocol (OpenFlow 1.3, section 7.2.3.6). IPv6
-   * fragments after the first have a different protocol number and no ports, so their rule leaves
-   * out such actions.
+   * Returns the rules that treat labelled fragments as a rule treats whole packets. A rule may
+   * rewrite a TCP or UDP port only if the rule also matches on the IP protocol (OpenFlow 1.3,
+   * section 7.2.3.6). IPv6 fragments after the first have a different protocol number and no ports,
+   * so their rule leaves out such actions.
    */
   private List<FlowRule> rulesForLabelledFragments(FlowRule rule) {
     MatchField label = FragmentLabel.matching(rule.match());
@@ -123,9 +124,8 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   private static boolean needsProtocol(Action action) {
     return action instanceof Action.SetField set
-        && set.field().field() != Field.METADATA
         && (TRANSPORT_PORT_FIELDS.contains(set.field().field())
-            || UNSUPPORTED_FIELDS.contains(set.field().field()));
+            || ICMP_FIELDS.contains(set.field().field()));
   }
 
   /**
@@ -134,8 +134,8 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    */
   private Optional<FlowRule> dropFragments(FlowRule denial) {
     boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
-    return drops && ignoresFragments(denial.match())
-        ? Optional.of(fragmentRule(denial, fragmentsOf(denial.match()).get(0)))
+    return drops && needsFragmentRule(denial.match())
+        ? Optional.of(fragmentRule(denial, fragmentMatchesFor(denial.match()).get(0)))
         : Optional.empty();
   }
 
@@ -156,10 +156,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   /**
-   * Returns the fields that a switch sees in a fragment, if the whole packet might satisfy the
-   * given match.
+   * Returns one list of match fields for each kind of fragment that a packet with the given match
+   * can be split into, as the switch sees that fragment.
    */
-  private static List<List<MatchField>> fragmentsOf(Match match) {
+  private static List<List<MatchField>> fragmentMatchesFor(Match match) {
     return isIpv6(match)
         ? List.of(LATER_IPV6_FRAGMENT, TCP_FRAGMENT, UDP_FRAGMENT)
         : List.of(match.fields().contains(MatchField.TCP) ? TCP_FRAGMENT : UDP_FRAGMENT);
@@ -171,8 +171,9 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     match.fields().stream()
         .filter(field -> ADDRESS_FIELDS.contains(field.field()))
         .forEach(fields::add);
-    // Later fragments wait for the first one. Their lower priority makes sure that their rule is
-    // added after the rule for first fragments, and deleted before it.
+    // The controller holds back later fragments until it has seen the first one, so their rule must
+    // never exist without the rule for first fragments. A lower priority ensures that, because
+    // RuleChanges adds rules from high to low priority, and deletes them from low to high.
     int priority =
         TableLayout.FRAGMENT_PRIORITY
             - 2 * stage.ordinal()

@@ -113,8 +113,8 @@ record Membership(
     return hosts.getOrDefault(host, vlanOf(port));
   }
 
-  /** Returns this membership with further trunks. */
-  Membership and(Stream<Trunk> more) {
+  /** Returns a copy of this membership with further trunks. */
+  Membership withTrunks(Stream<Trunk> more) {
     SortedSet<Trunk> all = new TreeSet<>(trunks);
     more.forEach(all::add);
     return new Membership(ports, hosts, all);

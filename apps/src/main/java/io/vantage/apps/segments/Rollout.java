@@ -103,9 +103,9 @@ record Rollout(Membership from, Membership via, Membership to) {
     reserved.addAll(via.vlans());
     reserved.addAll(to.vlans());
     // Ports outside segments carry all VLANs that no segment has, as trunks do.
-    Membership first = from.and(implicitTrunks(to, from));
-    Membership middle = via.and(implicitTrunks(from, to));
-    Membership last = to.and(implicitTrunks(from, to));
+    Membership first = from.withTrunks(implicitTrunks(to, from));
+    Membership middle = via.withTrunks(implicitTrunks(from, to));
+    Membership last = to.withTrunks(implicitTrunks(from, to));
     List<Phase> phases = new ArrayList<>(List.of(Phase.steady(from)));
     Consumer<Phase> add =
         phase -> {
@@ -124,8 +124,9 @@ record Rollout(Membership from, Membership via, Membership to) {
   }
 
   /**
-   * Returns the trunks of {@code trunked} that also work under {@code other}, because there neither
-   * the port nor the VLAN belongs to a segment.
+   * Returns the trunks of {@code trunked} that also carry their VLAN in {@code other}, although
+   * {@code other} does not list them. That is the case if neither the port nor the VLAN belongs to
+   * a segment in {@code other}.
    */
   private static Stream<Trunk> implicitTrunks(Membership trunked, Membership other) {
     Set<Integer> owned = other.vlans();

@@ -73,14 +73,15 @@ final class RolloutDriver {
     if (stored.map(Progress::isDone).orElse(true)
         && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
-      reconciler.setDesired(reconciler::present);
+      reconciler.setDesired(reconciler::requested);
       if (context.leadsCluster() && pendingStart.isDone()) {
         pendingStart = store.begin(plan(lastTarget));
       }
       return;
     }
     hasApplied = true;
-    // The version is -1 if no rollout is stored. An applied version of 0 matches no rollout.
+    // Use -1 if no rollout is stored. No rollout has version 0, so setting appliedVersion to 0
+    // forces the phase to be applied again.
     long version = stored.map(Progress::version).orElse(-1L);
     if (version != appliedVersion) {
       appliedVersion = version;
@@ -112,7 +113,7 @@ final class RolloutDriver {
   private boolean hasRules() {
     Topology topology = context.network().topology();
     return topology.switches().values().stream()
-        .anyMatch(sw -> !reconciler.present(sw, topology).rules().isEmpty());
+        .anyMatch(sw -> !reconciler.requested(sw, topology).rules().isEmpty());
   }
 
   /**
@@ -140,7 +141,7 @@ final class RolloutDriver {
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))
-        ? DesiredRules.of(reconciler.present(sw, topology).rules())
+        ? DesiredRules.of(reconciler.requested(sw, topology).rules())
         : DesiredRules.NOTHING;
   }
 

@@ -105,8 +105,9 @@ final class SegmentGuard implements PacketInterceptor {
   }
 
   /**
-   * Removes the outputs that could leak a frame between segments. A plain output does not pass the
-   * egress table, so on an edge port it is allowed only for traffic outside all segments.
+   * Removes the outputs that could leak a frame between segments. An output directly to a port
+   * bypasses the egress table, which would filter the frame. So at an edge port, such an output is
+   * allowed only for traffic outside all segments.
    */
   @Override
   public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * An alarm about a port. Its key in the map of alarms names the port and the {@link Kind}.
  *
- * @param sinceMillis when it was raised, by the wall clock of the leader
+ * @param sinceMillis when it was raised, by the wall clock of the switch's master
  * @param what a description for users
  */
 public record Alarm(long sinceMillis, String what) {

@@ -6,9 +6,9 @@ import io.vantage.northbound.AppContext;
 import java.util.Optional;
 
 /**
- * Polls the port counters of the switches that this replica leads, and raises and clears alarms.
- * Alarms are replicated, so that every replica can show them and a new leader can clear them. Rates
- * are known only to the leader.
+ * Polls the port counters of the switches whose master is this replica, and raises and clears
+ * alarms. Alarms are replicated, so that every replica can show them and a new master can clear
+ * them. The rates of a port are known only to the master of its switch.
  */
 @AutoService(App.class)
 public final class Statistics implements App {

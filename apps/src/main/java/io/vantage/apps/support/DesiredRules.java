@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A set of flow rules, meters and groups that an app needs on the switches, or has already
- * requested.
+ * A set of flow rules, meters and groups. It describes either what an app needs on the switches, or
+ * what the app has already requested in the replicated state.
  */
 public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group> groups) {
   public static final DesiredRules NOTHING = new DesiredRules(List.of(), List.of(), List.of());
@@ -46,15 +46,18 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
         parts.stream().flatMap(part -> part.groups.stream()).distinct().toList());
   }
 
-  /** Returns a builder for a rule in the table that the switch uses for a stage. */
+  /**
+   * Returns a builder for a rule in the table that the switch uses for a stage of the pipeline,
+   * such as access control.
+   */
   public static FlowRule.Builder rule(
       SwitchInfo sw, Stage stage, int priority, Match match, String owner) {
     return FlowRule.on(sw.id()).table(sw.table(stage)).priority(priority).match(match).owner(owner);
   }
 
   /**
-   * Returns the rules, meters and groups that an app has on a switch in the replicated state,
-   * except those that are being removed.
+   * Returns the rules, meters and groups that an app has requested for a switch, whether they are
+   * installed, pending or failed. Those that are being removed are left out.
    */
   public static DesiredRules requestedBy(NetworkView view, DatapathId dpid, String owner) {
     return new DesiredRules(
@@ -82,8 +85,8 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
   }
 
   /**
-   * Returns the matching rules on a switch, except those that are being removed. This is much
-   * faster than filtering the stream of all rules.
+   * Returns the rules of a switch that pass the filter, except those that are being removed. This
+   * is much faster than filtering the stream of all rules.
    */
   public static Stream<FlowRule> rulesOn(
       NetworkView view, DatapathId dpid, Predicate<FlowRule> filter) {

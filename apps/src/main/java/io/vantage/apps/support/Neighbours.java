@@ -90,8 +90,8 @@ public final class Neighbours {
    */
   public boolean answer(EthernetFrame frame, PacketIn packet, Switch from) {
     ConnectPoint requester = packet.receivedAt();
-    // A request from behind an unmanaged switch is not answered, because our other ports on that
-    // switch flood it anyway.
+    // Do not answer a request from behind an unmanaged switch. That switch also delivers the
+    // request to other ports of ours, which flood it, so the owner of the address answers anyway.
     Optional<InetAddress> requestedAddress =
         requestedAddress(frame).filter(any -> context.paths().isEdge(requester));
     Optional<Host> owner =
@@ -113,8 +113,8 @@ public final class Neighbours {
 
   /**
    * Floods an ARP request or neighbour solicitation for the receiver of a packet, on behalf of its
-   * sender. This refreshes the sender's cache, which may hold a MAC address that no host has any
-   * more.
+   * sender. The reply refreshes the sender's ARP or neighbour cache, which may hold a MAC address
+   * that no host has any more.
    */
   public void requestReceiverAddress(EthernetFrame frame, PacketIn packet, Switch from) {
     if (frame.payload() instanceof Ip ip

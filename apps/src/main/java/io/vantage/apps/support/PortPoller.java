@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the port counters of the switches that this replica leads, and reports their rates. Each
- * switch has at most one request in flight. A rate needs two replies, so the first reply gives
- * none. They are not replicated, so a new leader starts over.
+ * Polls the port counters of the switches whose master is this replica, and reports their rates.
+ * Each switch has at most one request in flight. A rate needs two replies, so the first reply gives
+ * none. The rates are not replicated, so a new master starts over.
  */
 public final class PortPoller {
   private static final Logger LOG = LoggerFactory.getLogger(PortPoller.class);

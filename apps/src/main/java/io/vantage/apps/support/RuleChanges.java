@@ -25,20 +25,21 @@ public record RuleChanges(DesiredRules missing, DesiredRules stale) {
    * ascending priority. With this order, a packet that arrives during the change matches either its
    * old rule or its new rule, and never a different one.
    */
-  public static RuleChanges between(DesiredRules present, DesiredRules desired) {
+  public static RuleChanges between(DesiredRules requested, DesiredRules desired) {
     return new RuleChanges(
         new DesiredRules(
-            without(desired.rules(), present.rules(), rule -> rule).stream()
+            without(desired.rules(), requested.rules(), rule -> rule).stream()
                 .sorted(BY_PRIORITY.reversed())
                 .toList(),
-            without(desired.meters(), present.meters(), meter -> meter),
-            without(desired.groups(), present.groups(), group -> group)),
+            without(desired.meters(), requested.meters(), meter -> meter),
+            without(desired.groups(), requested.groups(), group -> group)),
         new DesiredRules(
-            without(present.rules(), desired.rules(), FlowRule::key).stream()
+            without(requested.rules(), desired.rules(), FlowRule::key).stream()
                 .sorted(BY_PRIORITY)
                 .toList(),
-            without(present.meters(), desired.meters(), each -> List.of(each.dpid(), each.id())),
-            without(present.groups(), desired.groups(), each -> List.of(each.dpid(), each.id()))));
+            without(requested.meters(), desired.meters(), each -> List.of(each.dpid(), each.id())),
+            without(
+                requested.groups(), desired.groups(), each -> List.of(each.dpid(), each.id()))));
   }
 
   private static <T> List<T> without(List<T> all, List<T> others, Function<T, Object> identity) {

@@ -33,7 +33,7 @@ public final class RuleReconciler {
   private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration FULL_CHECK_INTERVAL = Duration.ofSeconds(5);
 
-  /** How long this replica may take to show a committed change. */
+  /** How long it may take until this replica's view shows a committed change. */
   private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(2);
 
   /** How long a switch may take to confirm a change. */
@@ -65,7 +65,7 @@ public final class RuleReconciler {
     this.reconcileTask =
         new CoalescingTask(
             context, DEBOUNCE_DELAY, () -> scheduleReconcile(/* fullCheck= */ false));
-    this.goal = new Goal(this::present, () -> {});
+    this.goal = new Goal(this::requested, () -> {});
     reconcileTask.runOn(event -> isRelevant.test(event) || (awaitsConfirmation && isOurs(event)));
     context.every(FULL_CHECK_INTERVAL, () -> scheduleReconcile(/* fullCheck= */ true));
     context.every(LEADERSHIP_CHECK_INTERVAL, this::checkLeadership);
@@ -78,8 +78,8 @@ public final class RuleReconciler {
         || event instanceof NetworkEvent.MeterChanged;
   }
 
-  /** Returns the rules, meters and groups that the app has on a switch in the replicated state. */
-  public DesiredRules present(SwitchInfo sw, Topology topology) {
+  /** Returns the rules, meters and groups that the app has requested for a switch. */
+  public DesiredRules requested(SwitchInfo sw, Topology topology) {
     return DesiredRules.requestedBy(context.network(), sw.id(), owner);
   }
 
@@ -158,7 +158,7 @@ public final class RuleReconciler {
     inFlight.remove(id);
     DesiredRules desired = current.rules.apply(sw, topology);
     if (fullCheck || !desired.equals(confirmed.get(id))) {
-      RuleChanges changes = RuleChanges.between(present(sw, topology), desired);
+      RuleChanges changes = RuleChanges.between(requested(sw, topology), desired);
       if (!changes.isEmpty()) {
         confirmed.remove(id);
         CompletableFuture<Void> commit = changes.apply(context);
@@ -176,15 +176,16 @@ public final class RuleReconciler {
    * unconfirmed.
    */
   private boolean hasUnconfirmedChange(SwitchInfo sw, Topology topology) {
-    DesiredRules present = present(sw, topology);
+    DesiredRules requested = requested(sw, topology);
     Request last =
         inFlight.computeIfAbsent(
             sw.id(),
             id ->
-                new Request(present, CompletableFuture.completedFuture(true), context.nanoTime()));
+                new Request(
+                    requested, CompletableFuture.completedFuture(true), context.nanoTime()));
     long age = context.nanoTime() - last.sinceNanos;
     boolean isNotVisibleYet =
-        age < VIEW_TIMEOUT.toNanos() && !RuleChanges.between(present, last.rules).isEmpty();
+        age < VIEW_TIMEOUT.toNanos() && !RuleChanges.between(requested, last.rules).isEmpty();
     boolean isPending =
         age < CONFIRM_TIMEOUT.toNanos()
             && DesiredRules.entries(context.network(), sw.id(), owner)

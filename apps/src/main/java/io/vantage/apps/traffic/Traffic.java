@@ -7,11 +7,12 @@ import java.util.Optional;
 
 /**
  * Relieves congested links, by moving the traffic between two hosts to a path with spare capacity.
- * Every replica measures the switches that it leads, and commits significant loads. The leader of
- * the system partition then decides on one move at a time.
+ * Every replica measures the switches whose master it is, and commits significant loads. The leader
+ * of the system partition then decides on one move at a time.
  *
- * <p>A move only installs rules. They take precedence over those of the forwarding app, are
- * repaired in the same way, and expire when the pair is idle.
+ * <p>Moving traffic only installs flow rules. These rules take precedence over those of the app
+ * "forwarding". Like them, they are repaired when a link fails, and expire when the two hosts stop
+ * sending.
  */
 @AutoService(App.class)
 public final class Traffic implements App {

@@ -38,8 +38,8 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
   /**
    * Traces the traffic. Returns the first trace with an unexpected outcome, or the first trace if
    * all are as expected. Traffic that should be denied is also tested with link-local addresses.
-   * Traffic that should be allowed is not, because hosts with other addresses do not depend on
-   * their link-local ones.
+   * Traffic that should be allowed is not tested with them, because hosts with other addresses do
+   * not depend on their link-local ones.
    */
   public Trace test(PacketTracer tracer) {
     return Trace.firstUnexpected(outcome, traffic.trace(tracer, outcome == Outcome.DENIED));

@@ -57,7 +57,7 @@ final class RuleTables {
     return tables.isEmpty();
   }
 
-  /** Returns the rules of a table that match, the highest priority first. */
+  /** Returns the rules of a table that match a packet, the highest priority first. */
   Stream<FlowRule> matching(int table, PacketFields packet) {
     return tables.getOrDefault(table, List.of()).stream()
         .filter(rule -> packet.meets(rule.match()));

@@ -107,8 +107,8 @@ public final class BenchFailoverCommand extends LocalCommand {
   }
 
   /**
-   * Makes one host at every switch send ARP requests for its neighbour. The forwarding app answers
-   * them, so every leader receives packet-ins.
+   * Makes one host at every switch send ARP requests for its neighbour. The app "forwarding"
+   * answers them, so every leader receives packet-ins.
    */
   private List<LongestGap> startArpRequests(
       List<EmulatedHost> hosts, ScheduledExecutorService timer) {

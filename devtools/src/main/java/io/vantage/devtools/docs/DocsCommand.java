@@ -12,7 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Builds the documentation site and checks its links and commands. */
+/** Builds the documentation website and checks its links and commands. */
 @Command(
     name = "docs",
     description = {

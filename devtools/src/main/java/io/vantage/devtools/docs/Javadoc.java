@@ -41,7 +41,10 @@ final class Javadoc {
 
   private Javadoc() {}
 
-  /** Returns the page of the site that documents a file of the project, if there is one. */
+  /**
+   * Returns the page of the documentation website that documents a file of the project, if there is
+   * one.
+   */
   static Optional<String> pageOf(Path file) {
     Matcher main = MAIN.matcher(file.toString());
     boolean shown =
@@ -55,19 +58,19 @@ final class Javadoc {
     return KIT.matcher(file.toString()).matches();
   }
 
-  /** Writes the Javadoc into the site, and returns its error messages. */
-  static List<String> write(Path home, Path site) throws IOException {
+  /** Writes the Javadoc into the website, and returns its error messages. */
+  static List<String> write(Path projectRoot, Path website) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-quiet", "-Xdoclint:reference"));
-    arguments.addAll(List.of("-encoding", "UTF-8", "-d", site.resolve(FOLDER).toString()));
+    arguments.addAll(List.of("-encoding", "UTF-8", "-d", website.resolve(FOLDER).toString()));
     arguments.addAll(List.of("-doctitle", "Vantage for apps", "-windowtitle", "Vantage"));
     arguments.add(
         MODULES.stream()
-            .map(module -> home.resolve(module + "/src/main/java").toString())
+            .map(module -> projectRoot.resolve(module + "/src/main/java").toString())
             .collect(Collectors.joining(":", "--source-path=", "")));
     arguments.addAll(PACKAGES);
-    try (Stream<Path> tests = Files.walk(home.resolve("controller-core/src/test/java"))) {
+    try (Stream<Path> tests = Files.walk(projectRoot.resolve("controller-core/src/test/java"))) {
       tests
-          .filter(file -> isInTestKit(home.relativize(file)))
+          .filter(file -> isInTestKit(projectRoot.relativize(file)))
           .forEach(file -> arguments.add(file.toString()));
     }
     StringWriter errors = new StringWriter();

@@ -36,12 +36,12 @@ record Page(String path, Node tree) {
     return all(Heading.class, tree).findFirst().map(Page::text).orElse(path);
   }
 
-  /** Returns the path of the page on the site. */
+  /** Returns the path of the page on the website. */
   String target() {
     return path.replaceAll("README\\.md$", "index.html").replaceAll("\\.md$", ".html");
   }
 
-  /** Returns the relative path from this page to the root of the site, such as {@code ../}. */
+  /** Returns the relative path from this page to the root of the website, such as {@code ../}. */
   String pathToRoot() {
     return "../".repeat((int) path.chars().filter(c -> c == '/').count());
   }

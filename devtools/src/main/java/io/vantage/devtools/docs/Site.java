@@ -29,12 +29,12 @@ final class Site {
   private static final Escaper HTML = HtmlEscapers.htmlEscaper();
   private static final Pattern ANCHOR = Pattern.compile("href=\"([^\"]*)#([^\"]+)\"");
 
-  private final Path home;
+  private final Path projectRoot;
   private final Path docs;
   private final Book book;
   private final Map<String, Page> pages;
 
-  /** Files that pages link to, by their path on the site. */
+  /** Files that pages link to, by their path on the website. */
   private final Map<String, Path> files = new TreeMap<>();
 
   private final Map<String, String> texts = new LinkedHashMap<>();
@@ -43,11 +43,11 @@ final class Site {
   /**
    * Renders all pages in memory.
    *
-   * @param home the directory of the project. Links may point to any file in it.
+   * @param projectRoot the directory of the project. Links may point to any file in it.
    * @param docs the folder that contains the pages
    */
-  Site(Path home, Path docs, Book book) {
-    this.home = home;
+  Site(Path projectRoot, Path docs, Book book) {
+    this.projectRoot = projectRoot;
     this.docs = docs;
     this.book = book;
     pages = book.pages().stream().collect(Collectors.toMap(Page::path, page -> page));
@@ -143,7 +143,7 @@ final class Site {
     }
   }
 
-  /** Converts a link in a Markdown page to the corresponding link on the site. */
+  /** Converts a link in a Markdown page to the corresponding link on the website. */
   private String siteLink(Page page, String link) {
     if (link.startsWith("#") || link.matches("[a-z]+:.*")) {
       return link;
@@ -157,18 +157,18 @@ final class Site {
     if (other != null) {
       return page.pathToRoot() + other.target() + (parts.length > 1 ? "#" + parts[1] : "");
     }
-    if (!target.startsWith(home) || !Files.isRegularFile(target)) {
+    if (!target.startsWith(projectRoot) || !Files.isRegularFile(target)) {
       problems.add("docs/" + page.path() + ": there is no " + link);
       return link;
     }
-    Optional<String> javadoc = Javadoc.pageOf(home.relativize(target));
+    Optional<String> javadoc = Javadoc.pageOf(projectRoot.relativize(target));
     if (javadoc.isPresent()) {
       return page.pathToRoot() + javadoc.get();
     }
     String sitePath =
         target.startsWith(docs)
             ? docs.relativize(target).toString()
-            : "source/" + home.relativize(target);
+            : "source/" + projectRoot.relativize(target);
     files.put(sitePath, target);
     return page.pathToRoot() + sitePath;
   }

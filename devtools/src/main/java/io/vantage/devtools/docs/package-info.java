@@ -1,5 +1,5 @@
 /**
- * Builds the documentation site from the Markdown pages and the code, and checks its links and
+ * Builds the documentation website from the Markdown pages and the code, and checks its links and
  * commands.
  */
 package io.vantage.devtools.docs;

@@ -34,9 +34,9 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     LOW_BANDWIDTH,
     /** All cuts end. */
     HEAL,
-    /** A replica requests a leadership transfer. */
+    /** A replica requests a leader transfer. */
     TRANSFER,
-    /** A replica requests a leadership transfer while the leader's disk hangs. */
+    /** A replica requests a leader transfer while the leader's disk hangs. */
     SLOW_TRANSFER,
     /** A process freezes, as in a long garbage collection. */
     FREEZE,

@@ -42,7 +42,7 @@ final class FaultInjector {
   private final MemberChanges members;
   private final BackupChecks backups;
 
-  /** The number of data partitions that are known to exist. */
+  /** The number of partitions that are known to exist, not counting the system partition. */
   private int partitions;
 
   /** The actions that end the faults. An action does nothing if its fault has already ended. */
@@ -113,7 +113,8 @@ final class FaultInjector {
         Duration by = isLargeJump ? Duration.ofHours(-1) : Duration.ofMillis(fault.millis() - 2000);
         history.add(fault.kind(), one + " by " + by.toMillis() + " ms");
         cluster.machine(one).jump(by);
-        // Undo it later, because links are not discovered while the clocks are far apart.
+        // Set the clock right again later. Links are not discovered while the clocks of replicas
+        // are far apart, so the cluster could not recover otherwise.
         after(fault.millis(), () -> cluster.machine(one).jump(by.negated()));
       }
       case DRIFT -> {

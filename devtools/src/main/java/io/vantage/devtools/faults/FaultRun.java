@@ -53,7 +53,7 @@ final class FaultRun {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * The time in which new hosts must be discovered. It allows for a leadership transfer, and for a
+   * The time in which new hosts must be discovered. It allows for a leader transfer, and for a
    * delayed spoofed packet that takes a host's address until the host sends again.
    */
   private static final Duration HOST_DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
@@ -66,7 +66,7 @@ final class FaultRun {
    *
    * @param history the faults that were injected, and their consequences
    * @param faultCounts how often each kind of fault was injected
-   * @param trace a hash of all events of the simulation
+   * @param runHash a hash of all events of the simulation
    */
   record Outcome(
       Plan plan,
@@ -75,10 +75,10 @@ final class FaultRun {
       Map<String, Integer> faultCounts,
       int answered,
       int failed,
-      int leaderships,
-      int restores,
+      int leadersElected,
+      int snapshotsRestored,
       double seconds,
-      long trace) {
+      long runHash) {
     /**
      * Returns the outcome of a run that did not finish, for example because a task never returned.
      */
@@ -159,10 +159,10 @@ final class FaultRun {
         history.faults(),
         clients.answered(),
         clients.failed(),
-        checker.leaderships(),
-        checker.restores(),
+        checker.leadersElected(),
+        checker.snapshotsRestored(),
         simulation.now() / 1e9,
-        simulation.trace());
+        simulation.runHash());
   }
 
   /** Makes the hosts send traffic in turn, until the given time. */

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     description = {
       "Runs fault-injection tests in deterministic simulation.",
       "Whole clusters with apps, SEER and switches go through crashes, wiped disks,"
-          + " network cuts, frozen processes, faulty switches and leadership transfers. The"
+          + " network cuts, frozen processes, faulty switches and leader transfers. The"
           + " seed determines everything that happens. docs/simulation.md lists the checks."
     },
     footer = {
@@ -68,8 +68,8 @@ public final class FaultTestCommand extends LocalCommand {
       names = "--seeds",
       paramLabel = "N|A..B",
       description =
-          "Number or range of seeds to try (default: random seeds until --minutes have"
-              + " passed).")
+          "Seeds to try: N for the seeds 1 to N, or a range A..B (default: random seeds until"
+              + " --minutes have passed).")
   private Optional<String> seeds = Optional.empty();
 
   @Option(
@@ -83,7 +83,7 @@ public final class FaultTestCommand extends LocalCommand {
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "How long to try new seeds (default: 1).")
+      description = "How long to try random seeds (default: 1).")
   private Optional<Double> minutes = Optional.empty();
 
   @Option(
@@ -110,7 +110,7 @@ public final class FaultTestCommand extends LocalCommand {
       names = "--steps",
       paramLabel = "FILE",
       description =
-          "Writes every step of the run of --seed to a file, to find where two runs" + " diverge.")
+          "Writes every step of the run of --seed to a file, to find where two runs diverge.")
   private Optional<Path> steps = Optional.empty();
 
   @Option(names = "--json", description = "Prints a JSON object for each seed, one per line.")
@@ -136,7 +136,7 @@ public final class FaultTestCommand extends LocalCommand {
           checkArgument(given > 0, "--minutes must be more than 0, not %s", given);
           checkArgument(
               seed.isEmpty() && seeds.isEmpty(),
-              "--minutes is for new seeds and cannot be combined with --seed or --seeds");
+              "--minutes is for random seeds and cannot be combined with --seed or --seeds");
         });
     checkArgument(jobs >= 1, "--jobs must be at least 1, not %s", jobs);
     for (int count : replicas) {
@@ -148,10 +148,10 @@ public final class FaultTestCommand extends LocalCommand {
     }
     checkArgument(seed.isEmpty() || seeds.isEmpty(), "--seed and --seeds cannot be combined");
     checkArgument(steps.isEmpty() || seed.isPresent(), "--steps needs --seed");
-    return seeds.map(FaultTestCommand::range).orElseGet(FaultTestCommand::newSeeds);
+    return seeds.map(FaultTestCommand::range).orElseGet(FaultTestCommand::randomSeeds);
   }
 
-  static Seeds newSeeds() {
+  static Seeds randomSeeds() {
     return new Seeds(ThreadLocalRandom.current().nextLong(RANDOM_SEED_BOUND), Long.MAX_VALUE);
   }
 
@@ -189,7 +189,7 @@ public final class FaultTestCommand extends LocalCommand {
     if (file.isPresent() || log != LogLevel.OFF) {
       SimulatedCluster.log(log);
       FaultRun.Outcome again = FaultRun.run(found.plan(), scratch, file.map(each -> each::println));
-      if (again.trace() != found.trace()) {
+      if (again.runHash() != found.runHash()) {
         err()
             .println(
                 "warning: the log and the steps are from a run that differs from the one below");
@@ -211,13 +211,14 @@ public final class FaultTestCommand extends LocalCommand {
 
   private int runMany(Seeds seedRange, Path scratch) throws Exception {
     long begin = System.nanoTime();
-    double length = seeds.isPresent() ? Double.POSITIVE_INFINITY : minutes.orElse(1.0) * 60e9;
+    double timeLimitNanos =
+        seeds.isPresent() ? Double.POSITIVE_INFINITY : minutes.orElse(1.0) * 60e9;
     AtomicLong next = new AtomicLong(seedRange.first());
     Tally tally = new Tally();
     Callable<Void> work =
         () -> {
           for (long number = next.getAndIncrement();
-              number <= seedRange.last() && System.nanoTime() - begin < length;
+              number <= seedRange.last() && System.nanoTime() - begin < timeLimitNanos;
               number = next.getAndIncrement()) {
             tally.add(FaultRun.run(Plan.of(number, replicas), scratch, Optional.empty()));
           }
@@ -281,10 +282,10 @@ public final class FaultTestCommand extends LocalCommand {
             .put("strategy", outcome.plan().strategy())
             .put("answered", outcome.answered())
             .put("failed", outcome.failed())
-            .put("leaderships", outcome.leaderships())
-            .put("restores", outcome.restores())
+            .put("leaderships", outcome.leadersElected())
+            .put("restores", outcome.snapshotsRestored())
             .put("seconds", outcome.seconds())
-            .put("trace", String.format("%016x", outcome.trace()))
+            .put("trace", String.format("%016x", outcome.runHash()))
             .putPOJO("faults", outcome.history())
             .putPOJO("violations", outcome.violations())
             .put("command", command(outcome.plan().seed()));
@@ -294,18 +295,19 @@ public final class FaultTestCommand extends LocalCommand {
       Plan plan = outcome.plan();
       out()
           .printf(
-              "seed %d: %d replicas, %d data partitions, %s links, SEER %s, %d requests answered,"
-                  + " %d failed, %d leaderships, %d restores, trace %016x%n",
+              "seed %d: %d replicas, %d data partitions, %s links between replicas, strategy '%s',"
+                  + " %d requests answered, %d failed, %d leaders elected, %d snapshots restored,"
+                  + " run hash %016x%n",
               plan.seed(),
               plan.replicas(),
               plan.partitions(),
-              plan.noisy() ? "noisy" : "quiet",
+              plan.noisy() ? "unreliable" : "reliable",
               plan.strategy(),
               outcome.answered(),
               outcome.failed(),
-              outcome.leaderships(),
-              outcome.restores(),
-              outcome.trace());
+              outcome.leadersElected(),
+              outcome.snapshotsRestored(),
+              outcome.runHash());
       outcome.violations().forEach(each -> out().println("  VIOLATION " + each));
       if (!outcome.isClean()) {
         out().println("  to repeat it: " + command(outcome.plan().seed()));

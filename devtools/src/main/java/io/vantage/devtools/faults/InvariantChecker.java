@@ -77,12 +77,13 @@ final class InvariantChecker {
     return violations;
   }
 
-  int leaderships() {
+  /** Returns the number of terms that have had a leader, summed over all partitions. */
+  int leadersElected() {
     return leaders.size();
   }
 
   /** Returns how often replicas have restored their state from a snapshot. */
-  int restores() {
+  int snapshotsRestored() {
     return restores;
   }
 
@@ -233,7 +234,8 @@ final class InvariantChecker {
       if (before >= value) {
         violation(replica + " has applied " + key + " = " + value + " after " + before);
       }
-      // Check this now, because newer updates of the client would hide the loss later.
+      // Check at once whether an acknowledged value was skipped, because newer updates of the
+      // client would hide that loss later.
       for (long skipped = before + 1; skipped < value; skipped++) {
         if (answered.contains(new Update(key, skipped))) {
           violation(replica + " has applied " + key + " = " + value + ", but not " + skipped);

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks that a switch never accepts a change from a deposed master.
+ * Checks that a switch never accepts a change from a former master that a newer leader has
+ * replaced.
  *
  * <p>Only the master may change the switch, and no replica may become master after a newer leader
  * has. The checker ignores generation IDs, because they are the mechanism under test.

@@ -11,8 +11,9 @@ import java.util.SplittableRandom;
  * all derived from a seed.
  *
  * @param seed also determines the random events during the run
- * @param partitions the number of data partitions
- * @param noisy whether the links lose, duplicate and delay messages throughout the run
+ * @param partitions the number of partitions besides the system partition
+ * @param noisy whether the links between replicas lose, duplicate and delay messages throughout the
+ *     run
  * @param strategy the placement strategy of SEER
  * @param faults the faults in chronological order
  */

@@ -231,8 +231,9 @@ final class World {
   }
 
   /**
-   * Returns whether every replica is up to date and has its directory. Only then may one of them
-   * lose its data.
+   * Returns whether every replica is up to date and has its directory. Only then may a fault
+   * destroy the data of one replica, because otherwise the last copy of a committed update could be
+   * lost.
    */
   boolean allReplicasHaveTheirData() {
     return cluster.isComplete() && withoutDirectory.isEmpty();

@@ -62,7 +62,7 @@ class FaultRunTest {
     List<String> lines = Files.readAllLines(answer); // logs of the tests may stand before it
     JsonNode there = JSON.readTree(lines.get(lines.size() - 1));
     assertThat(there.path("trace").asText())
-        .isEqualTo(String.format("%016x", outcomes.get(2).trace()));
+        .isEqualTo(String.format("%016x", outcomes.get(2).runHash()));
   }
 
   /**

@@ -49,7 +49,7 @@ class FaultTestCommandTest {
 
   @Test
   void shouldTryOtherNewSeedsThanARunAtTheSameTime() {
-    assertThat(FaultTestCommand.newSeeds()).isNotEqualTo(FaultTestCommand.newSeeds());
+    assertThat(FaultTestCommand.randomSeeds()).isNotEqualTo(FaultTestCommand.randomSeeds());
   }
 
   @Test

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * Decides when another replica should become the elector, which is the replica that chooses the
  * leaders of all partitions. A replica is a better elector if it can reach more replicas than this
  * one. If the link between two replicas fails, the elector must be able to reach both, so that it
- * can move leaders to a replica that all others can reach. Not thread-safe.
+ * can transfer leaders to a replica that all others can reach. Not thread-safe.
  */
 final class ElectorReachability {
   private static final double MAX_OBSERVATION_AGE_MILLIS = 2_000;

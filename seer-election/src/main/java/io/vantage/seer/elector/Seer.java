@@ -45,11 +45,13 @@ import org.slf4j.LoggerFactory;
  * which replica leads each partition.
  *
  * <p>Only one replica decides, which is called the elector. It is the leader of the system
- * partition, once that leader has caught up with the log. Its requests carry its Raft term. Every
- * replica receives all telemetry, so that it can take over, but the other replicas process the
- * telemetry only if the strategy {@linkplain Strategy#learns learns} over a long time. The
- * leadership of the system partition is moved only if another replica can reach more replicas than
- * the elector.
+ * partition, once that leader has caught up with the log. The elector's transfer requests carry its
+ * Raft term, so that the requests of a former elector are refused. The leadership of the system
+ * partition itself is transferred only if another replica can reach more replicas than the elector.
+ *
+ * <p>Every replica receives all telemetry, so that it can become the elector. Until then, it
+ * processes the telemetry only if the strategy {@linkplain Strategy#learns learns} from a long
+ * history.
  *
  * <p>Failures inside SEER are caught, counted and logged, because the partitions work without it.
  * The class is thread-safe and never blocks. All decisions are made on its own thread.
@@ -68,22 +70,25 @@ public final class Seer implements AutoCloseable {
           Telemetry.class,
           TransferRequest.class,
           TransferOutcome.class,
-          Handover.ElectorState.class);
+          ElectorStateSync.ElectorState.class);
 
-  /** Receives the round-trip times from this replica to its switches. */
+  /**
+   * Takes the measurements. It is public, so that callers can report the round-trip times between
+   * this replica and its switches.
+   */
   public final Agent agent;
 
   private final Cluster cluster;
   private final NetworkView view;
   private final SeerSettings settings;
   private final Function<String, Strategy> strategies;
-  private final TransferRequestHandler transfers;
+  private final TransferRequestHandler transferHandler;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
   private final TelemetryInbox inbox;
   private final Placement placement;
-  private final Moves moves;
-  private final Handover handover;
+  private final OutgoingTransfers outgoingTransfers;
+  private final ElectorStateSync electorStateSync;
   private final ManualTransfers manualTransfers = new ManualTransfers();
   private final ElectorReachability reachability;
 
@@ -111,14 +116,18 @@ public final class Seer implements AutoCloseable {
     this.view = view;
     this.settings = settings;
     this.strategies = strategies;
-    this.transfers = new TransferRequestHandler(cluster, failures);
+    this.transferHandler = new TransferRequestHandler(cluster, failures);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
-    this.moves =
-        new Moves(
-            cluster, transfers, settings, placement, task -> execute("completing a move", task));
-    this.handover = new Handover(cluster, placement, failures);
+    this.outgoingTransfers =
+        new OutgoingTransfers(
+            cluster,
+            transferHandler,
+            settings,
+            placement,
+            task -> execute("completing a transfer", task));
+    this.electorStateSync = new ElectorStateSync(cluster, placement, failures);
     this.reachability = new ElectorReachability(cluster.local());
     this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
   }
@@ -126,17 +135,20 @@ public final class Seer implements AutoCloseable {
   /** Starts to measure and, as elector, to decide. Must be called only once. */
   public void start() {
     cluster.messaging().handle(Agent.SUBJECT, this::received);
-    cluster.messaging().handle(TransferRequestHandler.SUBJECT, transfers::received);
-    cluster.messaging().handle(Handover.SUBJECT, handover::received);
-    cluster.onLeadership(now -> execute("recording a new leader", () -> leadershipChanged(now)));
+    cluster.messaging().handle(TransferRequestHandler.SUBJECT, transferHandler::received);
+    cluster.messaging().handle(ElectorStateSync.SUBJECT, electorStateSync::received);
+    cluster.onLeadership(
+        leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
     agent.start(settings.period(), task -> failures.guarded("measuring", task));
   }
 
-  private void leadershipChanged(Leadership now) {
-    moves.leadershipChanged(now, isOff() || electorTerm().isPresent());
+  private void leadershipChanged(Leadership leadership) {
+    // The elector requests all of SEER's transfers itself, and there are none while SEER is off.
+    boolean knowsAllTransfers = isOff() || electorTerm().isPresent();
+    outgoingTransfers.leadershipChanged(leadership, knowsAllTransfers);
   }
 
   private boolean isOff() {
@@ -144,7 +156,7 @@ public final class Seer implements AutoCloseable {
   }
 
   /**
-   * Returns whether the strategy ever moves leaders, which {@code off} and {@code native} do not.
+   * Returns whether the strategy ever transfers leaders. The strategies "off" and "native" do not.
    */
   public boolean movesLeaders() {
     return !isOff() && !strategy.equals("native");
@@ -181,8 +193,8 @@ public final class Seer implements AutoCloseable {
 
   private void tick() {
     applyConfiguration();
-    // Check this before reading the configuration. If the replica is up to date, the configuration
-    // contains all manual transfers from before the replica started.
+    // Call isOperational() before view.configuration(). Only in this order does "true" prove that
+    // the configuration read below has all manual transfers from before this replica started.
     boolean upToDate = cluster.isOperational();
     manualTransfers.readConfiguration(view.configuration(), upToDate, nowMillis(), Instant.now());
     OptionalLong term = electorTerm();
@@ -195,23 +207,24 @@ public final class Seer implements AutoCloseable {
       return;
     }
     if (term.isEmpty()) {
-      placement.follow(situation());
+      placement.learnWithoutDeciding(situation());
       return;
     }
     if (nowMillis() - warmUpStartMillis < WARM_UP_MILLIS) {
       return;
     }
-    handover.adoptTrackRecord();
+    electorStateSync.adoptTrackRecord();
     for (Decision decision : placement.decide(situation())) {
-      Placement.targetOf(decision).ifPresent(to -> moves.request(term.getAsLong(), decision, to));
+      Placement.targetOf(decision)
+          .ifPresent(to -> outgoingTransfers.request(term.getAsLong(), decision, to));
     }
-    handover.broadcast(term.getAsLong(), nowMillis());
+    electorStateSync.broadcast(term.getAsLong(), nowMillis());
     reachability
         .betterElector(placement.observations(), Drain.mayLead(cluster, view), nowMillis())
-        .ifPresent(this::handOverTo);
+        .ifPresent(this::transferSystemLeadershipTo);
   }
 
-  private void handOverTo(ReplicaId other) {
+  private void transferSystemLeadershipTo(ReplicaId other) {
     LOG.info("SEER: {} decides from now on, since it reaches more replicas", other);
     var unused = cluster.partition(PartitionId.SYSTEM).transfer(other, settings.transferTimeout());
   }
@@ -231,14 +244,16 @@ public final class Seer implements AutoCloseable {
     }
     try {
       if (configured.equals(SeerSettings.OFF)) {
-        // Clear the preferred successors, because nothing updates them while SEER is off.
-        handover.setPreferredSuccessors(Map.of());
+        // The preferred successors are the replicas that should take over a partition when its
+        // leader fails or is drained. Clear them, because nothing updates them while SEER is off.
+        electorStateSync.setPreferredSuccessors(Map.of());
         placement.reset();
         placement.use(situation -> List.of());
       } else {
         Strategy created = strategies.apply(configured);
         if (isOff()) {
-          // Otherwise, replicas that have not reported yet would count as dead.
+          // No replica has sent telemetry while SEER was off. Wait for it, because a replica that
+          // has not reported would count as dead.
           warmUpStartMillis = nowMillis();
         }
         placement.use(created);
@@ -265,24 +280,27 @@ public final class Seer implements AutoCloseable {
   /** Returns the current term if this replica is the elector. */
   private OptionalLong electorTerm() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
-    Leadership now = system.leadership();
-    boolean isElector = now.isLedBy(cluster.local()) && system.leadsIn(now.term());
-    return isElector ? OptionalLong.of(now.term()) : OptionalLong.empty();
+    Leadership leadership = system.leadership();
+    boolean isElector = leadership.isLedBy(cluster.local()) && system.leadsIn(leadership.term());
+    return isElector ? OptionalLong.of(leadership.term()) : OptionalLong.empty();
   }
 
   private Situation situation() {
     SetMultimap<PartitionId, DatapathId> switches = HashMultimap.create();
     view.assignments().forEach((dpid, partition) -> switches.put(partition, dpid));
     List<ReplicaId> mayLead = Drain.mayLead(cluster, view);
-    SortedMap<PartitionId, Situation.Partition> led = new TreeMap<>();
+    SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>();
     for (PartitionLog log : cluster.partitions().values()) {
       if (!log.id().isSystem()) {
-        Leadership now = log.leadership();
-        List<ReplicaId> targets = manualTransfers.isPinned(now, nowMillis()) ? List.of() : mayLead;
-        led.put(log.id(), new Situation.Partition(now.leader(), switches.get(log.id()), targets));
+        Leadership leadership = log.leadership();
+        List<ReplicaId> targets =
+            manualTransfers.isPinned(leadership, nowMillis()) ? List.of() : mayLead;
+        partitions.put(
+            log.id(),
+            new Situation.Partition(leadership.leader(), switches.get(log.id()), targets));
       }
     }
-    return new Situation(nowMillis(), mayLead, led);
+    return new Situation(nowMillis(), mayLead, partitions);
   }
 
   // ---- status
@@ -303,15 +321,17 @@ public final class Seer implements AutoCloseable {
   }
 
   private SeerStatus describe() {
-    // A user who has just set the strategy expects to see it.
+    // Do not wait for the next tick, because a user who has just set the strategy expects to see it
+    // in the status.
     applyConfiguration();
     double now = nowMillis();
     OptionalLong term = electorTerm();
     if (term.isEmpty() && !isOff()) {
-      // The elector reads telemetry only when it decides.
+      // This replica is not the elector, so tick() may not have read the latest telemetry. The
+      // elector must leave the telemetry to tick(), which decides only if there is new telemetry.
       readTelemetry();
     }
-    handover.adoptTrackRecord();
+    electorStateSync.adoptTrackRecord();
     boolean deciding = !isOff() && term.isPresent();
     return new SeerStatus(
         cluster.local(),
@@ -321,11 +341,11 @@ public final class Seer implements AutoCloseable {
         now,
         isOff() ? List.of() : placement.observations(),
         cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
-        deciding ? placement.explain(moves::latest) : new TreeMap<>(),
+        deciding ? placement.explain(outgoingTransfers::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
         settings.vantageStrategy(),
         new Counters(
-            transfers.refused(),
+            transferHandler.refused(),
             inbox.lost(),
             unreadableTelemetry,
             failures.count(),

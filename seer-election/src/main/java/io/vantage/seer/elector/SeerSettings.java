@@ -11,8 +11,8 @@ import java.util.List;
  * @param strategy the strategy to use unless the cluster configuration names one
  * @param period the interval of measurements, telemetry messages and decisions ({@code T_M} in the
  *     paper)
- * @param transferTimeout the timeout of a leadership transfer. New commands wait while a transfer
- *     is in progress
+ * @param transferTimeout the timeout of a leader transfer. New commands wait while a transfer is in
+ *     progress
  */
 public record SeerSettings(
     String strategy,

@@ -14,16 +14,16 @@ import java.util.SortedMap;
  * The state of SEER as one replica sees it. Only the elector, which is the replica that chooses the
  * leaders, reports decisions.
  *
- * @param strategy the strategy in use, or {@code off}
+ * @param strategy the strategy in use, or "off"
  * @param deciding whether this replica is the elector
  * @param electorTerm the elector's term, if {@code deciding}
  * @param nowMillis the current time, on the clock of all times in this record
  * @param observations the latest observation of every replica that has reported
  * @param silent the replicas without a recent observation
  * @param partitions the latest decisions and their reasons
- * @param trackRecord the response time that SEER's moves have saved. It is empty if SEER is off and
- *     has made no moves.
- * @param vantageStrategy the settings of the strategy {@code vantage}
+ * @param trackRecord the response time that SEER's transfers have saved. It is empty if SEER is off
+ *     and has made no transfers.
+ * @param vantageStrategy the settings of the strategy "vantage"
  */
 public record SeerStatus(
     ReplicaId replica,

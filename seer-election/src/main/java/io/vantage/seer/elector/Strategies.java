@@ -69,7 +69,7 @@ public final class Strategies {
     }
   }
 
-  /** Returns the names of the strategies meant for running a cluster, {@code native} first. */
+  /** Returns the names of the strategies meant for running a cluster, "native" first. */
   public static List<String> names() {
     return ALL.keySet().stream().filter(name -> !variants().contains(name)).toList();
   }
@@ -103,7 +103,7 @@ public final class Strategies {
    * Creates a strategy.
    *
    * @param replicas all replicas of the cluster
-   * @param settings settings of {@code vantage}
+   * @param settings the settings of the strategy "vantage"
    * @param seed seed of the strategy's random numbers
    * @throws IllegalArgumentException if no strategy has that name
    */

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Transfers the leadership of a partition that this replica leads, when the elector requests it.
  * The elector is the leader of the system partition, and chooses the leaders of all other
- * partitions. Requests from an older term are refused, so that a former elector cannot move
+ * partitions. Requests from an older term are refused, so that a former elector cannot transfer
  * leaders. Thread-safe, and never blocks.
  */
 final class TransferRequestHandler {

@@ -24,9 +24,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Measures this replica, and sends the measurements to all replicas as telemetry (block MC in the
- * SEER paper). The responses give the round-trip times over the connections that Raft uses. The
- * agent runs on its own thread. Its memory and message size are limited, whatever the load.
+ * Measures this replica, and sends the measurements to all replicas as telemetry (the component
+ * "MC" in the SEER paper). The responses to these messages give the round-trip times over the
+ * connections that Raft uses. The agent runs on its own thread. Its memory and message size are
+ * limited, whatever the load.
  */
 public final class Agent {
   /** Subject of telemetry messages, which receivers answer at once. */
@@ -101,7 +102,8 @@ public final class Agent {
    * @param guard wraps the periodic task, so that an exception does not stop the timer
    */
   public void start(Duration period, UnaryOperator<Runnable> guard) {
-    // A fixed delay skips the ticks that are missed while the process is paused.
+    // Use a fixed delay and not a fixed rate, so that the ticks missed while the process was paused
+    // do not all run at once.
     thread.scheduleWithFixedDelay(
         guard.apply(() -> tick(period)),
         period.toMillis(),
@@ -134,8 +136,8 @@ public final class Agent {
         traffic.isQuiet()
             ? IDLE_INTERVAL
             : measurements.load().isStarved() ? STARVED_INTERVAL : Duration.ZERO;
-    // Round the interval down to whole ticks, because the other replicas would take a longer
-    // interval for a failure of this replica.
+    // Round the interval down to whole ticks, because the other replicas would conclude from a
+    // longer interval that this replica has failed.
     long ticks = Math.max(1, interval.dividedBy(period));
     if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
       return;

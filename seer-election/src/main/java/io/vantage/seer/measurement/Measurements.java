@@ -115,7 +115,7 @@ final class Measurements {
         switches.of(switchRttMillis, requests.packetIns.perSecond(nowMillis)),
         requests.takeReports().stream()
             .limit(MAX_REPORTS)
-            .map(report -> report.converted(nowMillis))
+            .map(report -> report.swapTimeAndAge(nowMillis))
             .toList());
   }
 

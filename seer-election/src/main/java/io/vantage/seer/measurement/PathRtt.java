@@ -152,8 +152,8 @@ final class PathRtt {
   }
 
   /**
-   * Returns the number of samples far above the level. If there are many, two of them may be
-   * similar by chance.
+   * Returns the number of samples far above the level. On a path with many such spikes, two of them
+   * may be similar by chance, and so look like a step.
    */
   private long spikes(int latest) {
     return Arrays.stream(samples, 0, latest).filter(each -> each - level > 2 * tolerance).count();
@@ -173,7 +173,10 @@ final class PathRtt {
     computeLevel(1);
   }
 
-  /** Assumes until the next sample that the level has shifted as much as on other paths. */
+  /**
+   * Shifts the level by as much as other paths have shifted. The shift applies until the next
+   * sample arrives.
+   */
   void assumeShift(double shift) {
     assumedLevel = Math.max(0, level + shift);
   }
@@ -215,8 +218,8 @@ final class PathRtt {
   }
 
   /**
-   * Returns the estimate for a starved replica. An increase is accepted only after a minute,
-   * because the replica's own queues may explain it.
+   * Returns the estimate while this replica lacks CPU time. An increase is accepted only after a
+   * minute, because the replica's own queues may explain it.
    */
   private OptionalDouble estimateWhileStarved() {
     boolean isNew = Double.isNaN(levelWithoutLoad);

@@ -17,7 +17,10 @@ final class SwitchReportSelector {
   /** Keeps a telemetry message below about 12 KB. */
   static final int MAX_SWITCHES = 256;
 
-  /** Every switch is reported at least once in this many messages, if they have room for all. */
+  /**
+   * Every switch is reported at least once in this many messages, unless there are too many
+   * switches to fit.
+   */
   static final int MESSAGES_PER_CYCLE = 10;
 
   /** Smaller changes, in milliseconds or packet-ins per second, are not reported. */

@@ -106,7 +106,7 @@ public final class TelemetryInbox {
     return telemetry.reports().stream()
         .filter(report -> replicas.contains(report.leader()))
         .filter(report -> partitions.contains(report.partition()))
-        .map(report -> report.converted(nowMillis))
+        .map(report -> report.swapTimeAndAge(nowMillis))
         .toList();
   }
 }

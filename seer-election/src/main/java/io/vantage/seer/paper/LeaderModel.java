@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
  * performance model PPM (section IV-B).
  *
  * <p>It does not extrapolate. Features are clamped to the range that the last fit has seen, which
- * the paper does not specify. Otherwise, a round-trip time that has only ever varied by its jitter
- * would be hundreds of standard deviations away from the mean as soon as the delay of its path
- * changes.
+ * the paper does not specify. Otherwise, a change of the delay on a steady path would put its
+ * round-trip time hundreds of standard deviations away from the training samples, and the
+ * prediction would be meaningless.
  */
 final class LeaderModel {
   /**

@@ -20,16 +20,16 @@ import java.util.Optional;
  */
 final class SeerPartition {
   /**
-   * The interval between predictions (T_P in the SEER paper). It is also the shortest time for
-   * which a replica stays the leader, which this class calls a term.
+   * The period of the predictions (T_P in the SEER paper). It is also the shortest time for which a
+   * replica stays the leader.
    */
-  static final double TERM_MILLIS = 2_000;
+  static final double PERIOD_MILLIS = 2_000;
 
   /** The number of samples that a replica must provide while it is explored. */
-  static final int TERM_SAMPLES = 3;
+  static final int MIN_EXPLORATION_SAMPLES = 3;
 
-  /** Number of terms after which an exploration ends even without enough samples. */
-  private static final int MAX_EXPLORATION_TERMS = 3;
+  /** The number of periods after which an exploration ends even without enough samples. */
+  private static final int MAX_EXPLORATION_PERIODS = 3;
 
   private final PartitionId id;
   private final SeerStrategy strategy;
@@ -37,7 +37,7 @@ final class SeerPartition {
   private final SampleAssembly assembly;
   private final Deque<ReplicaId> unexplored = new ArrayDeque<>();
   private Optional<ReplicaId> lastLeader = Optional.empty();
-  private double termBegan;
+  private double leaderSinceMillis;
   private double requestedAt = Double.NaN;
   private double predictedAt = Double.NEGATIVE_INFINITY;
   private boolean isPredictionDue;
@@ -59,8 +59,8 @@ final class SeerPartition {
   }
 
   /**
-   * Queues for exploration each replica that may lead and is in a state that its model has not
-   * seen. The current leader is explored first.
+   * Queues replicas for exploration. A replica is queued if it may lead, and if it is in a state
+   * that its model has not seen. The current leader is explored first.
    */
   void explore(List<ReplicaId> novel, Situation.Partition present) {
     novel.stream()
@@ -79,21 +79,21 @@ final class SeerPartition {
   Decision decide(ReplicaId leader, double now, List<ReplicaId> mayLead) {
     if (!lastLeader.equals(Optional.of(leader))) {
       lastLeader = Optional.of(leader);
-      termBegan = now;
+      leaderSinceMillis = now;
       models.get(leader).onBecameLeader();
     }
-    double term = now - termBegan;
-    if (term < TERM_MILLIS) {
+    double millisAsLeader = now - leaderSinceMillis;
+    if (millisAsLeader < PERIOD_MILLIS) {
       return new Decision.Stay(id, "the term of " + leader + " has just begun");
     }
     if (leader.equals(unexplored.peekFirst())) {
-      if (models.get(leader).samplesSinceFit() < TERM_SAMPLES
-          && term < MAX_EXPLORATION_TERMS * TERM_MILLIS) {
+      if (models.get(leader).samplesSinceFit() < MIN_EXPLORATION_SAMPLES
+          && millisAsLeader < MAX_EXPLORATION_PERIODS * PERIOD_MILLIS) {
         return new Decision.Stay(id, leader + " is being explored");
       }
       finishExploration();
     }
-    if (now - requestedAt > MAX_EXPLORATION_TERMS * TERM_MILLIS) {
+    if (now - requestedAt > MAX_EXPLORATION_PERIODS * PERIOD_MILLIS) {
       // The replica did not become the leader in time.
       finishExploration();
     }
@@ -103,7 +103,7 @@ final class SeerPartition {
       return new Decision.Explore(
           id, leader, next, next + " is in a state that was not seen before");
     }
-    if (!isPredictionDue && !(strategy.parts.predictions() && now - predictedAt >= TERM_MILLIS)) {
+    if (!isPredictionDue && !(strategy.parts.predictions() && now - predictedAt >= PERIOD_MILLIS)) {
       return new Decision.Stay(id, "the next prediction is not due yet");
     }
     isPredictionDue = false;

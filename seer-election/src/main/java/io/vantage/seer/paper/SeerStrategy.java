@@ -22,9 +22,9 @@ import java.util.random.RandomGenerator;
 /**
  * Implements SEER as the paper describes it. For each partition and replica, a regression predicts
  * the commit delay from the replica's observation. Every 2 seconds (T_P in the paper), leadership
- * moves to the replica with the lowest predicted mean. Every 20 seconds (T_N), the strategy
- * searches for replicas in a novel state, which is one that their model has not seen. Each of them
- * leads for a short time, so that its model can learn.
+ * is transferred to the replica with the lowest predicted mean. Every 20 seconds (T_N), the
+ * strategy searches for replicas in a novel state, which is one that their model has not seen. Each
+ * of them leads for a short time, so that its model can learn.
  */
 public final class SeerStrategy implements Strategy {
   /** T_N, the interval between searches for novel states. */
@@ -49,8 +49,9 @@ public final class SeerStrategy implements Strategy {
   /**
    * The parts that the paper switches on and off (figure 7).
    *
-   * @param predictions P: whether to predict every T_P instead of only after a search
-   * @param rehearsal H: whether to mix old samples with new ones
+   * @param predictions option P in the paper: whether to predict every 2 seconds, and not only
+   *     after a search for novel states
+   * @param rehearsal option H in the paper: whether to mix old training samples with new ones
    */
   public record Parts(boolean predictions, boolean rehearsal) {}
 
@@ -111,7 +112,7 @@ public final class SeerStrategy implements Strategy {
    */
   private void searchForNovelStates(Situation situation, double now) {
     if (Double.isNaN(searchedAt)) {
-      searchedAt = now - NOVELTY_MILLIS + SeerPartition.TERM_MILLIS;
+      searchedAt = now - NOVELTY_MILLIS + SeerPartition.PERIOD_MILLIS;
     }
     if (now - searchedAt >= NOVELTY_MILLIS) {
       searchedAt = now;

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
  */
 final class ClusterMetrics {
   /**
-   * If the two measurements of a path are further apart in time than this, the older one is
-   * ignored.
+   * Both replicas of a pair measure the path between them. If their measurements are further apart
+   * in time than this, the older one is ignored.
    */
   private static final double OUTDATED_MILLIS = 1_000;
 
@@ -28,8 +28,8 @@ final class ClusterMetrics {
   private static final double CONNECTING_MILLIS = 5_000;
 
   /**
-   * A replica that has not reported for this long counts as silent. It is longer than an idle
-   * replica's reporting interval.
+   * A replica that has not reported for this long counts as silent. This time is longer than an
+   * idle replica's reporting interval.
    */
   static final double SILENT_MILLIS = 600;
 
@@ -51,10 +51,10 @@ final class ClusterMetrics {
    */
   private static final double FAR_MILLIS = 10;
 
-  /** Time constant with which a measured load follows the real one. */
+  /** The measured CPU load lags behind the real load, with this time constant. */
   private static final double CPU_LAG_MILLIS = 500;
 
-  /** A strategy may repeat a decision to move for this long before the move is complete. */
+  /** A strategy may repeat the same decision for this long, until its transfer is complete. */
   private static final double MOVING_MILLIS = 1_000;
 
   private static final double STEP_MILLIS = 1;
@@ -63,7 +63,7 @@ final class ClusterMetrics {
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
 
-  /** The load that recent leader moves have added or removed, and that is not measured yet. */
+  /** The load that recent leader transfers have added or removed, and that is not measured yet. */
   private final double[] movedCpu;
 
   private final Map<PartitionId, Double> movedAt = new HashMap<>();
@@ -246,8 +246,9 @@ final class ClusterMetrics {
 
   /**
    * Returns the CPU load that each replica would have as the leader of a partition. A value of 1 or
-   * more means overload. If the replicas are close together, all loads are 0, because they may
-   * share a machine and only notice its load at different moments.
+   * more means overload. If the replicas are close together, all loads are 0, because such replicas
+   * may share a machine. Their loads would then differ only because they measure at different
+   * moments.
    *
    * @param leader the current leader, whose load includes the partition, or {@link #NO_REPLICA}
    */
@@ -260,7 +261,10 @@ final class ClusterMetrics {
     return loads;
   }
 
-  /** Adjusts the loads for a leader's move, once per move, until the measurements show it. */
+  /**
+   * Shifts the partition's CPU load from the old leader to the new one, until the measurements show
+   * the change. Repeated calls for the same transfer count once.
+   */
   void moving(PartitionId partition, int from, int to) {
     if (newestAt - movedAt.getOrDefault(partition, Double.NEGATIVE_INFINITY) > MOVING_MILLIS) {
       double leading = leadingCpu(from, partition);
@@ -297,8 +301,8 @@ final class ClusterMetrics {
   }
 
   /**
-   * Returns whether most replicas need more than {@link #FAR_MILLIS} to reach a majority, which
-   * shows that they run on different machines.
+   * Returns whether the median {@link #majorityRtt} of the replicas exceeds {@link #FAR_MILLIS},
+   * which shows that the replicas run on different machines.
    */
   boolean isFarApart() {
     double[] distances = IntStream.range(0, size()).mapToDouble(this::majorityRtt).toArray();
@@ -328,7 +332,7 @@ final class ClusterMetrics {
     return newest[replica] == null || newestAt - newest[replica].atMillis() > SILENT_MILLIS;
   }
 
-  /** Returns whether a replica answers most others late or not at all. */
+  /** Returns whether most of the other replicas get late responses from a replica, or none. */
   boolean isStalled(int replica) {
     return isSilent(replica) || majorityRtt(replica) > SILENT_MILLIS;
   }

@@ -20,8 +20,11 @@ public record CommitReport(
     return delayMillis >= 0 && delayMillis <= Observation.MAX_MILLIS && Double.isFinite(atMillis);
   }
 
-  /** Replaces the time by the age, or the other way round. */
-  public CommitReport converted(double nowMillis) {
+  /**
+   * Converts {@code atMillis} from a time to an age for sending, or from an age to a time after
+   * receiving.
+   */
+  public CommitReport swapTimeAndAge(double nowMillis) {
     return new CommitReport(partition, leader, nowMillis - atMillis, delayMillis);
   }
 }

@@ -22,7 +22,7 @@ public sealed interface Decision {
       PartitionId partition, ReplicaId from, ReplicaId to, double expectedGainMillis, String reason)
       implements Decision {}
 
-  /** Transfers leadership for a short term, to measure how well a replica performs as leader. */
+  /** Transfers leadership for a short time, to measure how well a replica performs as leader. */
   record Explore(PartitionId partition, ReplicaId from, ReplicaId to, String reason)
       implements Decision {}
 }

@@ -21,15 +21,22 @@ final class DelayModel {
 
   private static final double MAX_LOAD = 0.9;
 
-  /** Waits that differ by a smaller factor than this are about equal. */
+  /** Two waits for the CPU count as equal unless they differ by at least this factor. */
   private static final double CLEAR_FACTOR = 5;
 
   /** Unexplained delay that is normal even for a healthy leader. */
   private static final double NORMAL_UNEXPLAINED_MILLIS = 10;
 
-  /** Time constants with which the slowness of a replica is forgotten. */
+  /**
+   * The time constant with which a candidate's unexplained delay is forgotten, so that it gets
+   * another chance.
+   */
   private static final double CANDIDATE_MEMORY_MILLIS = 15 * 60_000;
 
+  /**
+   * The time constant with which the delays of earlier leaders are forgotten when a leader is
+   * compared with them.
+   */
   private static final double COMPARED_MEMORY_MILLIS = 12 * 3_600_000;
 
   private final ClusterMetrics metrics;
@@ -166,7 +173,7 @@ final class DelayModel {
 
   /**
    * Returns how much more unexplained delay a leader has than the best other replica. Delay that
-   * all leaders have is no reason to move.
+   * all leaders have is no reason for a transfer.
    *
    * <p>A replica that has never led counts as fast, so that each is tried once. A replica that was
    * slow gets another chance after some minutes. But if the current leader is no slower than the

@@ -32,8 +32,8 @@ record Demand(
   /**
    * Returns the measured demand.
    *
-   * @param leader the current leader. It is not penalized for a switch that may still be connecting
-   *     to it, but other replicas are.
+   * @param leader the current leader. If a new switch has not connected to a replica yet, that
+   *     counts against every replica except this leader.
    */
   static Demand measured(
       ClusterMetrics metrics, PartitionId partition, Set<DatapathId> switches, int leader) {

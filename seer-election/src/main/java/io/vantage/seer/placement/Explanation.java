@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param atMillis the time of the latest decision
  * @param leader the leader at that time
- * @param stayed the replica that would lead if SEER had not moved any leader, or empty if it is not
- *     known yet
+ * @param baselineLeader the replica that would lead if SEER had not transferred any leader, or
+ *     empty if it is not known yet
  * @param candidates the possible leaders, best first
  * @param decision the latest decision
  * @param moves the latest changes of leader, whatever their cause, newest first
@@ -23,7 +23,7 @@ import java.util.Optional;
 public record Explanation(
     double atMillis,
     Optional<ReplicaId> leader,
-    Optional<ReplicaId> stayed,
+    Optional<ReplicaId> baselineLeader,
     List<Candidate> candidates,
     Decision decision,
     List<MoveReview> moves,
@@ -35,7 +35,7 @@ public record Explanation(
    * A past change of leader.
    *
    * @param pauseMillis how long new commands had to wait during the transfer. It is NaN while the
-   *     move is in progress, or if SEER did not request it.
+   *     transfer is in progress, or if SEER did not request it.
    */
   public record MoveReview(double atMillis, Decision decision, double pauseMillis) {}
 }

@@ -30,7 +30,7 @@ public final class Placement {
   private final SortedMap<ReplicaId, Observation> newest = new TreeMap<>();
   private final Map<PartitionId, PartitionRecord> records = new HashMap<>();
 
-  /** Partitions with a decided move whose outcome is not known yet. */
+  /** Partitions with a decided transfer whose outcome is not known yet. */
   private final Set<PartitionId> moving = new HashSet<>();
 
   private Strategy strategy;
@@ -45,7 +45,7 @@ public final class Placement {
     this.savings = new Savings(settings.staleMillis());
   }
 
-  /** Replaces the strategy, and keeps the limits, observations and track record. */
+  /** Replaces the strategy. The limits, the observations and the {@link TrackRecord} stay. */
   public void use(Strategy other) {
     newest.values().forEach(other::observe);
     strategy = other;
@@ -61,7 +61,8 @@ public final class Placement {
   public void reset() {
     TrackRecord record = savings.record(0);
     savings = new Savings(settings.staleMillis());
-    // Read and restore the record at time 0, so that its start time gets no rounding error.
+    // The record holds an age, which is relative to the current time. Using 0 as the current time
+    // in both calls avoids a rounding error.
     savings.restore(record, 0);
     rateLimiter = new TransferRateLimiter(settings);
     newest.clear();
@@ -91,14 +92,17 @@ public final class Placement {
 
   /**
    * Returns whether replicas other than the elector (the replica that decides) must call {@link
-   * #follow}.
+   * #learnWithoutDeciding}.
    */
   public boolean learns() {
     return strategy.learns();
   }
 
-  /** Lets the strategy learn from a situation in which another replica decides. */
-  public void follow(Situation situation) {
+  /**
+   * Lets the strategy learn while another replica is the elector. The decisions of the strategy are
+   * discarded.
+   */
+  public void learnWithoutDeciding(Situation situation) {
     strategy.decide(withAllowedTargetsOnly(situation));
   }
 
@@ -134,8 +138,8 @@ public final class Placement {
   }
 
   /**
-   * Returns whether SEER is suspended because its moves in the last hour saved nothing. It may then
-   * only undo earlier moves.
+   * Returns whether SEER is suspended because its transfers in the last hour saved nothing. It may
+   * then only undo earlier transfers.
    */
   private boolean isSuspended(double nowMillis) {
     return strategy.maySuspend() && savings.isSuspendedAt(nowMillis);
@@ -155,7 +159,7 @@ public final class Placement {
                 partitionState.switches(),
                 partitionState.targets().stream()
                     .filter(to -> !isSilent(to, now) && !rateLimiter.isBackingOff(id, to, now))
-                    .filter(to -> !suspended || savings.stayed(id).equals(Optional.of(to)))
+                    .filter(to -> !suspended || savings.baselineLeader(id).equals(Optional.of(to)))
                     .toList()));
     return new Situation(now, situation.replicas(), partitions);
   }
@@ -170,7 +174,7 @@ public final class Placement {
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
     }
-    if (isSuspended(now) && !targetOf(proposal).equals(savings.stayed(partition))) {
+    if (isSuspended(now) && !targetOf(proposal).equals(savings.baselineLeader(partition))) {
       return "SEER is suspended for an hour: its moves cost more than they saved";
     }
     if (targetOf(proposal).isEmpty()) {
@@ -199,7 +203,7 @@ public final class Placement {
     return "";
   }
 
-  /** Returns the replica to which a decision moves leadership, if any. */
+  /** Returns the replica to which a decision transfers leadership, if any. */
   public static Optional<ReplicaId> targetOf(Decision decision) {
     if (decision instanceof Decision.Move move) {
       return Optional.of(move.to());
@@ -230,7 +234,7 @@ public final class Placement {
     strategy.moved(partition, to, nowMillis, pauseMillis);
   }
 
-  /** Records that a decided move has failed. */
+  /** Records that a decided transfer has failed. */
   public void failed(PartitionId partition, ReplicaId to) {
     savings.failed();
     rateLimiter.failed(partition, to, lastSituation.nowMillis());
@@ -249,7 +253,7 @@ public final class Placement {
             (id, record) ->
                 record.explain(
                     withEligibilityNote(id, Optional.empty()),
-                    savings.stayed(id),
+                    savings.baselineLeader(id),
                     moves.apply(id))));
   }
 
@@ -272,8 +276,8 @@ public final class Placement {
   }
 
   /**
-   * Returns the preferred successors for each partition, best first. Replicas without a score are
-   * left out.
+   * Returns the preferred successors for each partition: the replicas that should take over from
+   * its leader, best first. Replicas without a score are left out.
    *
    * @param reader the replica that receives the result. It is assumed to keep running, and any
    *     other leader is assumed to be down.
@@ -296,7 +300,7 @@ public final class Placement {
     return List.copyOf(newest.values());
   }
 
-  /** Returns what the moves have saved so far. */
+  /** Returns what the transfers have saved so far. */
   public TrackRecord trackRecord(double nowMillis) {
     return savings.record(nowMillis);
   }

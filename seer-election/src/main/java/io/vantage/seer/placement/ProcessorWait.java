@@ -11,7 +11,10 @@ final class ProcessorWait {
   /** Up to this load, a request hardly waits. */
   private static final double LIGHT_LOAD = 0.5;
 
-  /** Queues shorter than this say little about the CPU time of a request. */
+  /**
+   * The CPU time of a request is learned only if the expected queue is at least this long, because
+   * the wait in a shorter queue is mostly noise.
+   */
   private static final double LEARNING_QUEUE = 2;
 
   private static final double MAX_SERVICE_MILLIS = 3;

@@ -15,22 +15,22 @@ import java.util.Optional;
 final class Savings {
   private static final double PERIOD_MILLIS = 1_000;
 
-  /**
-   * A longer gap between two decisions means that another replica was making the decisions (was the
-   * elector).
-   */
+  /** A longer gap between two decisions means that another replica was the elector in between. */
   private static final double MAX_GAP_MILLIS = 20_000;
 
   private static final double MINUTE_MILLIS = 60_000;
   private static final double HOUR_MILLIS = 3_600_000;
 
-  /** A replica silent for this long would have lost its partitions. */
+  /**
+   * A replica that has not reported for this long would have lost its leaderships in elections,
+   * even without SEER.
+   */
   private static final double LOST_MILLIS = 60_000;
 
   private final double staleMillis;
 
-  /** The replica that would lead each partition if SEER had not moved any leader. */
-  private final Map<PartitionId, ReplicaId> stayed = new HashMap<>();
+  /** The replica that would lead each partition if SEER had not transferred any leader. */
+  private final Map<PartitionId, ReplicaId> baselineLeaders = new HashMap<>();
 
   private final Map<PartitionId, Double> chosenExternallyAt = new HashMap<>();
   private final Map<PartitionId, Double> requestsPerSecond = new HashMap<>();
@@ -39,7 +39,10 @@ final class Savings {
   private long moves;
   private long failedMoves;
 
-  /** The total time that all requests would have taken under the leaders in {@link #stayed}. */
+  /**
+   * The total time that all requests would have taken under the leaders in {@link
+   * #baselineLeaders}.
+   */
   private double baselineMillis;
 
   private double savedMillis;
@@ -48,7 +51,8 @@ final class Savings {
   private Totals atHourStart;
 
   /**
-   * The end of a suspension, which follows an hour in which the moves cost more than they saved.
+   * The end of a suspension, which follows an hour in which the transfers cost more than they
+   * saved.
    */
   private double suspendedUntil;
 
@@ -79,9 +83,9 @@ final class Savings {
     suspendedUntil = atMillis + before.suspendedMillis();
     minutes = before.minutes();
     beginMinuteAndHour(countedAt);
-    stayed.putAll(
+    baselineLeaders.putAll(
         Maps.filterKeys(
-            before.stayed(),
+            before.baselineLeaders(),
             id -> chosenExternallyAt.getOrDefault(id, Double.NEGATIVE_INFINITY) < atMillis));
   }
 
@@ -94,7 +98,7 @@ final class Savings {
       beginMinuteAndHour(now);
     }
     Map<PartitionId, ReplicaId> leaders = situation.leaders();
-    leaders.forEach(stayed::putIfAbsent);
+    leaders.forEach(baselineLeaders::putIfAbsent);
     double millis = now - countedAt;
     if (millis < PERIOD_MILLIS) {
       return;
@@ -106,14 +110,14 @@ final class Savings {
     countedAt = now;
     List<Observation> recent =
         newest.stream().filter(each -> now - each.atMillis() < LOST_MILLIS).toList();
-    stayed.keySet().retainAll(situation.partitions().keySet());
+    baselineLeaders.keySet().retainAll(situation.partitions().keySet());
     leaders.forEach(
         (id, leader) -> {
           double requests = requests(id, situation.partitions().get(id), recent, now);
           requestsPerSecond.put(id, requests);
-          if (!situation.replicas().contains(stayed.get(id))) {
-            // A drained replica would have handed over, even without SEER.
-            stayed.put(id, leader);
+          if (!situation.replicas().contains(baselineLeaders.get(id))) {
+            // A drained replica would have transferred its leadership even without SEER.
+            baselineLeaders.put(id, leader);
           }
           List<Candidate> candidates = strategy.candidates(id, Optional.empty());
           count(id, leader, requests * seconds, candidates, recent);
@@ -128,7 +132,8 @@ final class Savings {
       atMinuteStart = totalsAt(now);
     }
     if (now - atHourStart.atMillis >= HOUR_MILLIS) {
-      // An hour that began during a suspension is not evaluated.
+      // Suspend SEER if its transfers in the last hour cost more than they saved, unless that hour
+      // began during a suspension.
       if (atHourStart.atMillis >= suspendedUntil
           && moves > atHourStart.moves
           && savedMillis < atHourStart.savedMillis) {
@@ -138,7 +143,7 @@ final class Savings {
     }
   }
 
-  /** Returns whether SEER is suspended because its moves cost more than they saved. */
+  /** Returns whether SEER is suspended because its transfers cost more than they saved. */
   boolean isSuspendedAt(double nowMillis) {
     return nowMillis < suspendedUntil;
   }
@@ -158,9 +163,9 @@ final class Savings {
       double requests,
       List<Candidate> candidates,
       List<Observation> recent) {
-    ReplicaId other = stayed.get(partition);
+    ReplicaId other = baselineLeaders.get(partition);
     if (recent.stream().noneMatch(each -> each.replica().equals(other))) {
-      stayed.put(partition, leader);
+      baselineLeaders.put(partition, leader);
       return;
     }
     // The round-trip times of a dead replica keep growing, and are not real response times.
@@ -197,8 +202,8 @@ final class Savings {
   }
 
   /**
-   * Records a completed move. On average, a request that arrives during the transfer waits for half
-   * the pause.
+   * Records a completed transfer. On average, a request that arrives during the transfer waits for
+   * half of {@code pauseMillis}, the time for which new commands were held back.
    */
   void moved(PartitionId partition, double pauseMillis) {
     moves++;
@@ -217,18 +222,18 @@ final class Savings {
    * the leader.
    */
   void leaderChosenExternally(PartitionId partition, ReplicaId leader, double nowMillis) {
-    stayed.put(partition, leader);
+    baselineLeaders.put(partition, leader);
     chosenExternallyAt.put(partition, nowMillis);
   }
 
-  Optional<ReplicaId> stayed(PartitionId partition) {
-    return Optional.ofNullable(stayed.get(partition));
+  Optional<ReplicaId> baselineLeader(PartitionId partition) {
+    return Optional.ofNullable(baselineLeaders.get(partition));
   }
 
   TrackRecord record(double nowMillis) {
     double age = nowMillis - since;
     double suspended = Math.max(0, suspendedUntil - nowMillis);
     return new TrackRecord(
-        age, moves, failedMoves, baselineMillis, savedMillis, suspended, minutes, stayed);
+        age, moves, failedMoves, baselineMillis, savedMillis, suspended, minutes, baselineLeaders);
   }
 }

@@ -8,13 +8,13 @@ import java.util.Set;
 
 /**
  * Spreads leaders over sites (groups of replicas that can fail together), so that the loss of one
- * site affects as few partitions as possible. The value of a move grows linearly with the
- * difference between the numbers of leaders at the two sites, so leaders cannot move in circles. It
- * does nothing if no sites are configured.
+ * site affects as few partitions as possible. The bonus for a transfer grows linearly with the
+ * difference between the numbers of leaders at the two sites, so transfers cannot go round in
+ * circles. This class does nothing if no sites are configured.
  */
 final class SiteSpread {
   /**
-   * For this long after a decision, the target of a move is counted as the leader, even if the
+   * For this long after a decision, the target of a transfer is counted as the leader, even if the
    * transfer has not finished.
    */
   private static final double MOVE_IN_PROGRESS_MILLIS = 5_000;
@@ -39,14 +39,16 @@ final class SiteSpread {
     moves.forEach((id, move) -> leaders.replace(id, move.to));
   }
 
-  /** Records a decided move. */
+  /** Records a decided transfer. */
   void moving(PartitionId partition, ReplicaId to, double nowMillis) {
     moves.put(partition, new Move(to, nowMillis));
     leaders.put(partition, to);
   }
 
-  /** Returns the value of moving leadership to another replica, in milliseconds per request. */
-  double valueOfMove(ReplicaId leader, ReplicaId other) {
+  /**
+   * Returns the bonus for transferring leadership to another replica, in milliseconds per request.
+   */
+  double transferBonus(ReplicaId leader, ReplicaId other) {
     if (settings.sites().isEmpty() || site(leader).equals(site(other))) {
       return 0;
     }

@@ -15,7 +15,7 @@ import java.util.function.BiFunction;
  *
  * @param nowMillis the current time, on the clock of the measurements
  * @param replicas the replicas that may lead
- * @param partitions the partitions whose leadership may be moved
+ * @param partitions the partitions whose leadership may be transferred
  */
 public record Situation(
     double nowMillis, List<ReplicaId> replicas, SortedMap<PartitionId, Partition> partitions) {
@@ -38,9 +38,9 @@ public record Situation(
    *
    * @param leader the leader, or empty while it is unknown
    * @param switches the switches whose master is the leader
-   * @param targets the replicas to which leadership may move. There are none while a user's choice
-   *     of leader is in force. {@link Placement} leaves out replicas that have not reported lately
-   *     or have just failed to take over.
+   * @param targets the replicas to which leadership may be transferred. There are none while a
+   *     user's choice of leader is in force. {@link Placement} leaves out replicas that have not
+   *     reported lately or have just failed to take over.
    */
   public record Partition(
       Optional<ReplicaId> leader, Set<DatapathId> switches, List<ReplicaId> targets) {}

@@ -16,8 +16,8 @@ public interface Strategy {
 
   /**
    * Returns a decision for every partition of the situation. It is called about every 100 ms, so a
-   * strategy with a longer period must keep track of the time itself. Returning a move again while
-   * it is in progress is harmless.
+   * strategy with a longer period must keep track of the time itself. Returning the same {@link
+   * Decision.Move} again while its transfer is in progress is harmless.
    */
   List<Decision> decide(Situation situation);
 
@@ -60,8 +60,8 @@ public interface Strategy {
   }
 
   /**
-   * Returns whether the strategy's moves only aim to save time. If so, SEER suspends the strategy
-   * after an hour in which its moves cost more time than they saved.
+   * Returns whether the strategy's transfers only aim to save time. If so, SEER suspends the
+   * strategy after an hour in which its transfers cost more time than they saved.
    */
   default boolean maySuspend() {
     return false;

@@ -10,8 +10,8 @@ import io.vantage.northbound.AppContext;
  * #learns} returns true. Then it runs on every replica.
  *
  * <p>Leaders stay where they are if the strategy throws, names a replica that is not in the
- * cluster, or needs more than 100 ms for a round of calls. Its moves obey the same limits as those
- * of every strategy.
+ * cluster, or needs more than 100 ms for a round of calls. Its transfers obey the same limits as
+ * those of every strategy.
  */
 public interface StrategyApp extends App, Strategy {
   /** Does nothing by default. Override it to use settings or shared state. */

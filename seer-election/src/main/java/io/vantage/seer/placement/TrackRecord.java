@@ -5,19 +5,22 @@ import io.vantage.cluster.ReplicaId;
 import java.util.Map;
 
 /**
- * The time that SEER has saved by moving leaders, compared with leaving each leader where an
- * election or a user placed it. Each elector passes the record on to the next.
+ * The statistics of the response time that SEER has saved by transferring leaders. The saving is
+ * relative to the <em>baseline</em>, in which each leader stays where an election or a user placed
+ * it. Each elector passes the record on to the next.
  *
  * @param ageMillis the time since counting began, or NaN if it has not begun
- * @param moves the number of completed moves
- * @param failedMoves the number of failed moves
+ * @param moves the number of completed transfers
+ * @param failedMoves the number of failed transfers
  * @param baselineMillis the total time that all requests would have taken if no leader had been
- *     moved
- * @param savedMillis how much less they took, minus the pauses of the moves. It is negative if they
- *     took longer.
- * @param suspendedMillis how much longer SEER is suspended, or 0 if it is not
- * @param minutes the variation between minutes
- * @param stayed the replica that would lead each partition if no leader had been moved
+ *     transferred
+ * @param savedMillis how much less time the requests took than in the baseline, minus the time that
+ *     they waited during transfers. It is negative if the requests took longer.
+ * @param suspendedMillis the remaining time for which SEER is suspended because its transfers cost
+ *     more than they saved, or 0
+ * @param minutes how much the savings vary from minute to minute, for {@link #savedPercentError}
+ * @param baselineLeaders the replica that would lead each partition if no leader had been
+ *     transferred
  */
 public record TrackRecord(
     double ageMillis,
@@ -27,11 +30,11 @@ public record TrackRecord(
     double savedMillis,
     double suspendedMillis,
     Minutes minutes,
-    Map<PartitionId, ReplicaId> stayed) {
+    Map<PartitionId, ReplicaId> baselineLeaders) {
   private static final double NORMAL_95 = 1.96;
 
   public TrackRecord {
-    stayed = Map.copyOf(stayed);
+    baselineLeaders = Map.copyOf(baselineLeaders);
   }
 
   /**
@@ -40,7 +43,7 @@ public record TrackRecord(
    * @param count number of minutes
    * @param baselineSquares squares of the time that the requests of each minute would have taken
    * @param savedSquares squares of the time saved in each minute
-   * @param products products of both
+   * @param products for each minute, the product of these two times
    */
   public record Minutes(long count, double baselineSquares, double savedSquares, double products) {
     /** The minimum number of minutes for a confidence interval. */
@@ -48,12 +51,12 @@ public record TrackRecord(
 
     static final Minutes NONE = new Minutes(0, 0, 0, 0);
 
-    Minutes and(double stayed, double saved) {
+    Minutes and(double baseline, double saved) {
       return new Minutes(
           count + 1,
-          baselineSquares + stayed * stayed,
+          baselineSquares + baseline * baseline,
           savedSquares + saved * saved,
-          products + stayed * saved);
+          products + baseline * saved);
     }
   }
 

@@ -9,13 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits leadership transfers to a maximum number per minute, and enforces a minimum time between
- * two transfers of one partition.
+ * Limits leader transfers to a maximum number per minute, and enforces a minimum time between two
+ * transfers of one partition.
  */
 final class TransferRateLimiter {
   private static final double MINUTE_MILLIS = 60_000;
 
-  /** The back-off after a failed transfer. It doubles with each failure for the same target. */
+  /**
+   * The back-off after a failed transfer. The back-off doubles with each failed transfer to the
+   * same replica.
+   */
   private static final double FIRST_BACKOFF_MILLIS = 2_000;
 
   private static final double MAX_BACKOFF_MILLIS = 300_000;
@@ -27,7 +30,7 @@ final class TransferRateLimiter {
    */
   private final EvictingQueue<Double> transfers;
 
-  private final Map<PartitionId, Double> ledSince = new HashMap<>();
+  private final Map<PartitionId, Double> leaderSinceMillis = new HashMap<>();
   private final Table<PartitionId, ReplicaId, Backoff> backoffs = HashBasedTable.create();
 
   private record Backoff(double sinceMillis, double millis) {}
@@ -42,9 +45,10 @@ final class TransferRateLimiter {
     boolean justFailed =
         backoffs.row(partition).values().stream()
             .anyMatch(backoff -> nowMillis < backoff.sinceMillis + FIRST_BACKOFF_MILLIS);
-    double term = nowMillis - ledSince.getOrDefault(partition, Double.NEGATIVE_INFINITY);
+    double millisAsLeader =
+        nowMillis - leaderSinceMillis.getOrDefault(partition, Double.NEGATIVE_INFINITY);
     return !justFailed
-        && term >= settings.minTimeAsLeaderMillis()
+        && millisAsLeader >= settings.minTimeAsLeaderMillis()
         && (transfers.remainingCapacity() > 0 || nowMillis - transfers.element() >= MINUTE_MILLIS);
   }
 
@@ -63,8 +67,8 @@ final class TransferRateLimiter {
   }
 
   /**
-   * Starts a back-off after a failed transfer, because a failed transfer also makes new commands
-   * wait.
+   * Starts a back-off after a failed transfer. Every transfer delays new commands, even one that
+   * fails, so it must not be retried at once.
    */
   void failed(PartitionId partition, ReplicaId target, double nowMillis) {
     Backoff old = backoffs.get(partition, target);
@@ -75,7 +79,7 @@ final class TransferRateLimiter {
 
   /** Records that a replica has become the leader. */
   void succeeded(PartitionId partition, ReplicaId target, double nowMillis) {
-    ledSince.put(partition, nowMillis);
+    leaderSinceMillis.put(partition, nowMillis);
     backoffs.remove(partition, target);
   }
 }

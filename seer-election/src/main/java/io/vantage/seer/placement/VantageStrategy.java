@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * Places the leader of each partition where its requests, including packet-ins, are expected to be
  * answered soonest. {@link DelayModel} predicts the delays of all candidates from their measured
- * paths and loads, so that even a replica that never led can be judged at once. Leadership moves
- * when staying has cost as much as a transfer ({@link MoveDecider}).
+ * paths and loads, so that even a replica that never led can be judged at once. A leader is
+ * transferred when keeping it has cost as much time as a transfer would ({@link TransferDecider}).
  */
 public final class VantageStrategy implements Strategy {
   private static final double MINUTE_MILLIS = 60_000;
@@ -23,13 +23,16 @@ public final class VantageStrategy implements Strategy {
    */
   private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
-  /** A leader that is unresponsive for longer than this has more than a short stall. */
+  /**
+   * The longest time for which a leader may be unresponsive and still count as only briefly
+   * stalled.
+   */
   private static final double MAX_STALL_MILLIS = 3_000;
 
   private final VantageSettings settings;
   private final ClusterMetrics metrics;
   private final DelayModel model;
-  private final MoveDecider decider;
+  private final TransferDecider decider;
   private final SiteSpread spread;
   private final TailBound tail;
   private final Map<PartitionId, Demand> demands = new HashMap<>();
@@ -43,7 +46,7 @@ public final class VantageStrategy implements Strategy {
     this.settings = settings;
     this.metrics = new ClusterMetrics(replicas);
     this.model = new DelayModel(metrics);
-    this.decider = new MoveDecider(settings);
+    this.decider = new TransferDecider(settings);
     this.spread = new SiteSpread(settings);
     this.tail = new TailBound(settings, metrics, model);
     this.stalledAt = new double[replicas.size()];
@@ -88,7 +91,8 @@ public final class VantageStrategy implements Strategy {
       return new Decision.Stay(partition, "there are not enough measurements yet");
     }
     Decision decision =
-        decider.decide(partition, options(partition, leader, led, present), lastDecisionMillis);
+        decider.decide(
+            partition, transferCandidates(partition, leader, led, present), lastDecisionMillis);
     if (decision instanceof Decision.Move move) {
       spread.moving(partition, move.to(), lastDecisionMillis);
       metrics.moving(partition, leader, metrics.indexOf(move.to()));
@@ -110,14 +114,15 @@ public final class VantageStrategy implements Strategy {
     return lastDecisionMillis - stalledAt[leader] < MAX_STALL_MILLIS;
   }
 
-  private MoveOptions options(
+  private TransferCandidates transferCandidates(
       PartitionId partition, int leader, Situation.Partition led, DelayModel.Response present) {
     Demand demand = demands.get(partition);
     double excess = tail.excess(partition, demand, leader, false, lastDecisionMillis);
-    // Apply the strict check to other replicas only if the current leader passes it.
+    // The strict check requires a replica to be clearly within the bound on the tail latency. Apply
+    // it to other replicas only if the current leader passes it.
     boolean strict = tail.excess(partition, demand, leader, true, lastDecisionMillis) == 0;
     ReplicaId from = metrics.replicas().get(leader);
-    Map<ReplicaId, MoveOptions.Benefit> others = new HashMap<>();
+    Map<ReplicaId, TransferCandidates.Benefit> others = new HashMap<>();
     for (ReplicaId id : led.targets()) {
       int index = metrics.indexOf(id);
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
@@ -136,13 +141,13 @@ public final class VantageStrategy implements Strategy {
         }
         others.put(
             id,
-            new MoveOptions.Benefit(
+            new TransferCandidates.Benefit(
                 Math.min(maxGain, gain),
-                Math.min(maxGain, spread.valueOfMove(from, id)),
+                Math.min(maxGain, spread.transferBonus(from, id)),
                 Math.min(maxGain, tailBenefit)));
       }
     }
-    return new MoveOptions(from, present.millis(), demand, others);
+    return new TransferCandidates(from, present.millis(), demand, others);
   }
 
   private DelayModel.Response response(PartitionId partition, int leader, int gone) {
@@ -174,8 +179,8 @@ public final class VantageStrategy implements Strategy {
   }
 
   /**
-   * Returns false if sites or a bound on the tail latency are set, because moves for those settings
-   * are useful even if they save no time.
+   * Returns false if the user has configured sites or a bound on the tail latency, because
+   * transfers for those settings are useful even if they save no time.
    */
   @Override
   public boolean maySuspend() {

@@ -36,8 +36,8 @@ class WireTest {
   private static final TransferRequest REQUEST = new TransferRequest(9, P1, R2, 1_000);
   private static final TransferOutcome RESULT =
       new TransferOutcome.Moved(P1, new ReplicaId("r1"), R2, 4, 3);
-  private static final Handover.ElectorState STATE =
-      new Handover.ElectorState(
+  private static final ElectorStateSync.ElectorState STATE =
+      new ElectorStateSync.ElectorState(
           3,
           new TrackRecord(
               1_000, 5, 1, 800, -20, 2_000, new TrackRecord.Minutes(2, 8, 5, -6), Map.of(P1, R2)),

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Exploration, step by step; the closed loop is in {@link SeerStrategyTest}. */
 class SeerPartitionTest {
-  private static final double TERM = SeerPartition.TERM_MILLIS;
-  private static final int SAMPLES = SeerPartition.TERM_SAMPLES;
+  private static final double TERM = SeerPartition.PERIOD_MILLIS;
+  private static final int SAMPLES = SeerPartition.MIN_EXPLORATION_SAMPLES;
 
   private final TestCluster cluster = new TestCluster(3).rtts(10);
   private final SeerStrategy strategy =

@@ -260,12 +260,12 @@ class PlacementTest {
     assertThat(record.baselineMillis()).isCloseTo(3 * 100 * 10, within(1e-9));
     // Two requests came during the pause and waited for half of it.
     assertThat(record.savedMillis()).isCloseTo(2 * 100 * (10 - 4) - 2 * 10, within(1e-9));
-    assertThat(placement.explain(id -> List.of()).get(P1).stayed()).contains(replica(1));
+    assertThat(placement.explain(id -> List.of()).get(P1).baselineLeader()).contains(replica(1));
 
     placement.moved(P1, replica(3), 3_500, Double.NaN);
     decideAt(4_000, 3);
     assertThat(placement.trackRecord(0).savedMillis()).isEqualTo(record.savedMillis());
-    assertThat(placement.explain(id -> List.of()).get(P1).stayed()).contains(replica(3));
+    assertThat(placement.explain(id -> List.of()).get(P1).baselineLeader()).contains(replica(3));
   }
 
   @Test
@@ -399,7 +399,8 @@ class PlacementTest {
     TrackRecord record = placement.trackRecord(0);
     assertThat(record.moves()).isEqualTo(7);
     assertThat(record.savedPercent()).isEqualTo(10);
-    assertThat(record.stayed()).isEqualTo(Map.of(P1, replica(2), PartitionId.data(2), replica(1)));
+    assertThat(record.baselineLeaders())
+        .isEqualTo(Map.of(P1, replica(2), PartitionId.data(2), replica(1)));
   }
 
   @Test

@@ -64,7 +64,7 @@ final class SeerMapper {
     return new PlacementSummary(
         explanation.decision().partition(),
         explanation.leader(),
-        explanation.stayed(),
+        explanation.baselineLeader(),
         decision(explanation.decision()),
         rounded(nowMillis - explanation.atMillis()),
         rounded(explanation.measuredMillis()),

@@ -108,7 +108,10 @@ final class Demo {
     }
   }
 
-  /** Sends requests until the process ends, because SEER is slow to move an idle leader. */
+  /**
+   * Sends requests until the process ends, because SEER transfers the leader of an idle partition
+   * only after a long time.
+   */
   void sendRequestsForever() throws InterruptedException {
     ResponseTimer timer = new ResponseTimer(network, region.hosts);
     while (true) {
@@ -269,7 +272,8 @@ final class Demo {
         TIMEOUT,
         () -> {
           List<PastMove> moves = explanation().moves();
-          // The move may have been ordered just before the delay began.
+          // Look back a little further, because SEER may have decided on the transfer just before
+          // the delay began.
           double window = (System.nanoTime() - sinceNanos + MEASUREMENT.toNanos()) / 1e6;
           moves.stream()
               .filter(move -> move.msAgo().orElse(0.0) <= window)

@@ -23,7 +23,7 @@ record DemoReport(
   private static final int BAR_WIDTH = 40;
 
   /**
-   * SEER's move of a leader, with the median response times around it.
+   * A leader transfer by SEER, with the median response times around it.
    *
    * @param reason SEER's own explanation
    * @param reactionMs time from the start of the delay until the new leader was in place

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class ResponseTimer {
   private static final InetAddress SERVER = InetAddresses.forString("10.255.255.254");
 
-  /** The settings that make the app {@code dhcp} answer the requests. */
+  /** The settings that make the app "dhcp" answer the requests. */
   static final Map<String, String> DHCP_SETTINGS =
       Map.of(
           "subnet", "10.0.0.0/8",

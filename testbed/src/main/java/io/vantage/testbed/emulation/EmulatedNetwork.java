@@ -49,8 +49,8 @@ public final class EmulatedNetwork implements LabNetwork {
   private static final int MAX_IN_FLIGHT = 50_000;
 
   /**
-   * How long to wait for a ping reply. A real {@code ping} waits as long, so that a reply on a busy
-   * machine does not count as lost.
+   * How long to wait for a ping reply. It equals the timeout of the real {@code ping}. It is long,
+   * so that a slow reply on a busy machine does not count as lost.
    */
   private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
@@ -167,7 +167,8 @@ public final class EmulatedNetwork implements LabNetwork {
       return;
     }
     Frame crossed = frame.afterHop();
-    // Always go through the queue, because direct delivery would nest one call per hop.
+    // Always go through the event loop's queue. Direct delivery would nest one call per hop, and
+    // could overflow the stack.
     wire.loop.execute(
         () -> {
           inFlight.release();
@@ -201,20 +202,22 @@ public final class EmulatedNetwork implements LabNetwork {
     for (EmulatedHost from : hosts) {
       hosts.stream().filter(to -> to != from).forEach(to -> pings.add(new Ping(from, to)));
     }
-    List<Ping> retried = pingAndListUnanswered(pings);
-    List<String> unanswered = pingAndListUnanswered(retried).stream().map(Ping::toString).toList();
+    List<Ping> unansweredAtFirstTry = pingAndListUnanswered(pings);
+    List<String> unanswered =
+        pingAndListUnanswered(unansweredAtFirstTry).stream().map(Ping::toString).toList();
     int sent = pings.size();
-    return new PingReport(sent, sent - unanswered.size(), sent - retried.size(), unanswered);
+    return new PingReport(
+        sent, sent - unanswered.size(), sent - unansweredAtFirstTry.size(), unanswered);
   }
 
   private static List<Ping> pingAndListUnanswered(List<Ping> pings) {
     Queue<Ping> waiting = new ConcurrentLinkedQueue<>(pings);
     Queue<Ping> unanswered = new ConcurrentLinkedQueue<>();
-    CompletableFuture<?>[] queues =
+    CompletableFuture<?>[] workers =
         Stream.generate(() -> pingNext(waiting, unanswered))
             .limit(PARALLEL_PINGS)
             .toArray(CompletableFuture[]::new);
-    CompletableFuture<Void> all = CompletableFuture.allOf(queues);
+    CompletableFuture<Void> all = CompletableFuture.allOf(workers);
     ClusterProcesses.await("the pings", PING_ALL_TIMEOUT, all::isDone);
     all.join();
     return List.copyOf(unanswered);

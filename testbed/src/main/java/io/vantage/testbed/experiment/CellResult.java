@@ -12,10 +12,10 @@ import org.apache.commons.math3.distribution.TDistribution;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * The results of a {@link Cell}. Gains are relative to the baseline {@link Trial#NATIVE}, in which
- * leaders never move.
+ * The results of all strategies in a {@link Cell}, which is one combination of parameters. Gains
+ * are relative to the baseline {@link Trial#NATIVE}, in which leaders never move.
  *
- * @param rows one row per strategy, with {@code native} first
+ * @param rows one row per strategy, with "native" first
  * @param quantiles for each strategy, equally spaced quantiles of the delay in milliseconds
  * @param timeline the chart of the first seed, or empty if there are only fixed leaders
  */
@@ -82,7 +82,7 @@ record CellResult(
     return new CellResult(cell, rows, quantiles, timeline);
   }
 
-  /** Returns the results of all strategies but {@code native}. */
+  /** Returns the results of all strategies but "native". */
   List<ResultRow> compared() {
     return rows.subList(1, rows.size());
   }
@@ -98,8 +98,8 @@ record CellResult(
   }
 
   /**
-   * Returns the differences between a strategy and {@code native}. For {@code native} itself, it
-   * returns the means.
+   * Returns the differences between a strategy and "native". For "native" itself, it returns the
+   * means.
    */
   private static double[] differencesFromNative(
       List<Map<String, Outcome>> trials, String strategy) {

@@ -31,7 +31,8 @@ record Comparison(
     int failures,
     double busyPercent) {
   /**
-   * If the CPU is saturated for more than this share of a run, the run's mean delay is too high.
+   * If the CPU is saturated for more than this share of a run, the run's mean delay is distorted by
+   * waiting for the CPU.
    */
   private static final double MAX_BUSY_PERCENT = 10;
 

@@ -29,12 +29,13 @@ import picocli.CommandLine.Option;
     name = "evaluate",
     description = {
       "Compares leader placement strategies in simulation.",
-      "Real replicas serve requests in deterministic simulation, so no network is"
+      "The real code of the replicas runs in a deterministic simulation, so no network is"
           + " needed. Every strategy serves the same requests under the same injected"
           + " disturbances.",
-      "Three baselines are always included. With native, leaders never move, and the"
-          + " result is the mean over all initial leaders. With best-fixed, the best of these"
-          + " leaders stays. The oracle picks the best leader for each interval in hindsight."
+      "Three baselines are always included. In 'native', leaders never move, and the result"
+          + " is the mean over all choices of the initial leader. 'best-fixed' is the result of"
+          + " the best such choice. 'oracle' picks the best leader for each interval between two"
+          + " disturbances, in hindsight."
     },
     footer = {"  vantage evaluate --replicas 5 --scenario delay --strategy vantage"})
 public final class EvaluateCommand extends LocalCommand {
@@ -46,13 +47,19 @@ public final class EvaluateCommand extends LocalCommand {
       description = "Log level of the simulated replicas (default: ${DEFAULT-VALUE}).")
   private SimulatedCluster.LogLevel log = SimulatedCluster.LogLevel.OFF;
 
-  @Option(names = "--json", description = "Prints a list of objects, one per cell and strategy.")
+  @Option(
+      names = "--json",
+      description =
+          "Prints a list of objects, one for each strategy in each combination of topology,"
+              + " scenario and number of replicas.")
   private boolean json;
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Writes CSV, JSON, charts, an HTML report and the command to this directory.")
+      description =
+          "Writes CSV, JSON, charts, an HTML report and the command line of this run to this"
+              + " directory.")
   private Optional<Path> directory = Optional.empty();
 
   @Override
@@ -93,8 +100,8 @@ public final class EvaluateCommand extends LocalCommand {
   }
 
   /**
-   * Runs all cells, using all cores of this machine. Each result is printed and saved as soon as it
-   * is available, in the order of the cells.
+   * Runs all {@linkplain Cell cells} (combinations of parameters), using all cores of this machine.
+   * Each result is printed and saved as soon as it is available, in the order of the cells.
    *
    * @return the results, except those of cells in which a run failed
    */
@@ -130,7 +137,7 @@ public final class EvaluateCommand extends LocalCommand {
         } catch (ExecutionException e) {
           cell.forEach(trial -> trial.cancel(false));
           progress.clear();
-          err().println("skipped: " + e.getCause().getMessage());
+          err().println("no result, because a run failed: " + e.getCause().getMessage());
         }
       }
       return results;

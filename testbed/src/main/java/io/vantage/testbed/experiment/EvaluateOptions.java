@@ -90,8 +90,9 @@ final class EvaluateOptions {
       completionCandidates = StrategyNames.class,
       description =
           "Strategies to compare with the baselines (default: ${DEFAULT-VALUE}). The"
-              + " choices are ${COMPLETION-CANDIDATES}. The suffix p0 means the paper's SEER"
-              + " without intermediate predictions, and h0 means without rehearsal. A name that"
+              + " choices are ${COMPLETION-CANDIDATES}. The suffix '-p0' means the paper's SEER"
+              + " without intermediate predictions, and '-h0' means without reusing old training"
+              + " samples. A name that"
               + " ends in .jar is the file of your own strategy.")
   private List<String> strategies;
 
@@ -108,7 +109,7 @@ final class EvaluateOptions {
       names = "--partitions",
       paramLabel = "RULE",
       description =
-          "Either single, or regional for one partition per replica with the switches"
+          "Either 'single', or 'regional' for one partition per replica with the switches"
               + " nearest to it (default: ${DEFAULT-VALUE}).")
   private String partitions = "single";
 
@@ -116,7 +117,7 @@ final class EvaluateOptions {
       names = "--balance",
       paramLabel = "HOW",
       description =
-          "Load of the clients, either balanced or imbalanced (default: ${DEFAULT-VALUE}).")
+          "Load of the clients, either 'balanced' or 'imbalanced' (default: ${DEFAULT-VALUE}).")
   private String balance = "balanced";
 
   @Option(
@@ -154,7 +155,7 @@ final class EvaluateOptions {
   private long seed = 1;
 
   /**
-   * Returns the cells that these options select.
+   * Returns the {@linkplain Cell cells} (combinations of parameters) that these options select.
    *
    * @param jarStrategies the names of the strategies in {@link #jars}
    * @param warnings receives a message for each topology that is incomplete or skipped

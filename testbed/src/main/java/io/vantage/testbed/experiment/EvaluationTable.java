@@ -38,7 +38,7 @@ final class EvaluationTable {
 
   private EvaluationTable() {}
 
-  /** Renders the rows of a cell. */
+  /** Renders the rows of a {@link Cell}, which is one combination of parameters. */
   static String of(CellResult result) {
     ResultRow first = result.rows().get(0);
     List<Long> seeds = result.cell().seeds();

@@ -57,7 +57,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
       defaultValue = "vantage",
       completionCandidates = EvaluateOptions.StrategyNames.class,
       description =
-          "Strategies as in 'vantage evaluate', or native for none (default:"
+          "Strategies as in 'vantage evaluate', or 'native' for none (default:"
               + " ${DEFAULT-VALUE}).")
   private List<String> strategies;
 
@@ -76,7 +76,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Directory for the results and the command (default: experiment-TIME).")
+      description = "Directory for the results and the command line (default: experiment-TIME).")
   private Optional<Path> directory = Optional.empty();
 
   @Override
@@ -104,7 +104,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
   }
 
   /**
-   * Returns the cell that is run both live and in simulation.
+   * Returns the combination of parameters that is run both live and in simulation.
    *
    * @throws IllegalArgumentException if an option has an invalid value
    */

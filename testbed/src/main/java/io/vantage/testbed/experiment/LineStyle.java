@@ -8,7 +8,7 @@ import java.util.Map;
  * Okabe and Ito's palette for colour-blind readers, without yellow, which is too faint for a line.
  *
  * @param colour an HTML colour
- * @param dash an SVG dash pattern, or {@code none}
+ * @param dash an SVG dash pattern, or "none"
  */
 record LineStyle(String colour, String dash) {
   private static final Map<String, LineStyle> STRATEGIES =

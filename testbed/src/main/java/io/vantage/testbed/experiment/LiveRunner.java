@@ -44,8 +44,8 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
   private static final int MAX_ROUNDS = 6;
 
   /**
-   * The warm-up ends when the delay has stopped falling, which is when it stays above this fraction
-   * of the previous round's delay.
+   * The warm-up ends when the delay has stopped falling, which is when a round's delay is above
+   * this fraction of the previous round's delay.
    */
   private static final double STEADY_FRACTION = 0.9;
 
@@ -103,7 +103,8 @@ record LiveRunner(ClusterProcesses cluster, List<DatapathId> switches, Wan wan) 
     try {
       cluster.setStrategy(SeerSettings.OFF);
       cluster.lead(PARTITION.name(), leader);
-      // The manual transfer has pinned the leader. Remove the pin, so that SEER may move it.
+      // SEER leaves a manually chosen leader in place for a while. Clear the record of the manual
+      // transfer, so that SEER may transfer the leader.
       cluster.configure(Map.of(ManualTransfers.key(PARTITION), ""));
       cluster.setStrategy(strategy);
       return new LiveRun(experiment, leader).serve();

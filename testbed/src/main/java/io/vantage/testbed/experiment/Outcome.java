@@ -5,8 +5,8 @@ import org.apache.commons.math3.stat.StatUtils;
 /**
  * The result of one strategy with one seed.
  *
- * @param delaysMillis the delays of the requests after the warm-up. For {@code native}, they
- *     include all initial leaders.
+ * @param delaysMillis the delays of the requests after the warm-up. For "native", they include all
+ *     initial leaders.
  * @param intervalMeansMillis the mean delay in each interval between injections, or NaN if it has
  *     no requests
  * @param hours the simulated time, summed over the partitions

@@ -3,13 +3,13 @@ package io.vantage.testbed.experiment;
 import java.util.List;
 
 /**
- * The result of one strategy in one cell, over all seeds.
+ * The result of one strategy in one {@link Cell} (combination of parameters), over all seeds.
  *
  * @param meanMs the mean over the seeds of the mean delay
- * @param ci95Ms half the width of the 95 % confidence interval of the paired difference from {@code
- *     native}, or of the mean for {@code native} itself. The samples are the seeds. With only one
- *     seed, they are the intervals between its injections.
- * @param gainPercent the reduction of the mean delay compared with {@code native}
+ * @param ci95Ms half the width of the 95 % confidence interval of the paired difference from
+ *     "native", or of the mean for "native" itself. The samples are the seeds. With only one seed,
+ *     they are the intervals between its injections.
+ * @param gainPercent the reduction of the mean delay compared with "native"
  * @param oracleSharePercent the gain as a share of the oracle's gain, or NaN if that is less than 1
  *     %
  * @param transfersPerHour the leader changes per hour and partition, including elections

@@ -9,7 +9,7 @@ interface Runner {
    * Runs an experiment until all requests are answered.
    *
    * @param rotation selects the initial leaders, see {@link Experiment#leaders}
-   * @param strategy the placement strategy, or {@code off}
+   * @param strategy the placement strategy, or "off"
    * @throws IllegalStateException if the replicas cannot serve the load
    */
   Run run(Experiment experiment, int rotation, String strategy) throws Exception;

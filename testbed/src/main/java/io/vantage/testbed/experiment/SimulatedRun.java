@@ -35,8 +35,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs an experiment on real replicas in deterministic simulation. Each request updates an entry of
- * the replicated state, as if an API client had sent it.
+ * Runs an experiment with the real code of the replicas in a deterministic simulation. Each request
+ * updates an entry of the replicated state, as if an API client had sent it.
  */
 final class SimulatedRun {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);

@@ -54,7 +54,7 @@ final class Svg {
   /**
    * Adds text.
    *
-   * @param anchor start, middle or end
+   * @param anchor "start", "middle" or "end"
    */
   void text(double x, double y, String anchor, String words) {
     add("<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\">%s</text>%n", x, y, anchor, escaped(words));

@@ -12,7 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Draws a run over time: its injections, its leaders, and its delays compared with {@code native}.
+ * Draws a run over time: its injections, its leaders, and its delays compared with the baseline
+ * "native".
  */
 final class Timeline {
   private static final String PREFERRED_STRATEGY = "vantage";
@@ -56,10 +57,7 @@ final class Timeline {
     svg.plot(time, "seconds", delayAxis, "mean delay in ms", curves);
   }
 
-  /**
-   * Draws the run of the strategy {@code vantage}, or of the first strategy if that one was not
-   * run.
-   */
+  /** Draws the run of the strategy "vantage", or of the first strategy if that one was not run. */
   static Optional<String> draw(Trial trial) {
     List<String> strategies = trial.cell().strategies();
     return (strategies.contains(PREFERRED_STRATEGY)

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.apache.commons.math3.stat.StatUtils;
 
 /**
- * Holds all runs of one {@link Cell} with one seed.
+ * Holds all runs of one {@link Cell} (combination of parameters) with one seed.
  *
  * @param runs first the runs with fixed leaders, by the name of the replica, and then those of the
  *     strategies, by their name
@@ -73,12 +73,15 @@ record Trial(Cell cell, Experiment experiment, Map<String, Run> runs) {
     return (int) Math.floorMod(experiment.seed(), (long) experiment.rotations());
   }
 
-  /** Returns the runs with fixed leaders, one for each rotation, in order. */
+  /**
+   * Returns the runs with fixed leaders, one for each {@linkplain Experiment#rotations choice of
+   * the initial leaders}, in order.
+   */
   List<Run> fixed() {
     return List.copyOf(runs.values()).subList(0, experiment.rotations());
   }
 
-  /** Returns the outcomes by strategy, with {@code native} first and the other baselines last. */
+  /** Returns the outcomes by strategy, with "native" first and the other baselines last. */
   Map<String, Outcome> outcomes() {
     List<Run> fixed = fixed();
     Map<String, Outcome> outcomes = new LinkedHashMap<>();

@@ -176,7 +176,8 @@ public final class ClusterProcesses implements AutoCloseable {
                 "replica " + replica.id() + " has ended; see " + replica.outputFile());
           }
           HealthResponse health = api(number, HealthApi.class).getHealth();
-          // The message of a timeout quotes this exception.
+          // Throw instead of returning false, so that the message of a timeout says why the replica
+          // is not ready.
           if (!health.ready()) {
             throw ApiException.unavailable(String.join("; ", health.reasons()));
           }

@@ -178,7 +178,8 @@ final class LoadSwitch {
   }
 
   /**
-   * Gives up on packet-ins that are older than the limit, so that lost ones do not fill the window.
+   * Gives up on packet-ins that are older than the limit, so that lost ones do not use up the
+   * window (the limit on unanswered packet-ins).
    */
   void expire(long nowNanos, long limitNanos) {
     for (int pair = 0; pair < sentNanos.length; pair++) {

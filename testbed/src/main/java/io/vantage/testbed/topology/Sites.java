@@ -148,7 +148,8 @@ public final class Sites {
     for (int site = 0; site < size(); site++) {
       chosen[index] = site;
       double tried = cost(chosen);
-      // No site is chosen twice, because any unused site lowers the cost more.
+      // Sites that are already chosen need not be skipped. Choosing one again gains nothing, so any
+      // unused site has a lower cost.
       if (tried < minCost) {
         minCost = tried;
         best = site;

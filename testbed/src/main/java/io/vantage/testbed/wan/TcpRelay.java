@@ -157,7 +157,7 @@ public final class TcpRelay implements AutoCloseable {
       lines.add(line);
       line.from.pipeline().addLast(line);
     }
-    // Keep both lines until both channels are closed, because either may still hold data.
+    // Keep both delay lines until both channels are closed, because either may still hold data.
     client
         .closeFuture()
         .addListener(

@@ -219,7 +219,8 @@ class EvaluateCommandTest {
     assertThat(execute(List.of(words.split(" ")), new StringWriter(), err)).isEqualTo(1);
 
     assertThat(err.toString())
-        .containsPattern("skipped: internet2, trace, 2 replicas, .*, seed 1, r[12]: .*after 120 s");
+        .containsPattern(
+            "a run failed: internet2, trace, 2 replicas, .*, seed 1, r[12]: .*after 120 s");
   }
 
   private static void parse(Path file) throws Exception {

@@ -13,18 +13,19 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Prepares the other replicas to take over as the leader of a partition, or as the elector (the
- * replica that chooses the leaders). Every few seconds, the elector sends each replica its {@link
- * TrackRecord}, and a ranking of the preferred successors of every leader. The last update may be
- * lost.
+ * replica that chooses the leaders). Every few seconds, the elector sends each replica the {@link
+ * TrackRecord} (how much time SEER has saved), and the <em>preferred successors</em> of every
+ * leader: a ranking of the replicas that should take over the partition when its leader fails or is
+ * drained. The last update may be lost.
  *
  * <p>The ranking that a leader receives assumes that the leader keeps running, as it does when it
  * is drained for maintenance. The ranking that the other replicas receive assumes that the leader
  * has crashed.
  */
-final class Handover {
+final class ElectorStateSync {
   static final String SUBJECT = "seer/record";
   private static final double PERIOD_MILLIS = 2_000;
-  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Received NOTHING =
       new Received(new ElectorState(-1, null, Map.of()), Double.NaN);
 
@@ -50,7 +51,7 @@ final class Handover {
 
   private record Received(ElectorState state, double atMillis) {}
 
-  Handover(Cluster cluster, Placement placement, Failures failures) {
+  ElectorStateSync(Cluster cluster, Placement placement, Failures failures) {
     this.cluster = cluster;
     this.placement = placement;
     this.failures = failures;
@@ -88,7 +89,10 @@ final class Handover {
         .forEach((id, log) -> log.preferSuccessors(successors.getOrDefault(id, List.of())));
   }
 
-  /** Sends the state to the other replicas if that is due. Call it after every decision. */
+  /**
+   * Sends the state to the other replicas, if the period has passed or a transfer has completed.
+   * Call it after every decision.
+   */
   void broadcast(long term, double nowMillis) {
     lastTerm = term;
     TrackRecord record = placement.trackRecord(nowMillis);
@@ -103,7 +107,7 @@ final class Handover {
         setPreferredSuccessors(successors);
       } else {
         ElectorState state = new ElectorState(term, record, successors);
-        cluster.messaging().request(replica.id(), SUBJECT, Seer.CODEC.encode(state), DEADLINE);
+        cluster.messaging().request(replica.id(), SUBJECT, Seer.CODEC.encode(state), TIMEOUT);
       }
     }
   }

@@ -9,14 +9,14 @@ import java.util.Optional;
 
 /**
  * Decides when a better leader is worth the cost of a transfer. It adds up the time that requests
- * lose under the current leader, and moves when that loss reaches the cost of a transfer. This is
- * the break-even strategy for the ski rental problem. Whatever happens next, the total cost is at
- * most about twice that of the best decision in hindsight.
+ * lose under the current leader, and decides on a transfer when that loss reaches the cost of a
+ * transfer. This is the break-even strategy for the ski rental problem. Whatever happens next, the
+ * total cost is at most about twice that of the best decision in hindsight.
  *
  * <p>Gains below a margin are treated as noise and do not add up. An idle partition loses little
- * time, so its leader moves late and only for a large gain.
+ * time, so its leader is transferred late and only for a large gain.
  */
-final class MoveDecider {
+final class TransferDecider {
   private static final double INITIAL_PAUSE_MILLIS = 50;
   private static final double PAUSE_SMOOTHING = 0.2;
 
@@ -40,8 +40,8 @@ final class MoveDecider {
   private static final double MAX_STEP_MILLIS = 1_000;
 
   /**
-   * The minimum request rate that is assumed for {@link MoveOptions.Benefit#settingsBonus}, so that
-   * the user's settings also apply to an idle partition.
+   * The minimum request rate that is assumed for {@link TransferCandidates.Benefit#settingsBonus},
+   * so that the user's settings also apply to an idle partition.
    */
   private static final double MIN_RATE_FOR_SETTINGS_BONUS = 1;
 
@@ -50,18 +50,19 @@ final class MoveDecider {
   private double pauseMillis = INITIAL_PAUSE_MILLIS;
 
   /**
-   * The loss from not having moved to each of the other replicas, in requests times milliseconds.
+   * The loss from not having transferred the leader to each of the other replicas, in requests
+   * times milliseconds.
    */
   private static final class Losses {
     private final Map<ReplicaId, Double> lost = new HashMap<>();
     private double at = Double.NaN;
   }
 
-  MoveDecider(VantageSettings settings) {
+  TransferDecider(VantageSettings settings) {
     this.settings = settings;
   }
 
-  /** Records a completed move. */
+  /** Records a completed transfer. */
   void moved(PartitionId partition, double pause) {
     lossesByPartition.remove(partition);
     if (pause >= 0) {
@@ -70,32 +71,33 @@ final class MoveDecider {
   }
 
   /** Decides for a partition. Must be called several times a second. */
-  Decision decide(PartitionId partition, MoveOptions options, double nowMillis) {
+  Decision decide(PartitionId partition, TransferCandidates candidates, double nowMillis) {
     Losses losses = lossesByPartition.computeIfAbsent(partition, id -> new Losses());
-    accumulateLosses(losses, options, nowMillis);
+    accumulateLosses(losses, candidates, nowMillis);
     Optional<ReplicaId> best =
-        options.others().entrySet().stream()
-            .filter(each -> each.getValue().value() > margin(options, each.getValue()))
-            .max(Comparator.comparingDouble(each -> each.getValue().value()))
+        candidates.others().entrySet().stream()
+            .filter(each -> each.getValue().totalMillis() > margin(candidates, each.getValue()))
+            .max(Comparator.comparingDouble(each -> each.getValue().totalMillis()))
             .map(Map.Entry::getKey);
     if (best.isEmpty()) {
-      return new Decision.Stay(partition, reasonToStay(options));
+      return new Decision.Stay(partition, reasonToStay(candidates));
     }
     ReplicaId to = best.get();
-    MoveOptions.Benefit other = options.others().get(to);
-    String justification = justification(options, to, other);
-    double share = losses.lost.get(to) / cost(options);
+    TransferCandidates.Benefit other = candidates.others().get(to);
+    String justification = justification(candidates, to, other);
+    double share = losses.lost.get(to) / cost(candidates);
     return share < 1
         ? new Decision.Stay(
             partition,
             "%s; the loss so far is %.0f %% of the cost of a transfer"
                 .formatted(justification, 100 * share))
-        : new Decision.Move(partition, options.leader(), to, other.gain(), justification);
+        : new Decision.Move(
+            partition, candidates.leader(), to, other.meanGainMillis(), justification);
   }
 
-  private String reasonToStay(MoveOptions options) {
-    return options.others().entrySet().stream()
-        .filter(each -> each.getValue().gain() > margin(options, each.getValue()))
+  private String reasonToStay(TransferCandidates candidates) {
+    return candidates.others().entrySet().stream()
+        .filter(each -> each.getValue().meanGainMillis() > margin(candidates, each.getValue()))
         .findFirst()
         .map(
             each ->
@@ -105,60 +107,60 @@ final class MoveDecider {
   }
 
   private static String justification(
-      MoveOptions options, ReplicaId to, MoveOptions.Benefit other) {
+      TransferCandidates candidates, ReplicaId to, TransferCandidates.Benefit other) {
     return other.settingsBonus() > 0
         ? "%s %s, and requests take %.1f ms %s there"
             .formatted(
                 to,
-                other.spread() > other.tail()
+                other.siteBonusMillis() > other.tailBonusMillis()
                     ? "is at a site with fewer leaders"
                     : "has a lower tail latency",
-                Math.abs(other.gain()),
-                other.gain() < 0 ? "longer" : "less")
+                Math.abs(other.meanGainMillis()),
+                other.meanGainMillis() < 0 ? "longer" : "less")
         : "%s saves %.1f ms of %.1f ms per request"
-            .formatted(to, other.gain(), options.leaderResponseMillis());
+            .formatted(to, other.meanGainMillis(), candidates.leaderResponseMillis());
   }
 
-  private void accumulateLosses(Losses losses, MoveOptions options, double nowMillis) {
+  private void accumulateLosses(Losses losses, TransferCandidates candidates, double nowMillis) {
     double millis = Double.isNaN(losses.at) ? 0 : Math.min(MAX_STEP_MILLIS, nowMillis - losses.at);
     losses.at = nowMillis;
-    losses.lost.keySet().retainAll(options.others().keySet());
+    losses.lost.keySet().retainAll(candidates.others().keySet());
     boolean settingsBonus =
-        options.others().values().stream().anyMatch(other -> other.settingsBonus() > 0);
+        candidates.others().values().stream().anyMatch(other -> other.settingsBonus() > 0);
     double perSecond =
-        Math.max(settingsBonus ? MIN_RATE_FOR_SETTINGS_BONUS : 0, options.demand().perSecond());
+        Math.max(settingsBonus ? MIN_RATE_FOR_SETTINGS_BONUS : 0, candidates.demand().perSecond());
     double requests = perSecond * millis / 1_000;
     double decay = Math.exp(-millis / MEMORY_MILLIS);
-    options
+    candidates
         .others()
         .forEach(
             (id, other) -> {
-              double value = other.value();
-              double margin = margin(options, other);
+              double value = other.totalMillis();
+              double margin = margin(candidates, other);
               double more = value > margin ? Math.min(MAX_GAIN_MILLIS, value) : value - margin;
               double before = losses.lost.getOrDefault(id, 0.0);
-              // A loss caused by the user's settings does not decay. Only measured delays may be
-              // noise.
+              // Losses decay, because measured delays may be noise. A loss caused by the user's
+              // settings is not noise, so it does not decay.
               double left =
                   other.settingsBonus() > 0 && value > settings.marginMillis() ? 1 : decay;
               losses.lost.put(id, Math.max(0, left * before + more * requests));
             });
   }
 
-  /** Returns the gain below which a move is not considered. */
-  private double margin(MoveOptions options, MoveOptions.Benefit other) {
+  /** Returns the gain below which a transfer is not considered. */
+  private double margin(TransferCandidates candidates, TransferCandidates.Benefit other) {
     return other.settingsBonus() > 0
         ? 0
         : Math.max(
-            settings.marginMillis(), settings.marginShare() * options.leaderResponseMillis());
+            settings.marginMillis(), settings.marginShare() * candidates.leaderResponseMillis());
   }
 
   /**
    * Returns the cost of a transfer, in requests times milliseconds. A request that arrives during
-   * the transfer waits for half the pause on average.
+   * the transfer waits for half of the transfer's duration on average.
    */
-  private double cost(MoveOptions options) {
-    Demand demand = options.demand();
+  private double cost(TransferCandidates candidates) {
+    Demand demand = candidates.demand();
     double delayedRequests = demand.perSecond() * pauseMillis / 1_000;
     return delayedRequests * pauseMillis / 2
         + TRANSFER_COST

@@ -4,34 +4,35 @@ import io.vantage.cluster.ReplicaId;
 import java.util.Map;
 
 /**
- * The expected effects of moving the leadership of a partition to other replicas.
+ * The replicas to which the leadership of a partition could be transferred, with the expected
+ * benefit of each.
  *
  * @param leaderResponseMillis the expected response time under the current leader
  * @param demand the requests that would benefit, and the switches that would get another master
  * @param others the replicas that may lead and have a prediction
  */
-record MoveOptions(
+record TransferCandidates(
     ReplicaId leader, double leaderResponseMillis, Demand demand, Map<ReplicaId, Benefit> others) {
 
   /**
-   * The benefits of moving to one replica, in milliseconds per request. A negative value is a
+   * The benefit of a transfer to one replica, in milliseconds per request. A negative value is a
    * disadvantage.
    *
-   * @param gain the expected reduction of the response time
-   * @param spread the value of spreading the leaders better over the sites
-   * @param tail the value of a lower tail latency
+   * @param meanGainMillis the expected reduction of the mean response time
+   * @param siteBonusMillis a bonus for spreading the leaders more evenly over the sites
+   * @param tailBonusMillis a bonus for a lower tail latency (99th percentile)
    */
-  record Benefit(double gain, double spread, double tail) {
+  record Benefit(double meanGainMillis, double siteBonusMillis, double tailBonusMillis) {
     /**
      * Returns the part of the benefit that comes from the user's settings for sites and tail
      * latency, and not from a lower mean response time.
      */
     double settingsBonus() {
-      return spread + tail;
+      return siteBonusMillis + tailBonusMillis;
     }
 
-    double value() {
-      return gain + settingsBonus();
+    double totalMillis() {
+      return meanGainMillis + settingsBonus();
     }
   }
 }

@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class MoveDeciderTest {
+class TransferDeciderTest {
   private static final double STEP = 100;
 
-  private final MoveDecider deliberation = new MoveDecider(DefaultSettings.VANTAGE);
+  private final TransferDecider deliberation = new TransferDecider(DefaultSettings.VANTAGE);
   private double now;
 
   @Test
@@ -83,15 +83,16 @@ class MoveDeciderTest {
 
   private Optional<Decision.Move> movesWithin(
       double millis, double perSecond, Map<ReplicaId, Double> gains) {
-    Map<ReplicaId, MoveOptions.Benefit> others =
+    Map<ReplicaId, TransferCandidates.Benefit> others =
         gains.entrySet().stream()
             .collect(
                 Collectors.toMap(
-                    Map.Entry::getKey, each -> new MoveOptions.Benefit(each.getValue(), 0, 0)));
+                    Map.Entry::getKey,
+                    each -> new TransferCandidates.Benefit(each.getValue(), 0, 0)));
     double[] none = {};
     Demand demand = new Demand(Set.of(), none, none, 1, perSecond, none);
     for (double end = now + millis; now < end; ) {
-      MoveOptions prospect = new MoveOptions(replica(1), 30, demand, others);
+      TransferCandidates prospect = new TransferCandidates(replica(1), 30, demand, others);
       if (deliberation.decide(P1, prospect, now += STEP) instanceof Decision.Move move) {
         return Optional.of(move);
       }

@@ -21,12 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out SEER's decisions to move leaders. It reports their results and all other changes of
- * leader to the {@link Placement}. It also keeps a short history of these changes. Confined to the
- * elector thread.
+ * Requests the leader transfers that SEER has decided. It reports their results and all other
+ * changes of leader to the {@link Placement}. It also keeps a short history of these changes.
+ * Confined to the elector thread.
  */
-final class Moves {
-  private static final Logger LOG = LoggerFactory.getLogger(Moves.class);
+final class OutgoingTransfers {
+  private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
 
   /** Number of changes remembered for each partition. */
   private static final int MAX_HISTORY = 20;
@@ -44,7 +44,7 @@ final class Moves {
   private final Map<PartitionId, Transfer> inFlight = new HashMap<>();
 
   /**
-   * A requested leadership transfer.
+   * A requested leader transfer.
    *
    * @param from the leadership that it ends
    * @param review the history entry to record if it succeeds
@@ -55,7 +55,7 @@ final class Moves {
     }
   }
 
-  Moves(
+  OutgoingTransfers(
       Cluster cluster,
       TransferRequestHandler transfers,
       SeerSettings settings,
@@ -175,7 +175,7 @@ final class Moves {
           "SEER: {} was not moved to {}: {}",
           partition,
           transfer.to,
-          result.map(Moves::failureReason).orElse("its leader did not answer"));
+          result.map(OutgoingTransfers::failureReason).orElse("its leader did not answer"));
       placement.failed(partition, transfer.to);
     }
     ReplicaId leader = leaders.getOrDefault(partition, expected).leader().orElseThrow();
