@@ -115,7 +115,7 @@ public final class ReplicaServer implements AutoCloseable {
                 cluster.messaging(),
                 reachability::live,
                 dpid -> southbound.channel(dpid).flatMap(SwitchChannel::origin),
-                Queues.usualSocket()),
+                Queues.defaultSocket()),
             new RulesOnSwitches(state, counters::rules),
             new PortCounterReader(state, counters::ports),
             reachability::isSilent);

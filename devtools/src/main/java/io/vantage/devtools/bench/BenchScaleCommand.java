@@ -116,7 +116,7 @@ public final class BenchScaleCommand extends LocalCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    TopologySpec tree = checked(this::tree);
+    TopologySpec tree = orUsageError(this::tree);
     settings.putIfAbsent("openflow.max-connections", Integer.toString(2 * switches));
     LocalClusterPlan plan =
         new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), false, settings);

@@ -36,7 +36,7 @@ final class Reference {
    * Generates all reference pages. It briefly runs a replica to read its REST API and its metrics.
    */
   static List<Page> pages(CommandLine vantage) throws IOException {
-    return SingleReplica.ask(
+    return SingleReplica.runWith(
         replica -> {
           ApiClient client =
               new ApiClient(

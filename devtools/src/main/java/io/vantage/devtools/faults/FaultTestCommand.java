@@ -118,8 +118,8 @@ public final class FaultTestCommand extends LocalCommand {
 
   @Override
   public Integer call() throws Exception {
-    Seeds seedRange = checked(this::seedRange);
-    Optional<PrintWriter> file = checked(() -> steps.map(FaultTestCommand::open));
+    Seeds seedRange = orUsageError(this::seedRange);
+    Optional<PrintWriter> file = orUsageError(() -> steps.map(FaultTestCommand::open));
     SimulatedCluster.log(seed.isPresent() ? LogLevel.OFF : log);
 
     try (Scratch scratch = SimulatedCluster.scratch(seed.isPresent() ? 1 : jobs)) {

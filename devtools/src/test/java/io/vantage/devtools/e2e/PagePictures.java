@@ -41,7 +41,7 @@ class PagePictures {
     LocalClusterPlan plan = new LocalClusterPlan(REPLICAS, 1, List.of("forwarding"), "text");
     try (WanEmulator emulator = new WanEmulator(sites, places);
         ClusterProcesses cluster =
-            new ClusterProcesses(directory.resolve("cluster"), plan.throughRelay());
+            new ClusterProcesses(directory.resolve("cluster"), plan.throughWanEmulator());
         EmulatedNetwork network = new EmulatedNetwork(topology, emulator::controllers)) {
       List<DatapathId> switches = cluster.awaitNetwork(network.size());
       EmulatedPings pings = new EmulatedPings(network, Duration.ofSeconds(1));

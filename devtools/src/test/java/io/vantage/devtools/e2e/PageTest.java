@@ -92,7 +92,7 @@ class PageTest {
             new ClusterProcesses(
                 directory.resolve("cluster"),
                 new LocalClusterPlan(3, 3, List.of("intents", "forwarding"), "text")
-                    .throughRelay()));
+                    .throughWanEmulator()));
     network = started(new EmulatedNetwork(topology, emulator::controllers));
     cluster.setStrategy("native");
     cluster.awaitNetwork(network.size());

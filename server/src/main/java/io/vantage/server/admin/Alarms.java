@@ -33,10 +33,10 @@ public record Alarms(
     Predicate<ReplicaId> isUnreachable) {
 
   /** Returns all alarms, or only those of one switch. */
-  public List<AlarmResponse> list(Optional<DatapathId> only) {
-    List<DatapathId> switches = state.switches(only);
+  public List<AlarmResponse> list(Optional<DatapathId> switchFilter) {
+    List<DatapathId> switches = state.switches(switchFilter);
     return Streams.concat(
-            only.isEmpty() ? ofCluster().stream() : Stream.empty(),
+            switchFilter.isEmpty() ? ofCluster().stream() : Stream.empty(),
             switches.stream().flatMap(this::ofSwitch),
             ofPorts().filter(alarm -> switches.contains(alarm.dpid().orElseThrow())))
         .toList();
@@ -71,7 +71,7 @@ public record Alarms(
             .flatMap(
                 known ->
                     access
-                        .loss(dpid)
+                        .whyUnreachable(dpid)
                         .or(
                             () ->
                                 Optional.of("not connected to any replica")

@@ -39,9 +39,9 @@ public record PortCounterReader(
   }
 
   /** Reads several switches at once, and leaves out those that do not respond. */
-  public Reading readAll(Optional<DatapathId> only) {
+  public Reading readAll(Optional<DatapathId> switchFilter) {
     Instant time = Instant.ofEpochMilli(System.currentTimeMillis());
-    List<DatapathId> switches = state.switches(only);
+    List<DatapathId> switches = state.switches(switchFilter);
     Map<DatapathId, PortSample> samples = Await.all(switches, this::sample, TIMEOUT);
     return new Reading(time, samples, switches.stream().filter(not(samples::containsKey)).toList());
   }

@@ -34,10 +34,10 @@ public record ReplicatedState(Cluster cluster, Network network) {
   }
 
   /** Returns the given switch, or else all switches in order. */
-  public List<DatapathId> switches(Optional<DatapathId> only) {
+  public List<DatapathId> switches(Optional<DatapathId> switchFilter) {
     Set<DatapathId> all = new TreeSet<>(view().assignments().keySet());
     all.addAll(topology().switches().keySet());
-    return only.map(List::of).orElseGet(() -> List.copyOf(all));
+    return switchFilter.map(List::of).orElseGet(() -> List.copyOf(all));
   }
 
   /** Returns the leader of a switch's partition, which is the switch's master. */

@@ -25,13 +25,13 @@ public record SwitchAccess(
   }
 
   /** Returns why a switch is unreachable, if all replicas that it was connected to are down. */
-  public Optional<String> loss(DatapathId dpid) {
+  public Optional<String> whyUnreachable(DatapathId dpid) {
     List<ReplicaId> lost = of(dpid).lost();
     return lost.isEmpty() || !of(dpid).connected().isEmpty()
         ? Optional.empty()
         : Optional.of(
             "connected only to %s, which %s down; connect to all replicas: %s"
-                .formatted(names(lost), lost.size() == 1 ? "is" : "are", remedy()));
+                .formatted(names(lost), lost.size() == 1 ? "is" : "are", setControllerCommand()));
   }
 
   /** Returns a warning if some switches have only ever been connected to a single replica. */
@@ -47,7 +47,7 @@ public record SwitchAccess(
                 single.size() == 1 ? "1 switch is" : single.size() + " switches are",
                 single.get(0),
                 names(of(single.get(0)).connected()),
-                remedy()));
+                setControllerCommand()));
   }
 
   /** Returns how many switches of a partition a replica reaches only through other replicas. */
@@ -70,7 +70,7 @@ public record SwitchAccess(
         .toList();
   }
 
-  private String remedy() {
+  private String setControllerCommand() {
     return state.cluster().members().stream()
         .map(replica -> "tcp:" + replica.host() + ":" + openflowPort)
         .collect(joining(" ", "ovs-vsctl set-controller BRIDGE ", ""));

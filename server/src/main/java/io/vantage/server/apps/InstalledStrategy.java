@@ -143,7 +143,7 @@ final class InstalledStrategy implements Strategy {
                     new Ranking(id, excluded),
                     app.candidates(id, excluded).stream()
                         .limit(members.size())
-                        .map(this::checked)
+                        .map(this::validated)
                         .toList());
               }
             });
@@ -182,7 +182,7 @@ final class InstalledStrategy implements Strategy {
         members);
   }
 
-  private Candidate checked(Candidate candidate) {
+  private Candidate validated(Candidate candidate) {
     requireMember(candidate.replica());
     return new Candidate(
         candidate.replica(),

@@ -82,7 +82,7 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
 
   /** Validates settings as {@link #replace} does, but changes nothing. */
   public void check(ObjectNode all) {
-    var unused = checked(before -> all.toString());
+    var unused = validatedCommand(before -> all.toString());
   }
 
   /** Changes some settings, and keeps concurrent changes to others. Fails like {@link #replace}. */
@@ -103,14 +103,16 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
         .thenComposeAsync(
             done ->
                 network.change(
-                    () -> checked(change))); // on another thread, because it runs code of the app
+                    () ->
+                        validatedCommand(
+                            change))); // on another thread, because it runs code of the app
   }
 
   /**
    * Validates a change and returns its command. A harmful finding that already exists does not
    * block other changes.
    */
-  private NetworkCommand checked(UnaryOperator<String> change) {
+  private NetworkCommand validatedCommand(UnaryOperator<String> change) {
     String before = text();
     String after = change.apply(before);
     // Check the size first, because the app's checks may compare every line with every other line.

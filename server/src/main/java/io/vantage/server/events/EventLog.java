@@ -84,7 +84,7 @@ final class EventLog {
   /** Adds an event. The log index must not be lower than that of the previous event. */
   synchronized void add(long index, NetworkEvent event) {
     if (event instanceof PartitionRestored) {
-      append(EventPosition.behind(index), event);
+      append(EventPosition.afterIndex(index), event);
     } else {
       EventPosition last = newest.position;
       append(new EventPosition(index, last.index() == index ? last.number() + 1 : 0), event);

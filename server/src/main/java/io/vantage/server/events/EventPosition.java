@@ -36,7 +36,7 @@ public record EventPosition(long index, int number) {
   static final EventPosition START = new EventPosition(0, 0);
 
   /** Returns the position after all events of a log index. */
-  static EventPosition behind(long index) {
+  static EventPosition afterIndex(long index) {
     return new EventPosition(index, END_OF_ENTRY);
   }
 
@@ -50,7 +50,7 @@ public record EventPosition(long index, int number) {
     checkArgument(parts.matches(), "'%s' is not INDEX.NUMBER, for example 120.0", text);
     long index = Long.parseLong(parts.group(1));
     String number = parts.group(2);
-    return number == null ? behind(index) : new EventPosition(index, Integer.parseInt(number));
+    return number == null ? afterIndex(index) : new EventPosition(index, Integer.parseInt(number));
   }
 
   /**

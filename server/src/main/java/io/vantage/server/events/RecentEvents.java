@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RecentEvents implements NetworkListener {
   /** Number of events kept for each partition. */
-  public static final int KEPT = 10_000;
+  public static final int MAX_EVENTS_PER_PARTITION = 10_000;
 
   private final Map<PartitionId, EventLog> logs = new ConcurrentHashMap<>();
   private final int capacity;
@@ -33,7 +33,7 @@ public final class RecentEvents implements NetworkListener {
 
   /** Creates an instance that stays subscribed to a view. */
   public static RecentEvents of(NetworkView view) {
-    RecentEvents events = new RecentEvents(KEPT);
+    RecentEvents events = new RecentEvents(MAX_EVENTS_PER_PARTITION);
     var unused = view.subscribe(events);
     return events;
   }

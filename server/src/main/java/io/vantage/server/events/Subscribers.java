@@ -48,12 +48,13 @@ public final class Subscribers implements AutoCloseable {
    *
    * @param subscribers the maximum number of concurrent subscribers
    * @param behind the number of unread events at which a slow subscriber is disconnected. It is
-   *     less than {@link RecentEvents#KEPT}, so that the subscriber can reconnect without a gap.
+   *     less than {@link RecentEvents#MAX_EVENTS_PER_PARTITION}, so that the subscriber can
+   *     reconnect without a gap.
    * @param heartbeat the maximum time between two writes
    */
   public record Limits(int subscribers, int behind, Duration heartbeat) {
     public static final Limits DEFAULTS =
-        new Limits(64, RecentEvents.KEPT * 4 / 5, Duration.ofSeconds(15));
+        new Limits(64, RecentEvents.MAX_EVENTS_PER_PARTITION * 4 / 5, Duration.ofSeconds(15));
   }
 
   private final RecentEvents recent;
@@ -73,7 +74,8 @@ public final class Subscribers implements AutoCloseable {
     this.cluster = cluster;
     this.limits = limits;
     this.permits =
-        ConcurrencyLimit.fair(limits.subscribers(), "subscribers already follow the events");
+        ConcurrencyLimit.withLimitPerToken(
+            limits.subscribers(), "subscribers already follow the events");
     cluster.onPartitionCount(count -> partitions = count);
     long check = limits.heartbeat().toMillis() / 8;
     thread.scheduleWithFixedDelay(this::wakeUp, check, check, TimeUnit.MILLISECONDS);

@@ -31,7 +31,7 @@ public final class ConcurrencyLimit {
   }
 
   /** Returns a limit of which one token gets only a quarter, unless it is an administrator's. */
-  public static ConcurrencyLimit fair(int limit, String activity) {
+  public static ConcurrencyLimit withLimitPerToken(int limit, String activity) {
     return new ConcurrencyLimit(limit, limit / 4, activity);
   }
 

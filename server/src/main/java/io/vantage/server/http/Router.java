@@ -68,7 +68,7 @@ public final class Router {
   private final ConcurrencyLimit waiting =
       ConcurrencyLimit.of(MAX_WAITING, "requests are already waiting");
   private final ConcurrencyLimit slow =
-      ConcurrencyLimit.fair(MAX_SLOW, "requests are already waiting");
+      ConcurrencyLimit.withLimitPerToken(MAX_SLOW, "requests are already waiting");
   private final LargeRequestQueue largeBodies = new LargeRequestQueue("large bodies");
   private final LargeRequestQueue largeResponses = new LargeRequestQueue("large responses");
   private final Transfers transfers = new Transfers();
@@ -123,7 +123,9 @@ public final class Router {
     Route route = binder.operation.route;
     Consumer<byte[]> serve = body -> serveAudited(binder, context, body);
     Optional<byte[]> arrived =
-        binder.operation.hasBody() ? Transfers.arrived(context) : Optional.of(new byte[0]);
+        binder.operation.hasBody()
+            ? Transfers.bodyIfAlreadyReceived(context)
+            : Optional.of(new byte[0]);
     boolean large = route.large() && hasLargeResponse(context);
     if (arrived.isPresent() && !large) {
       serve.accept(arrived.get());

@@ -50,7 +50,7 @@ final class Transfers {
   /**
    * Returns the body of a request if it is small and has already arrived together with the headers.
    */
-  static Optional<byte[]> arrived(Context context) throws IOException {
+  static Optional<byte[]> bodyIfAlreadyReceived(Context context) throws IOException {
     long length = context.req().getContentLengthLong();
     if (length <= 0) {
       return Optional.of(new byte[0]).filter(none -> context.header("Transfer-Encoding") == null);

@@ -194,7 +194,7 @@ public record LocalCluster(Path directory) {
       Files.createDirectories(replica.directory());
       Files.writeString(replica.configFile(), plan.configuration(replica));
     }
-    Files.writeString(planFile(), plan.shape());
+    Files.writeString(planFile(), plan.sizeText());
     return replicas;
   }
 
@@ -248,14 +248,15 @@ public record LocalCluster(Path directory) {
    * Returns whether replicas have been added or removed since the cluster was set up. Such a
    * cluster starts from its configuration files instead of a plan.
    */
-  public boolean hasChanged() throws IOException {
-    return shape().equals(Optional.of(CHANGED));
+  public boolean hasMembershipChanged() throws IOException {
+    return sizeText().equals(Optional.of(CHANGED));
   }
 
   /**
-   * Returns the {@link LocalClusterPlan#shape} of the existing data, or empty if there is no data.
+   * Returns the {@link LocalClusterPlan#sizeText} of the existing data, or empty if there is no
+   * data.
    */
-  public Optional<String> shape() throws IOException {
+  public Optional<String> sizeText() throws IOException {
     return Files.isRegularFile(planFile())
         ? Optional.of(Files.readString(planFile()))
         : Optional.empty();
@@ -289,7 +290,7 @@ public record LocalCluster(Path directory) {
    * @return false if this cannot be recorded, for example because the user has no home directory.
    *     Commands then need {@code --dir}
    */
-  public boolean makeCurrent() {
+  public boolean rememberAsLastStarted() {
     try {
       Files.createDirectories(home());
       Files.writeString(currentFile(), directory + "\n");
@@ -300,7 +301,7 @@ public record LocalCluster(Path directory) {
   }
 
   /** Returns the cluster that this user last started, if it has not been stopped or deleted. */
-  public static Optional<LocalCluster> current() {
+  public static Optional<LocalCluster> lastStarted() {
     try {
       return Optional.of(new LocalCluster(Path.of(Files.readString(currentFile()).strip())))
           .filter(cluster -> !cluster.replicas().isEmpty());
@@ -309,13 +310,13 @@ public record LocalCluster(Path directory) {
     }
   }
 
-  public boolean isCurrent() {
-    return current().equals(Optional.of(this));
+  public boolean isLastStarted() {
+    return lastStarted().equals(Optional.of(this));
   }
 
-  /** Undoes {@link #makeCurrent}, unless another cluster has been started since. */
-  public void clearCurrent() throws IOException {
-    if (isCurrent()) {
+  /** Undoes {@link #rememberAsLastStarted}, unless another cluster has been started since. */
+  public void forgetAsLastStarted() throws IOException {
+    if (isLastStarted()) {
       Files.deleteIfExists(currentFile());
     }
   }

@@ -64,7 +64,7 @@ public record LocalClusterPlan(
    * Returns this plan with the replicas connected through the emulated network, and timers for
    * round-trip times of 100 ms and more.
    */
-  public LocalClusterPlan throughRelay() {
+  public LocalClusterPlan throughWanEmulator() {
     return new LocalClusterPlan(replicas, partitions, apps, true, more).withTimers(1500, 150);
   }
 
@@ -72,7 +72,7 @@ public record LocalClusterPlan(
    * Returns the numbers of replicas and partitions as text. A cluster with existing data must be
    * started with the same numbers.
    */
-  public String shape() {
+  public String sizeText() {
     return replicas + " replicas, " + partitions + " partitions";
   }
 
@@ -114,7 +114,7 @@ public record LocalClusterPlan(
   private Map<String, Object> member(int number, LocalReplica seenBy) {
     String host =
         overWan && number != seenBy.number()
-            ? RelayAddresses.replica(seenBy.number(), number)
+            ? RelayAddresses.betweenReplicas(seenBy.number(), number)
             : new LocalReplica(number, seenBy.directory()).host();
     return Map.of("id", "r" + number, "host", host, "port", LocalReplica.RAFT_PORT);
   }

@@ -25,7 +25,7 @@ public final class RelayAddresses {
   private RelayAddresses() {}
 
   /** Returns the address at which replica {@code from} (a number from 1) reaches {@code to}. */
-  public static String replica(int from, int to) {
+  public static String betweenReplicas(int from, int to) {
     return "127." + REPLICA_OCTET + "." + to + "." + from;
   }
 
@@ -34,7 +34,7 @@ public final class RelayAddresses {
    *
    * @throws IllegalArgumentException if the datapath ID does not fit into an address
    */
-  public static String dpid(DatapathId dpid, int replica) {
+  public static String fromSwitch(DatapathId dpid, int replica) {
     long id = dpid.value();
     checkArgument(
         id >= 1 && id <= MAX_DPID,

@@ -42,12 +42,12 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
 
   @Override
   public IntentResponse putIntent(Key intent, IntentRequest definition) {
-    return toResponse(store.put(intent.name(), checked(definition)), appStopped());
+    return toResponse(store.put(intent.name(), validated(definition)), appStopped());
   }
 
   @Override
   public IntentResponse addIntent(IntentRequest definition) {
-    return toResponse(store.add(checked(definition)), appStopped());
+    return toResponse(store.add(validated(definition)), appStopped());
   }
 
   @Override
@@ -56,7 +56,7 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   }
 
   /** Refuses an impossible intent now, so that it does not use up a number. */
-  private Function<IntentId, Intent> checked(IntentRequest request) {
+  private Function<IntentId, Intent> validated(IntentRequest request) {
     Function<IntentId, Intent> definition = id -> request.toIntent(id, this::findHost);
     if (definition.apply(new IntentId(IntentId.MAX)) instanceof Intent.HostToHost pair
         && request.vlan().isEmpty()

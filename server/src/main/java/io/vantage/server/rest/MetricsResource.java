@@ -80,9 +80,9 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(each -> flows.put(each, 0L));
     for (DatapathId dpid : topology.switches().keySet()) {
-      List<FlowEntry> others = view.flows(dpid, entry -> entry.state() != FlowState.ADDED);
-      others.forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
-      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(dpid) - others.size()), Long::sum);
+      List<FlowEntry> notAdded = view.flows(dpid, entry -> entry.state() != FlowState.ADDED);
+      notAdded.forEach(entry -> flows.merge(entry.state(), 1L, Long::sum));
+      flows.merge(FlowState.ADDED, Math.max(0L, view.flowCount(dpid) - notAdded.size()), Long::sum);
     }
     new Metric(registry, "switches", "Known switches.").set(topology.switches().size());
     new Metric(registry, "switches_connected", "Known switches that are connected to a master.")
@@ -122,10 +122,10 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
         .set(record.moves());
     new Metric(
             registry,
-            "seer_response_milliseconds",
+            "seer_baseline_response_milliseconds",
             "Total response time if SEER had moved no leader.")
         .set(Math.round(record.baselineMillis()));
-    String saved = "Part of seer_response_milliseconds saved by moving leaders.";
+    String saved = "Part of seer_baseline_response_milliseconds saved by moving leaders.";
     new Metric(registry, "seer_saved_milliseconds", saved).set(Math.round(record.savedMillis()));
   }
 

@@ -36,7 +36,7 @@ record SwitchResource(ReplicatedState state, SwitchAccess access, ManualMoves mo
   private SwitchResponse toResponse(DatapathId dpid, Topology topology) {
     Optional<SwitchInfo> info = Optional.ofNullable(topology.switches().get(dpid));
     SwitchConnectivity connectivity = access.of(dpid);
-    Optional<String> problem = access.loss(dpid);
+    Optional<String> problem = access.whyUnreachable(dpid);
     return new SwitchResponse(
         dpid,
         info.filter(SwitchInfo::connected).isPresent() && problem.isEmpty(),

@@ -47,7 +47,7 @@ public final class AuditFile {
         }
       }
       if (!Files.exists(file)) {
-        Pem.replace(file, "");
+        PrivateFiles.write(file, "");
       }
       Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {

@@ -82,7 +82,7 @@ public record Credentials(Path directory, String tokenName) {
   /** Creates the administrator's token, unless there is one. */
   public void createToken() throws IOException {
     if (!Files.exists(tokenFile())) {
-      Pem.replace(tokenFile(), newToken() + "\n");
+      PrivateFiles.write(tokenFile(), newToken() + "\n");
     }
   }
 

@@ -197,7 +197,7 @@ public final class Identity {
     try {
       Files.createDirectories(SUDO_COPIES);
       Files.setPosixFilePermissions(SUDO_COPIES, PosixFilePermissions.fromString("rwxr-xr-x"));
-      Pem.replace(copy, token() + "\n");
+      PrivateFiles.write(copy, token() + "\n");
       var users = copy.getFileSystem().getUserPrincipalLookupService();
       Files.setOwner(copy, users.lookupPrincipalByName(user));
       sudoCopy = Optional.of(copy);

@@ -7,8 +7,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -102,17 +100,6 @@ public final class Pem {
 
   static void write(Path file, String label, byte[] content) throws IOException {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-    replace(file, "-----BEGIN %s-----\n%s\n-----END %1$s-----\n".formatted(label, text));
-  }
-
-  /** Replaces a file atomically. Only the owner can read the new file. */
-  static void replace(Path file, String text) throws IOException {
-    Path temporary = Files.createTempFile(file.toAbsolutePath().getParent(), ".new", "");
-    try {
-      Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    PrivateFiles.write(file, "-----BEGIN %s-----\n%s\n-----END %1$s-----\n".formatted(label, text));
   }
 }

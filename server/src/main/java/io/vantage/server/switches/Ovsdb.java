@@ -73,7 +73,7 @@ final class Ovsdb implements Closeable {
   }
 
   /** Returns the condition that selects one row. */
-  static List<?> only(JsonNode row) {
+  static List<?> whereRowIs(JsonNode row) {
     return List.of(List.of("_uuid", "==", row.path("_uuid")));
   }
 

@@ -2,8 +2,8 @@ package io.vantage.server.switches;
 
 import static io.vantage.server.switches.Ovsdb.elements;
 import static io.vantage.server.switches.Ovsdb.get;
-import static io.vantage.server.switches.Ovsdb.only;
 import static io.vantage.server.switches.Ovsdb.select;
+import static io.vantage.server.switches.Ovsdb.whereRowIs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -67,18 +67,21 @@ final class QosTables {
     JsonNode bridge =
         rows.row("Bridge").values().stream()
             .filter(row -> row.path("datapath_id").asText().equals(anyPort.dpid().toString()))
-            .filter(row -> follow(row, "ports", "Port").anyMatch(port -> isSamePort(port, anyPort)))
+            .filter(
+                row ->
+                    referencedRows(row, "ports", "Port")
+                        .anyMatch(port -> isSamePort(port, anyPort)))
             .findFirst()
             .orElseThrow(() -> new IOException("a database of other switches"));
     inUserspace = bridge.path("datapath_type").asText().equals("netdev");
-    for (JsonNode port : follow(bridge, "ports", "Port").toList()) {
-      follow(port, "interfaces", "Interface")
+    for (JsonNode port : referencedRows(bridge, "ports", "Port").toList()) {
+      referencedRows(port, "interfaces", "Interface")
           .forEach(each -> ports.put(each.path("ofport").asInt(), port));
     }
   }
 
   private boolean isSamePort(JsonNode port, Port expected) {
-    return follow(port, "interfaces", "Interface")
+    return referencedRows(port, "interfaces", "Interface")
         .anyMatch(
             each ->
                 each.path("ofport").asInt() == expected.number()
@@ -86,7 +89,7 @@ final class QosTables {
   }
 
   /** Returns the rows of a table to which a column refers. */
-  private Stream<JsonNode> follow(JsonNode row, String column, String table) {
+  private Stream<JsonNode> referencedRows(JsonNode row, String column, String table) {
     return elements(row.path(column)).map(rows.row(table)::get).filter(Objects::nonNull);
   }
 
@@ -102,7 +105,7 @@ final class QosTables {
 
   List<PortQueue> of(int port) {
     List<PortQueue> queues = new ArrayList<>();
-    for (JsonNode qos : follow(ports.get(port), "qos", "QoS").toList()) {
+    for (JsonNode qos : referencedRows(ports.get(port), "qos", "QoS").toList()) {
       for (JsonNode pair : elements(qos.path("queues")).toList()) {
         JsonNode queue = rows.row("Queue").getOrDefault(pair.path(1), MissingNode.getInstance());
         queues.add(
@@ -130,7 +133,7 @@ final class QosTables {
    */
   void replace(int number, List<PortQueue> queues, long portKbps) throws IOException {
     JsonNode port = ports.get(number);
-    if (!follow(port, "qos", "QoS").allMatch(QosTables::isOwnedByVantage)) {
+    if (!referencedRows(port, "qos", "QoS").allMatch(QosTables::isOwnedByVantage)) {
       throw new RefusedException(
           "others have set up the queues of this port; to give those up, type on its machine: sudo"
               + " ovs-vsctl clear port "
@@ -138,7 +141,7 @@ final class QosTables {
               + " qos");
     }
     List<Map<String, ?>> steps = new ArrayList<>();
-    steps.add(await("Port", only(port), List.of(Map.of("qos", port.path("qos"))), "qos", 0));
+    steps.add(await("Port", whereRowIs(port), List.of(Map.of("qos", port.path("qos"))), "qos", 0));
     List<Object> queuesById = new ArrayList<>();
     for (PortQueue queue : queues) {
       String name = "queue" + queue.id();
@@ -153,7 +156,8 @@ final class QosTables {
       qos = List.of("named-uuid", "qos");
     }
     steps.add(
-        Map.of("op", "update", "table", "Port", "where", only(port), "row", Map.of("qos", qos)));
+        Map.of(
+            "op", "update", "table", "Port", "where", whereRowIs(port), "row", Map.of("qos", qos)));
     steps.addAll(deletions(port));
     commit(steps);
   }
@@ -171,7 +175,7 @@ final class QosTables {
     for (String table : List.of("QoS", "Queue")) {
       for (JsonNode row : rows.row(table).values()) {
         if (isOwnedByVantage(row) && !used.contains(row.path("_uuid"))) {
-          deletions.add(Map.of("op", "delete", "table", table, "where", only(row)));
+          deletions.add(Map.of("op", "delete", "table", table, "where", whereRowIs(row)));
         } else {
           elements(row.path("queues")).forEach(pair -> used.add(pair.path(1)));
         }

@@ -107,7 +107,7 @@ public final class Queues {
   }
 
   /** Returns the socket that the tools of Open vSwitch use by default. */
-  public static Path usualSocket() {
+  public static Path defaultSocket() {
     return Path.of(System.getenv().getOrDefault("OVS_RUNDIR", "/var/run/openvswitch"), "db.sock");
   }
 

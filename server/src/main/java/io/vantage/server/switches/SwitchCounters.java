@@ -37,7 +37,7 @@ public final class SwitchCounters {
      * Returns as many rules as fit into one message. That is at least 10,000, unless the rules have
      * many actions.
      */
-    static Rules fitting(List<FlowCounters> all) {
+    static Rules limitedToOneMessage(List<FlowCounters> all) {
       int[] bytes = {0};
       Predicate<FlowCounters> fits =
           rule ->
@@ -72,7 +72,8 @@ public final class SwitchCounters {
    */
   private CompletableFuture<byte[]> encodeLocalRules(DatapathId dpid) {
     return CompletableFuture.supplyAsync(
-        () -> CODEC.encode(Rules.fitting(localRules.apply(dpid).orElse(List.of()))), codecExecutor);
+        () -> CODEC.encode(Rules.limitedToOneMessage(localRules.apply(dpid).orElse(List.of()))),
+        codecExecutor);
   }
 
   private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> handler) {

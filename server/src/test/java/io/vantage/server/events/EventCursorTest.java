@@ -39,10 +39,10 @@ class EventCursorTest {
   private static final EventCursor.Filter ALL =
       new EventCursor.Filter(
           EnumSet.allOf(EventType.class), Set.copyOf(PARTITIONS), Optional.empty());
-  private static final int KEPT = 20;
+  private static final int MAX_EVENTS_PER_PARTITION = 20;
   private static final int BEHIND = 16;
 
-  private final RecentEvents recent = new RecentEvents(KEPT);
+  private final RecentEvents recent = new RecentEvents(MAX_EVENTS_PER_PARTITION);
 
   @Test
   void shouldTellWhatHappensFromNowOnWithTheVectorOfAllPartitions() {
@@ -61,7 +61,7 @@ class EventCursorTest {
 
   @Test
   void shouldGoOnAfterAnIdAtAnotherReplica() {
-    RecentEvents other = new RecentEvents(KEPT);
+    RecentEvents other = new RecentEvents(MAX_EVENTS_PER_PARTITION);
     List<String> told = new ArrayList<>();
     for (int index = 1; index <= 10; index++) {
       link(P1, index, 1);
@@ -129,17 +129,17 @@ class EventCursorTest {
 
   @Test
   void shouldTellAGapOnceAndThenWhatIsThere() {
-    links(P1, 1, 2 * KEPT);
+    links(P1, 1, 2 * MAX_EVENTS_PER_PARTITION);
 
     EventCursor cursor = cursor(ALL, "p1:3.0");
     List<String> told = read(cursor);
 
-    assertThat(told).hasSize(1 + KEPT);
+    assertThat(told).hasSize(1 + MAX_EVENTS_PER_PARTITION);
     assertThat(told.get(0))
         .contains("event: gap")
-        .contains("\"reason\":\"dropped\",\"from\":" + (KEPT + 1) + "}")
-        .contains("id: system:0.0,p1:" + KEPT + ".0,p2:0.0");
-    assertThat(told.get(1)).contains("\"index\":" + (KEPT + 1));
+        .contains("\"reason\":\"dropped\",\"from\":" + (MAX_EVENTS_PER_PARTITION + 1) + "}")
+        .contains("id: system:0.0,p1:" + MAX_EVENTS_PER_PARTITION + ".0,p2:0.0");
+    assertThat(told.get(1)).contains("\"index\":" + (MAX_EVENTS_PER_PARTITION + 1));
     assertThat(read(cursor)).isEmpty();
   }
 
@@ -181,11 +181,11 @@ class EventCursorTest {
 
   @Test
   void shouldNotSendAwayWhoHasAskedForALongReplay() {
-    links(P1, 1, KEPT);
+    links(P1, 1, MAX_EVENTS_PER_PARTITION);
 
     EventCursor cursor = cursor(ALL, "p1:0");
 
-    assertThat(read(cursor)).hasSize(KEPT);
+    assertThat(read(cursor)).hasSize(MAX_EVENTS_PER_PARTITION);
     assertThat(cursor.isOverrun()).isFalse();
   }
 

@@ -118,8 +118,8 @@ class LocalReplicaTest {
     assertThat(second.http().bind()).isEqualTo("127.0.0.2");
     assertThat(second.assignment()).isEqualTo(Assignment.HASH);
     assertThat(second.apps()).containsExactly("forwarding", "learning-switch");
-    assertThat(cluster().shape()).contains(plan.shape());
-    assertThat(plan.shape()).isNotEqualTo("3 replicas, 3 partitions");
+    assertThat(cluster().sizeText()).contains(plan.sizeText());
+    assertThat(plan.sizeText()).isNotEqualTo("3 replicas, 3 partitions");
   }
 
   @Test

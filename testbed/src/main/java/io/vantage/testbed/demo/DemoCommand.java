@@ -80,8 +80,8 @@ public final class DemoCommand extends LocalCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Sites sites = checked(() -> new Sites(Topologies.of(topology)));
-    int[] replicaSites = checked(() -> replicaSites(sites));
+    Sites sites = orUsageError(() -> new Sites(Topologies.of(topology)));
+    int[] replicaSites = orUsageError(() -> replicaSites(sites));
     sites.topology().warnings().forEach(err()::println);
     boolean emulated = embedded || !hasOpenVSwitch();
     Transcript transcript = new Transcript(err());
@@ -157,7 +157,7 @@ public final class DemoCommand extends LocalCommand {
             .collect(joining(", ")));
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
-    return new ClusterProcesses(directory, plan.throughRelay(), ReplicaProcess.Jit.QUICK);
+    return new ClusterProcesses(directory, plan.throughWanEmulator(), ReplicaProcess.Jit.QUICK);
   }
 
   private LabNetwork startNetwork(

@@ -66,14 +66,14 @@ public final class EvaluateCommand extends LocalCommand {
   public Integer call() throws IOException, InterruptedException {
     SimulatedCluster.log(log);
     List<String> warnings = new ArrayList<>();
-    Map<String, Path> jars = checked(options::jars);
+    Map<String, Path> jars = orUsageError(options::jars);
     List<Cell> cells =
-        checked(
+        orUsageError(
             () -> {
               directory.ifPresent(EvaluationFiles::checkWritable);
               return options.cells(jars.keySet(), warnings);
             });
-    RecordedJitter jitter = checked(options::jitter);
+    RecordedJitter jitter = orUsageError(options::jitter);
     warnings.forEach(each -> err().println("warning: " + each));
     ProgressLine progress = new ProgressLine(err());
     int runs = cells.stream().mapToInt(Cell::runs).sum();
@@ -94,7 +94,7 @@ public final class EvaluateCommand extends LocalCommand {
                 : EvaluationTable.notes(results));
     if (directory.isPresent()) {
       String tablesText = EvaluationTable.all(results);
-      EvaluationFiles.write(directory.get(), typed(), tablesText, results);
+      EvaluationFiles.write(directory.get(), commandLineText(), tablesText, results);
     }
     return results.size() == cells.size() ? 0 : 1;
   }
@@ -132,7 +132,8 @@ public final class EvaluateCommand extends LocalCommand {
             out().println(EvaluationTable.of(result));
           }
           if (directory.isPresent()) {
-            EvaluationFiles.write(directory.get(), typed(), EvaluationFiles.rows(results));
+            EvaluationFiles.write(
+                directory.get(), commandLineText(), EvaluationFiles.rows(results));
           }
         } catch (ExecutionException e) {
           cell.forEach(trial -> trial.cancel(false));

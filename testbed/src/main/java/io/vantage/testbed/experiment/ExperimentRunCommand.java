@@ -84,7 +84,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
     String time = LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
     Path folder = directory.orElse(Path.of("experiment-" + time));
     Cell cell =
-        checked(
+        orUsageError(
             () -> {
               EvaluationFiles.checkWritable(folder);
               return cell();
@@ -97,7 +97,7 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
       simulated = Trial.run(cell, seed, SimulatedRun.in(scratch.path(), TaskCosts::nanos));
     }
     List<Comparison> runs = Comparison.of(live, simulated);
-    EvaluationFiles.write(folder, typed(), runs);
+    EvaluationFiles.write(folder, commandLineText(), runs);
     Comparison.report(runs, cell.replicas(), out());
     out().println("The data is in " + folder + ".");
     return 0;
@@ -131,7 +131,8 @@ final class ExperimentRunCommand extends ReplicaSitesCommand {
   private Trial live(Cell cell) throws Exception {
     err().println("starting the replicas and warming them up, which takes some minutes ...");
     LocalClusterPlan plan =
-        new LocalClusterPlan(cell.replicas(), cell.partitions(), List.of(), "text").throughRelay();
+        new LocalClusterPlan(cell.replicas(), cell.partitions(), List.of(), "text")
+            .throughWanEmulator();
     try (Scratch files = Scratch.onDisk("vantage-experiment");
         WanEmulator emulator = new WanEmulator(cell.sites(), cell.replicaSites());
         ClusterProcesses cluster =

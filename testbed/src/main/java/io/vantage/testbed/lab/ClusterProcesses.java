@@ -113,7 +113,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   private static boolean isFree(LocalCluster cluster, int replicas) {
-    RunningReplica.requireNone(RunningReplica.here());
+    RunningReplica.requireNone(RunningReplica.onThisMachine());
     for (int number = 1; number <= replicas; number++) {
       PortUserFinder.requireFree(cluster.replica(number));
     }

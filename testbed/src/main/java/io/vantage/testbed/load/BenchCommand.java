@@ -31,7 +31,7 @@ public final class BenchCommand extends LocalCommand {
   public Integer call() {
     LoadReport report;
     try {
-      report = new PacketInLoad(checked(load::valid)).run();
+      report = new PacketInLoad(orUsageError(load::valid)).run();
     } catch (IOException e) {
       err().println("cannot reach " + load.target + ": " + e.getMessage());
       return 1;

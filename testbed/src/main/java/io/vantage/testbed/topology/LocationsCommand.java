@@ -41,7 +41,7 @@ public final class LocationsCommand extends LocalCommand {
 
   @Override
   public Integer call() {
-    Map<String, String> values = checked(this::values);
+    Map<String, String> values = orUsageError(this::values);
     values.forEach(
         (key, value) ->
             api.of(ConfigurationApi.class)

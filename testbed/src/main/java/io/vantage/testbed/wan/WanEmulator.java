@@ -108,9 +108,10 @@ public final class WanEmulator implements WanApi, AutoCloseable {
   /** Returns the address at which an endpoint reaches a replica. */
   private InetSocketAddress address(int from, int to) {
     return wan.isReplica(from)
-        ? new InetSocketAddress(RelayAddresses.replica(from + 1, to + 1), LocalReplica.RAFT_PORT)
+        ? new InetSocketAddress(
+            RelayAddresses.betweenReplicas(from + 1, to + 1), LocalReplica.RAFT_PORT)
         : new InetSocketAddress(
-            RelayAddresses.dpid(DatapathId.parse(names.get(from)), to + 1),
+            RelayAddresses.fromSwitch(DatapathId.parse(names.get(from)), to + 1),
             LocalReplica.OPENFLOW_PORT);
   }
 

@@ -29,8 +29,8 @@ final class WanRunCommand extends ReplicaSitesCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Sites sites = checked(this::sites);
-    int[] replicaSites = checked(() -> replicaSites(sites, replicas, REPLICAS));
+    Sites sites = orUsageError(this::sites);
+    int[] replicaSites = orUsageError(() -> replicaSites(sites, replicas, REPLICAS));
     try (WanEmulator emulator = new WanEmulator(sites, replicaSites)) {
       emulator.status().replicas().stream()
           .map(replica -> replica.id() + " is at " + replica.site())

@@ -31,7 +31,7 @@ public final class AppCommands {
   private static final String APP = "Name of the app, as 'vantage app list' shows it.";
 
   /** The number of characters before a syntax error that its message quotes. */
-  private static final int QUOTED = 30;
+  private static final int QUOTED_CHARS = 30;
 
   @Command(
       description = {
@@ -171,7 +171,7 @@ public final class AppCommands {
         int at = (int) Math.max(0, Math.min(value.length(), e.getLocation().getCharOffset()));
         throw CliException.usage(
             "%s: invalid JSON after '%s'; write a list as '%1$s=[\"a\", \"b\"]', with both kinds of quotes",
-            key, value.substring(Math.max(0, at - QUOTED), at));
+            key, value.substring(Math.max(0, at - QUOTED_CHARS), at));
       }
     }
   }

@@ -32,7 +32,7 @@ public abstract class LocalCommand implements Callable<Integer> {
    *     rule, or a {@link BadConfigurationException} if the options lead to an invalid
    *     configuration
    */
-  protected final <T> T checked(Supplier<T> reader) {
+  protected final <T> T orUsageError(Supplier<T> reader) {
     try {
       return reader.get();
     } catch (IllegalArgumentException e) {
@@ -42,12 +42,12 @@ public abstract class LocalCommand implements Callable<Integer> {
     }
   }
 
-  protected final String typed() {
-    return typed(spec);
+  protected final String commandLineText() {
+    return commandLineText(spec);
   }
 
   /** Returns the command line as the user typed it, quoted for a shell. */
-  public static String typed(CommandSpec command) {
+  public static String commandLineText(CommandSpec command) {
     return command.commandLine().getParseResult().originalArgs().stream()
         .map(
             argument ->

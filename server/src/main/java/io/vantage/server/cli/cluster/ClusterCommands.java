@@ -123,7 +123,7 @@ public final class ClusterCommands {
   static void kill(
       @Mixin DirectoryOption directory,
       @Parameters(paramLabel = "REPLICA", description = ReplicaCommands.REPLICA) String id) {
-    if (!directory.replica(directory.toChange(), id).kill()) {
+    if (!directory.replica(directory.clusterToChange(), id).kill()) {
       throw new CliException(ExitCode.FAILED, "replica " + id + " is not running");
     }
     directory.out().println(id + " killed");
@@ -145,7 +145,7 @@ public final class ClusterCommands {
               description = "How long to wait until the replica is ready (default: 60).")
           int timeoutSeconds)
       throws Exception {
-    LocalCluster cluster = directory.toStart();
+    LocalCluster cluster = directory.clusterToStart();
     LocalReplica replica = directory.replica(cluster, id);
     PrintWriter out = directory.out();
     cluster.exclusively(
@@ -182,7 +182,7 @@ public final class ClusterCommands {
 
     @Override
     public Integer call() throws Exception {
-      LocalCluster cluster = directory.toChange();
+      LocalCluster cluster = directory.clusterToChange();
       Optional<ProcessHandle> owner = cluster.owner();
       if (owner.isPresent() && !directory.isGiven()) {
         throw CliException.failed(
@@ -190,17 +190,17 @@ public final class ClusterCommands {
                 + " type 'vantage cluster stop --dir %1$s'",
             cluster.directory(), owner.get().pid());
       }
-      List<RunningReplica> foreignReplicas = directory.foreignReplicas(cluster);
+      List<RunningReplica> unmanagedReplicas = directory.unmanagedReplicas(cluster);
       if (cluster.replicas().isEmpty()
           && directory.runningReplicas().stream().noneMatch(replica -> replica.isOf(cluster))) {
-        cluster.clearCurrent();
+        cluster.forgetAsLastStarted();
         // Return before taking the lock, which would create the directory.
         out().println("no cluster in " + cluster.directory());
         return ExitCode.OK;
       }
-      cluster.exclusively(() -> stop(cluster, clean && foreignReplicas.isEmpty()));
-      if (!foreignReplicas.isEmpty()) {
-        throw foreignReplicas.get(0).notManagedError();
+      cluster.exclusively(() -> stop(cluster, clean && unmanagedReplicas.isEmpty()));
+      if (!unmanagedReplicas.isEmpty()) {
+        throw unmanagedReplicas.get(0).notManagedError();
       }
       return ExitCode.OK;
     }
@@ -221,7 +221,7 @@ public final class ClusterCommands {
       if (delete) {
         cluster.clean();
       }
-      cluster.clearCurrent();
+      cluster.forgetAsLastStarted();
       return ExitCode.OK;
     }
 
@@ -236,7 +236,7 @@ public final class ClusterCommands {
         // belong to another process here.
         if (replica.isPresent()
             && process.isPresent()
-            && PortUserFinder.command(process.get())
+            && ProcessCommandLine.of(process.get())
                 .contains(replica.get().configFile().toString())) {
           replica.get().adopt(process.get());
           found.add(replica.get());

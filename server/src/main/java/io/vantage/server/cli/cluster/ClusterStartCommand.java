@@ -95,8 +95,8 @@ final class ClusterStartCommand extends LocalCommand {
 
   @Override
   public Integer call() throws Exception {
-    LocalClusterPlan plan = checked(this::plan);
-    LocalCluster cluster = directory.toStart();
+    LocalClusterPlan plan = orUsageError(this::plan);
+    LocalCluster cluster = directory.clusterToStart();
     RunningReplica.requireNone(
         directory.runningReplicas().stream().filter(replica -> !replica.isOf(cluster)).toList());
     List<LocalReplica> started = new CopyOnWriteArrayList<>();
@@ -109,7 +109,7 @@ final class ClusterStartCommand extends LocalCommand {
       if (restored != ExitCode.OK) {
         return restored;
       }
-      if (!cluster.makeCurrent()) {
+      if (!cluster.rememberAsLastStarted()) {
         err().println("no home directory: pass --dir to later commands");
       }
       started.clear();
@@ -130,7 +130,7 @@ final class ClusterStartCommand extends LocalCommand {
       checkArgument(Files.isReadable(backup.get()), "--restore: cannot read %s", backup.get());
       plan = plan.awaitingRestore();
     }
-    return overWan ? plan.throughRelay() : plan;
+    return overWan ? plan.throughWanEmulator() : plan;
   }
 
   /** Runs {@code vantage restore}, which prints its own result, and returns its exit code. */
@@ -145,8 +145,8 @@ final class ClusterStartCommand extends LocalCommand {
   private int launch(LocalCluster cluster, LocalClusterPlan plan, List<LocalReplica> started)
       throws IOException {
     boolean resume = shouldResume(cluster);
-    boolean needsRelay = resume ? cluster.isOverWan() : overWan;
-    if (needsRelay && !isWanEmulatorRunning()) {
+    boolean needsWanEmulator = resume ? cluster.isOverWan() : overWan;
+    if (needsWanEmulator && !isWanEmulatorRunning()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
           "the emulated network for --over-wan is not running; start it with 'vantage wan run'");
@@ -171,7 +171,9 @@ final class ClusterStartCommand extends LocalCommand {
     return Stream.of("replicas", "partitions", "apps", "log-format", "clean", "restore", "over-wan")
             .noneMatch(spec.commandLine().getParseResult()::hasMatchedOption)
         && !cluster.stopped().isEmpty()
-        && (cluster.isCurrent() || cluster.hasChanged() || !cluster.running().isEmpty());
+        && (cluster.isLastStarted()
+            || cluster.hasMembershipChanged()
+            || !cluster.running().isEmpty());
   }
 
   private static boolean isWanEmulatorRunning() {
@@ -196,14 +198,14 @@ final class ClusterStartCommand extends LocalCommand {
     if (clean) {
       cluster.clean();
     }
-    Optional<String> shape = cluster.shape();
-    if (shape.isPresent() && !plan.shape().equals(shape.get())) {
+    Optional<String> sizeText = cluster.sizeText();
+    if (sizeText.isPresent() && !plan.sizeText().equals(sizeText.get())) {
       throw CliException.failed(
           "%s holds data of a cluster that began with %s; start it %s, or delete its data with --clean",
           cluster.directory(),
-          shape.get(),
-          cluster.hasChanged() ? "without options" : "with the same numbers");
-    } else if (shape.isPresent()) {
+          sizeText.get(),
+          cluster.hasMembershipChanged() ? "without options" : "with the same numbers");
+    } else if (sizeText.isPresent()) {
       out()
           .printf(
               "continuing with the data of the last start in %s; --clean starts empty%n",

@@ -70,7 +70,7 @@ final class ClusterStatusCommand implements Runnable {
       others.removeIf(replica -> !replica.isOf(cluster));
     }
     boolean anotherClusterRuns =
-        !cluster.isCurrent()
+        !cluster.isLastStarted()
             && !others.isEmpty()
             && others.stream().noneMatch(replica -> replica.isOf(cluster));
     List<Row> rows = new ArrayList<>();
@@ -81,7 +81,7 @@ final class ClusterStatusCommand implements Runnable {
       rows.add(
           running
               .map(each -> respondingRow(each, Optional.of(replica)))
-              .orElseGet(() -> silentRow(replica)));
+              .orElseGet(() -> notRespondingRow(replica)));
     }
     others.forEach(replica -> rows.add(respondingRow(replica, Optional.empty())));
     return rows;
@@ -100,7 +100,7 @@ final class ClusterStatusCommand implements Runnable {
         local.map(each -> each.logFile().toString()));
   }
 
-  private static Row silentRow(LocalReplica replica) {
+  private static Row notRespondingRow(LocalReplica replica) {
     Optional<Long> pid = replica.process().map(ProcessHandle::pid);
     return new Row(
         replica.id(),

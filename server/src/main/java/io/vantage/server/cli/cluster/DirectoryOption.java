@@ -44,7 +44,7 @@ final class DirectoryOption {
    */
   List<RunningReplica> runningReplicas() {
     if (runningReplicas == null) {
-      runningReplicas = RunningReplica.here();
+      runningReplicas = RunningReplica.onThisMachine();
     }
     return runningReplicas;
   }
@@ -59,7 +59,7 @@ final class DirectoryOption {
     return Optional.ofNullable(directory)
         .map(LocalCluster::new)
         .or(() -> runningReplicas().stream().findFirst().flatMap(RunningReplica::cluster))
-        .or(LocalCluster::current)
+        .or(LocalCluster::lastStarted)
         .orElseGet(() -> new LocalCluster(LocalCluster.defaultDirectory()));
   }
 
@@ -69,7 +69,7 @@ final class DirectoryOption {
    * @throws CliException if the cluster belongs to another user, or was not started by 'vantage
    *     cluster'
    */
-  LocalCluster toChange() {
+  LocalCluster clusterToChange() {
     LocalCluster cluster = cluster();
     if (!isGiven()
         && !runningReplicas().isEmpty()
@@ -81,7 +81,7 @@ final class DirectoryOption {
   }
 
   private void requirePermission(LocalCluster cluster, String owner) {
-    String typed = LocalCommand.typed(spec);
+    String typed = LocalCommand.commandLineText(spec);
     boolean isOurs =
         owner.equals(System.getProperty("user.name")) || owner.equals(System.getenv("SUDO_USER"));
     if (!Files.isWritable(cluster.directory())) {
@@ -97,11 +97,11 @@ final class DirectoryOption {
   /**
    * Returns the cluster for a command that starts its replicas.
    *
-   * @throws CliException in the same cases as {@link #toChange}, or if root would start the
+   * @throws CliException in the same cases as {@link #clusterToChange}, or if root would start the
    *     replicas of another user. That user could then neither change nor delete their files.
    */
-  LocalCluster toStart() {
-    LocalCluster cluster = toChange();
+  LocalCluster clusterToStart() {
+    LocalCluster cluster = clusterToChange();
     if (System.getProperty("user.name").equals("root")) {
       for (LocalReplica replica : cluster.replicas()) {
         String owner = LocalCluster.owner(replica.configFile()).orElse("root");
@@ -109,7 +109,7 @@ final class DirectoryOption {
           throw CliException.failed(
               "the replicas in %s belong to %s, who could not change what root writes there; type"
                   + " 'sudo -u %2$s %s'",
-              cluster.directory(), owner, LocalCommand.typed(spec));
+              cluster.directory(), owner, LocalCommand.commandLineText(spec));
         }
       }
     }
@@ -132,7 +132,7 @@ final class DirectoryOption {
                   .formatted(id, cluster.directory(), String.join(", ", all.keySet())));
     }
     LocalReplica replica = all.get(id);
-    for (RunningReplica each : foreignReplicas(cluster)) {
+    for (RunningReplica each : unmanagedReplicas(cluster)) {
       if (each.data().equals(replica.data())) {
         throw each.notManagedError();
       }
@@ -141,7 +141,7 @@ final class DirectoryOption {
   }
 
   /** Returns replicas of the cluster that run but were not started by 'vantage cluster'. */
-  List<RunningReplica> foreignReplicas(LocalCluster cluster) {
+  List<RunningReplica> unmanagedReplicas(LocalCluster cluster) {
     return runningReplicas().stream()
         .filter(each -> cluster.stopped().stream().anyMatch(r -> r.data().equals(each.data())))
         .toList();

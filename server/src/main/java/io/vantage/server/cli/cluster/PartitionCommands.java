@@ -33,7 +33,7 @@ public final class PartitionCommands {
             .add("APPLIED", PartitionResponse::appliedIndex)
             .add("SWITCHES", PartitionResponse::switches)
             .add("FAULT", PartitionResponse::fault),
-        all -> ReplicaCommands.unready(api, id -> true).forEach(api.out()::println));
+        all -> ReplicaCommands.describeUnready(api, id -> true).forEach(api.out()::println));
   }
 
   @Command(

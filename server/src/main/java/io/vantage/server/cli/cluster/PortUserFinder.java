@@ -140,21 +140,8 @@ public final class PortUserFinder {
             || WILDCARD_ADDRESSES.contains(address));
   }
 
-  /**
-   * Returns the full command line of a process. It is read from {@code /proc}, because Java omits
-   * command lines that are longer than a memory page.
-   */
-  public static String command(ProcessHandle process) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"))
-          .replace('\0', ' ');
-    } catch (IOException e) {
-      return process.info().commandLine().orElse("another program");
-    }
-  }
-
   private static String stopAdvice(ProcessHandle process) {
-    String command = command(process);
+    String command = ProcessCommandLine.of(process);
     long pid = process.pid();
     Optional<String> stop = serviceStopCommand(pid);
     if (stop.isPresent()) {

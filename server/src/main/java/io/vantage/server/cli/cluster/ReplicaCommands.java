@@ -54,11 +54,11 @@ public final class ReplicaCommands {
             .add(
                 "LEADS",
                 replica -> Columns.text(replica.leads()) + (replica.drained() ? " (drained)" : "")),
-        all -> unready(api, id -> true).forEach(api.out()::println));
+        all -> describeUnready(api, id -> true).forEach(api.out()::println));
   }
 
   /** Returns a line for each of the selected replicas that is not ready. */
-  static List<String> unready(ApiOptions api, Predicate<ReplicaId> selected) {
+  static List<String> describeUnready(ApiOptions api, Predicate<ReplicaId> selected) {
     return api.of(ReplicaApi.class).listMembers().stream()
         .filter(replica -> selected.test(replica.id()) && !replica.ready())
         .map(replica -> replica.id() + " is not ready: " + Columns.text(replica.reasons()))
@@ -111,7 +111,7 @@ public final class ReplicaCommands {
     all.stream()
         .filter(each -> each.id().equals(replica) && !each.leads().isEmpty())
         .forEach(each -> reasons.add("it still leads " + Columns.text(each.leads())));
-    List<String> unready = unready(api, not(replica::equals));
+    List<String> unready = describeUnready(api, not(replica::equals));
     boolean othersAreMajority = 2 * (all.size() - 1 - unready.size()) > all.size();
     if (!othersAreMajority || !reasons.isEmpty()) {
       reasons.addAll(unready);
@@ -139,7 +139,7 @@ public final class ReplicaCommands {
     if (replicas.listReplicas().stream()
         .anyMatch(each -> each.id().equals(replica) && each.drained())) {
       api.await(
-          () -> unready(api, replica::equals),
+          () -> describeUnready(api, replica::equals),
           seconds,
           lines -> lines.stream().findFirst(),
           why -> replica + " stays drained, since " + why);

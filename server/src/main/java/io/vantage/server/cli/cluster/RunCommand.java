@@ -145,7 +145,7 @@ public final class RunCommand extends LocalCommand {
             verbose ? "debug" : "info",
             "logging.directory",
             LocalCluster.logs().map(Path::toString).orElse(""));
-    return checked(() -> SingleReplica.settings(directory, values));
+    return orUsageError(() -> SingleReplica.settings(directory, values));
   }
 
   private void printReadyMessage(ReplicaServer server) {

@@ -37,7 +37,7 @@ public record RunningReplica(
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Returns all replicas on this machine that respond within two seconds. */
-  public static List<RunningReplica> here() {
+  public static List<RunningReplica> onThisMachine() {
     return at(ApiOptions.localUrls());
   }
 
@@ -100,7 +100,7 @@ public record RunningReplica(
     Set<String> configuredMembers =
         newReplica.members().stream().map(member -> member.id().name()).collect(Collectors.toSet());
     String bind = newReplica.openflow().bind();
-    for (RunningReplica replica : here()) {
+    for (RunningReplica replica : onThisMachine()) {
       boolean sameSwitches =
           newReplica.openflow().port() == LocalReplica.OPENFLOW_PORT
               && (bind.equals("0.0.0.0")

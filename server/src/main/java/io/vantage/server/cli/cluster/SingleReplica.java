@@ -61,7 +61,7 @@ public final class SingleReplica implements AutoCloseable {
    * Starts a replica with the default apps, calls {@code action} with it, and then stops and
    * deletes the replica.
    */
-  public static <T> T ask(Function<ReplicaServer, T> action) throws IOException {
+  public static <T> T runWith(Function<ReplicaServer, T> action) throws IOException {
     try (SingleReplica replica = start(LocalCluster.DEFAULT_APPS)) {
       return action.apply(replica.server);
     }

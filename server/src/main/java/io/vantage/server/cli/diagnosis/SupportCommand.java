@@ -6,7 +6,7 @@ import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Version;
-import io.vantage.server.cli.cluster.PortUserFinder;
+import io.vantage.server.cli.cluster.ProcessCommandLine;
 import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.cli.cluster.RunningReplica;
 import io.vantage.server.local.LocalCluster;
@@ -123,7 +123,8 @@ public final class SupportCommand extends LocalCommand {
     archive.add("machine.txt", this::machine);
     archive.addOutput("switches.txt", "ovs-vsctl", "--timeout=5", "show");
     archive.addOutput("journal.txt", "journalctl", "--unit=vantage", "--lines=10000");
-    List<RunningReplica> replicas = urls.isEmpty() ? RunningReplica.here() : new ArrayList<>();
+    List<RunningReplica> replicas =
+        urls.isEmpty() ? RunningReplica.onThisMachine() : new ArrayList<>();
     for (String url : urls) {
       List<RunningReplica> atUrl = RunningReplica.at(List.of(ApiOptions.baseUrl(url)));
       replicas.addAll(atUrl);
@@ -153,14 +154,14 @@ public final class SupportCommand extends LocalCommand {
     Set<Path> all = new LinkedHashSet<>();
     configs.forEach(each -> all.add(each.toAbsolutePath().normalize()));
     Stream.of(SERVICE_CONFIG).filter(each -> !Files.notExists(each)).forEach(all::add);
-    LocalCluster.current()
+    LocalCluster.lastStarted()
         .orElseGet(() -> new LocalCluster(LocalCluster.defaultDirectory()))
         .replicas()
         .stream()
         .map(LocalReplica::configFile)
         .forEach(all::add);
     ProcessHandle.allProcesses()
-        .map(PortUserFinder::command)
+        .map(ProcessCommandLine::of)
         .filter(command -> command.contains(ReplicaProcess.MAIN_CLASS))
         .flatMap(command -> CONFIG.matcher(command).results())
         .forEach(found -> all.add(Path.of(found.group(1)).normalize()));

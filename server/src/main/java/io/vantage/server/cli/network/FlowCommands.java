@@ -38,7 +38,7 @@ public final class FlowCommands {
       footer = "  vantage flow list 1 --owner cli")
   static void list(
       @Mixin ReadOptions api,
-      @Mixin SwitchArgument only,
+      @Mixin SwitchArgument switchFilter,
       @Option(
               names = "--state",
               paramLabel = "STATE",
@@ -59,7 +59,7 @@ public final class FlowCommands {
         "flows",
         () ->
             api.of(FlowApi.class)
-                .listFlows(only.dpid, new EntryFilter(state, owner), Optional.empty(), all),
+                .listFlows(switchFilter.dpid, new EntryFilter(state, owner), Optional.empty(), all),
         new Columns<FlowResponse>()
             .add("SWITCH", FlowResponse::dpid)
             .add("TABLE", flow -> flow.rule().table())

@@ -21,10 +21,10 @@ public final class GroupCommands {
   @Command(
       description = "Lists the groups of all switches or one, with their counters.",
       footer = "  vantage group list 1")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument only) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "groups",
-        () -> api.of(GroupApi.class).listGroups(only.dpid, EntryFilter.ALL),
+        () -> api.of(GroupApi.class).listGroups(switchFilter.dpid, EntryFilter.ALL),
         new Columns<GroupResponse>()
             .add("SWITCH", GroupResponse::dpid)
             .add("GROUP", GroupResponse::id)

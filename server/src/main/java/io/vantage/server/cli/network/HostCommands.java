@@ -16,10 +16,10 @@ import picocli.CommandLine.Mixin;
 @Command(name = "host", description = "Lists the hosts that have sent packets.")
 public final class HostCommands {
   @Command(description = "Lists the known hosts.", footer = "  vantage host list --json")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument only) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "hosts",
-        () -> api.of(TopologyApi.class).listHosts(only.dpid),
+        () -> api.of(TopologyApi.class).listHosts(switchFilter.dpid),
         new Columns<HostResponse>()
             .add("MAC", HostResponse::mac)
             .add("VLAN", host -> host.vlan() == 0 ? "-" : host.vlan())

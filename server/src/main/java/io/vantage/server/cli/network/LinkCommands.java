@@ -13,10 +13,10 @@ public final class LinkCommands {
   @Command(
       description = "Lists the links between switches, one line per direction.",
       footer = "  vantage link list")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument only) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "links",
-        () -> api.of(TopologyApi.class).listLinks(only.dpid),
+        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid),
         new Columns<Link>().add("FROM", Link::from).add("TO", Link::to));
   }
 }

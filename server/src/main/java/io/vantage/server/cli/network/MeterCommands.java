@@ -14,10 +14,10 @@ public final class MeterCommands {
   @Command(
       description = "Lists the meters of all switches or one, with their counters.",
       footer = "  vantage meter list 1")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument only) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "meters",
-        () -> api.of(MeterApi.class).listMeters(only.dpid, EntryFilter.ALL),
+        () -> api.of(MeterApi.class).listMeters(switchFilter.dpid, EntryFilter.ALL),
         new Columns<MeterResponse>()
             .add("SWITCH", MeterResponse::dpid)
             .add("METER", MeterResponse::id)

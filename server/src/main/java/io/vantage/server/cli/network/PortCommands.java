@@ -24,10 +24,10 @@ public final class PortCommands {
   @Command(
       description = "Lists the ports of all switches or one.",
       footer = "  vantage port list 1")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument only) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "ports",
-        () -> api.of(PortApi.class).listPorts(only.dpid),
+        () -> api.of(PortApi.class).listPorts(switchFilter.dpid),
         new Columns<PortResponse>()
             .add("SWITCH", PortResponse::dpid)
             .add("PORT", PortResponse::port)
@@ -42,7 +42,7 @@ public final class PortCommands {
       footer = "  vantage port counters --csv --watch=5 > load.csv")
   static void counters(
       @Mixin ReadOptions api,
-      @Mixin SwitchArgument only,
+      @Mixin SwitchArgument switchFilter,
       @Option(
               names = "--csv",
               description = "Prints CSV. With --watch, the header is printed once.")
@@ -53,7 +53,7 @@ public final class PortCommands {
     api.clearsScreen = !csv;
     AtomicBoolean headerPrinted = new AtomicBoolean();
     api.show(
-        () -> api.of(CounterApi.class).getCounters(only.dpid, Optional.of(1)),
+        () -> api.of(CounterApi.class).getCounters(switchFilter.dpid, Optional.of(1)),
         response -> {
           if (csv) {
             api.out()

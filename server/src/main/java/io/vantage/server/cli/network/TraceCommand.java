@@ -52,7 +52,7 @@ public final class TraceCommand extends LocalCommand {
 
   @Override
   public Integer call() {
-    checked(() -> TestTraffic.parse(from, to, traffic));
+    orUsageError(() -> TestTraffic.parse(from, to, traffic));
     TraceResponse trace = api.of(TraceApi.class).tracePacket(from, to, traffic);
     if (api.json) {
       out().println(ApiOptions.toJson(trace));
