@@ -30,7 +30,7 @@ public final class AppLogs {
   private final Cluster cluster;
   private final ReplicaQuery<LogQuery, LogPart> query;
 
-  /** Starts to answer the other replicas. */
+  /** Creates the service, and registers the handler that answers log queries of other replicas. */
   public AppLogs(Cluster cluster) {
     this.cluster = cluster;
     this.query =

@@ -25,7 +25,10 @@ import java.util.function.Function;
 
 /** Waits for results, and turns their failures into {@link ApiException}s. */
 public final class Await {
-  /** This is longer than the cluster's own deadlines, because their error messages are better. */
+  /**
+   * The timeout of a commit. It is longer than the cluster's own timeouts, so that those expire
+   * first and the client gets their more precise error messages.
+   */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
   private static final String UNCONFIRMED =

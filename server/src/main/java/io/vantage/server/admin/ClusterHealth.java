@@ -18,7 +18,10 @@ public final class ClusterHealth {
   private static final String SUBJECT = "admin/health";
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** This is generous, so that a slow replica is not reported as the cause of an outage. */
+  /**
+   * How long to wait for other replicas when looking for the cause of an outage. It is long, so
+   * that a slow replica is not reported as the cause of an outage.
+   */
   private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(3);
 
   private record Report(boolean ready, String url, List<String> reasons) {}
@@ -29,7 +32,7 @@ public final class ClusterHealth {
   private final ReplicaQuery<String, Report> query;
 
   /**
-   * Starts to answer the other replicas.
+   * Creates the service, and registers the handler that answers health queries of other replicas.
    *
    * @param url completes with the URL of this replica's API, once that is served
    */

@@ -44,13 +44,16 @@ public record HostFinder(ReplicatedState state, AppControl apps) {
             .toList();
   }
 
-  /** Returns the end of an error message if installed apps may be why no host is known. */
+  /**
+   * Returns a hint to append to an error message if no host is known and installed apps are
+   * running. Those apps may consume the packets from which hosts are learned.
+   */
   public String hint() {
     Set<String> installed =
         Maps.filterValues(apps.list(), app -> app.run() && !app.isBuiltIn()).keySet();
     return installed.isEmpty() || !state.topology().hosts().isEmpty()
         ? ""
-        : "; forwarding learns them only from packets that these apps pass on: "
+        : "; the app 'forwarding' learns hosts only from packets that these apps do not handle: "
             + String.join(", ", installed);
   }
 }

@@ -59,7 +59,10 @@ public record IntentStore(ReplicatedState state) {
     return state.view().state(keyOf(name)).orElseThrow(() -> changedMeanwhile(name));
   }
 
-  /** Adds an intent under the name of its number. It skips numbers that are in use as names. */
+  /**
+   * Adds an intent and uses its generated number as its name. A number is skipped if another intent
+   * already has it as its name.
+   */
   public StateEntry add(Function<IntentId, Intent> definition) {
     while (true) {
       IntentId id = newId();
@@ -81,7 +84,10 @@ public record IntentStore(ReplicatedState state) {
     return new IntentId(Math.toIntExact(Await.commit(state.network().submit(increment)).value()));
   }
 
-  /** Stores an intent and waits until this replica has it. Returns false for another version. */
+  /**
+   * Stores an intent and waits until this replica has it. Returns false if the stored intent does
+   * not have the expected version.
+   */
   private boolean compareAndSet(String name, Intent intent, long expectedVersion) {
     StateKey key = keyOf(name);
     try {

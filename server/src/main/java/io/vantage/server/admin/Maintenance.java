@@ -34,7 +34,10 @@ public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAcc
     return Commit.of(Await.commit(Drain.end(replica, state.network())));
   }
 
-  /** Begins a membership change. It refuses to remove the only replica that a switch knows. */
+  /**
+   * Begins a membership change. It refuses to remove a replica if a switch is connected only to
+   * that replica.
+   */
   public void changeMembers(MemberChange change) {
     List<DatapathId> stranded = change.leaving().map(switches::exclusiveTo).orElse(List.of());
     if (!stranded.isEmpty()) {

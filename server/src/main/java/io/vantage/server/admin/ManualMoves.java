@@ -24,10 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Moves leaders and switches when an operator asks for it.
+ * Transfers leaders and moves switches when an operator asks for it.
  *
  * @param seerMovesLeaders whether the active strategy would otherwise move leaders
- * @param transferTimeout the time limit of a transfer that names none
+ * @param transferTimeout the time limit of a transfer whose request does not set one
  */
 public record ManualMoves(
     ReplicatedState state,
@@ -38,7 +38,9 @@ public record ManualMoves(
   /** How long a transfer waits for the system partition, which may have no leader. */
   private static final Duration SYSTEM_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Transfers the leadership of a partition, and pins the new leader for a while. */
+  /**
+   * Transfers the leadership of a partition, and keeps SEER from moving the new leader for a while.
+   */
   public TransferResponse transfer(
       PartitionId partition, ReplicaId to, Optional<Duration> timeout) {
     state.requireKnown(to);
@@ -76,8 +78,9 @@ public record ManualMoves(
   }
 
   /**
-   * Tells SEER and undrained replicas to leave the leader in place. Returns for how long SEER will
-   * do that. A failure is not an error, because the leader has moved anyway.
+   * Records that an operator has chosen this leader. SEER then leaves it in place, and a replica
+   * that is undrained does not take the partition back. Returns for how long SEER leaves it. A
+   * failure to record this is ignored, because the transfer itself has succeeded.
    */
   private Duration pin(PartitionId partition, long term) {
     NetworkCommand command = ManualTransfers.command(partition, term, Instant.now());

@@ -23,7 +23,10 @@ public record PortCounterReader(
 
   private static final Duration SINGLE_TIMEOUT = Duration.ofSeconds(6);
 
-  /** This is shorter, because one silent switch delays the counters of all others. */
+  /**
+   * The timeout for reading several switches. It is short, because one switch that does not respond
+   * delays the counters of all others.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The counters of some switches at one moment, and the switches that did not respond. */

@@ -71,7 +71,10 @@ public record ReplicatedState(Cluster cluster, Network network) {
     return Commit.of(Await.commit(network.submit(command)));
   }
 
-  /** Commits a command about a group or meter. With a version, the object must still have it. */
+  /**
+   * Commits a command about a group or meter. If a version is given, the command fails unless the
+   * group or meter still has that version.
+   */
   public Commit commit(Optional<ETag> version, NetworkCommand.ForSwitch command) {
     return commit(
         version.isEmpty()

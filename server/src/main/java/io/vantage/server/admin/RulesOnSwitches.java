@@ -17,7 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Asks the masters which rules they have last found on their switches.
+ * Finds out which rules are really on the switches. Each master reads the flow tables of its
+ * switches periodically, and this class asks the masters for the latest result.
  *
  * @param reader returns the rules of one switch, including those of other controllers
  */
@@ -26,7 +27,10 @@ public record RulesOnSwitches(
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** Limits the rules from other replicas, because Raft's messages wait behind the responses. */
+  /**
+   * The maximum number of rules to fetch from other replicas for one request. Large responses would
+   * delay the Raft messages that use the same connection.
+   */
   private static final int MAX_REMOTE_RULES = 10_000;
 
   /** The rules that were found. A switch whose master did not respond in time has none. */

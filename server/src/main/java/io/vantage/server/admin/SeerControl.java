@@ -30,7 +30,7 @@ public final class SeerControl {
   private final ReplicaQuery<String, SeerResponse> statusQuery;
   private final ReplicaQuery<PartitionId, OptionalExplanation> explanationQuery;
 
-  /** Starts to answer the other replicas. */
+  /** Creates the service, and registers the handlers that answer queries of other replicas. */
   public SeerControl(ReplicatedState state, Seer seer, Supplier<List<String>> installedStrategies) {
     this.state = state;
     this.seer = seer;

@@ -37,7 +37,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
                 .map(flow -> apps.remote.withOwner(flow.rule())));
   }
 
-  /** Returns whether a running app may forward the packets that miss all rules. */
+  /** Returns whether a running app may forward the packets that match no rule. */
   private boolean anAppForwards() {
     return !remoteForwarders().isEmpty()
         || apps.list().entrySet().stream()
@@ -53,7 +53,10 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     return apps.remote.takingPackets();
   }
 
-  /** Returns a tracer for the policies, once a change of segments in progress has finished. */
+  /**
+   * Returns a tracer for the policies. If segments are being changed, it first waits until that
+   * change is complete.
+   */
   public PacketTracer ofPolicies() {
     long deadline = System.nanoTime() + ROLLOUT_TIMEOUT.toNanos();
     while (Segments.isChanging(state.view()) && apps.list().get(Segments.NAME).run()) {

@@ -25,7 +25,8 @@ public interface AccessApi {
       @Description(NAME) String name,
       @Description("What it may do.") Role role,
       @Description(
-              "The administrator's file, an issued token, a login link, or a browser's session.")
+              "Where the token comes from: the file admin.token ('FILE'), an administrator"
+                  + " ('ISSUED'), a login link ('LINK'), or a browser's login ('SESSION').")
           TokenKind kind,
       @Description("When it expires, if it does.") Optional<Instant> expires) {}
 
@@ -46,14 +47,16 @@ public interface AccessApi {
   @Description("What has been revoked.")
   record RevocationResponse(
       @Description("Number of tokens, links and sessions.") int revoked,
-      @Description("Says so if a token remains valid.") List<String> warnings) {}
+      @Description("Has a warning if the token could not be revoked.") List<String> warnings) {}
 
   @Description("A link that logs a browser in, once.")
   record LoginResponse(
       @Description("The link.") String url,
       @Description("When the link and its session expire.") Instant expires) {}
 
-  @Description("What the users of a replica's machine need to find its token.")
+  @Description(
+      "The information that commands on a replica's machine need to find the"
+          + " administrator's token.")
   record LocalResponse(
       ReplicaId replica,
       @Description("Process ID of the replica.") long process,
@@ -61,17 +64,19 @@ public interface AccessApi {
       @Description("The replicas of its cluster.") List<Replica> replicas,
       @Description("Files with the administrator's token.") List<String> tokenFiles,
       @Description(
-              "HMAC-SHA256 of 'CHALLENGE ADDRESS PORT', with that token as the key. The replica's"
+              "Proves that the replica knows the administrator's token. It is the HMAC-SHA256"
+                  + " of 'CHALLENGE ADDRESS PORT', with that token as the key. The replica's"
                   + " address and the result are in hexadecimal.")
           String proof) {}
 
   @Description("A certificate.")
   record CertificateResponse(
       @Description("Its common name.") String name,
-      @Description("authority or replica.") String use,
+      @Description("Either 'authority' or 'replica'.") String use,
       @Description("When it expires.") Instant expires,
       @Description("Whether it expires within 30 days.") boolean expiresSoon,
-      @Description("Why this replica does not use its changed files.") Optional<String> problem) {}
+      @Description("Why this replica could not load the certificate after its files changed.")
+          Optional<String> problem) {}
 
   @Description("A request that has changed something, or was refused.")
   record AuditEntry(
@@ -83,7 +88,9 @@ public interface AccessApi {
       @Description("Address of the client.") String from,
       @Description("HTTP method.") String method,
       @Description("Path and query.") String path,
-      @Description("The first 1,000 bytes of a text, and the SHA-256 of the body if it has more.")
+      @Description(
+              "The first 1,000 bytes of the request's body, if it is text. If the body is not"
+                  + " shown completely, its SHA-256 is added.")
           Optional<String> body,
       @Description("HTTP status of the response.") int status) {}
 
@@ -115,7 +122,7 @@ public interface AccessApi {
   @RequiresRole(Role.ANYONE)
   @Route(
       value = "POST session",
-      notes = "Takes the token of a link as its bearer token.",
+      notes = "Send the token from the login link as the bearer token.",
       errors = 401)
   @Description("Exchanges a login link for a session")
   NewTokenResponse createSession();
@@ -130,10 +137,17 @@ public interface AccessApi {
   RevocationResponse endSession();
 
   @RequiresRole(Role.ANYONE)
-  @Route(value = "GET local", notes = "Only over loopback.", replicated = false, errors = 403)
+  @Route(
+      value = "GET local",
+      notes = "Answers only requests from the replica's own machine.",
+      replicated = false,
+      errors = 403)
   @Description("Returns where the administrator's token is stored")
   LocalResponse getLocal(
-      @Description("A random text.") @Bounds(max = 100) @Default("\"\"") String challenge);
+      @Description("A random text, from which the replica computes 'proof'.")
+          @Bounds(max = 100)
+          @Default("\"\"")
+          String challenge);
 
   @Route(
       value = "GET certificates",

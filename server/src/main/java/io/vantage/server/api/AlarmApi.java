@@ -34,7 +34,8 @@ public interface AlarmApi {
   @Route(
       value = "GET alarms",
       notes =
-          "The statistics app raises all port alarms except `damped`, so they exist only while it runs.")
+          "The alarm `damped` marks a port that is not used because it goes up and down"
+              + " too often. All other port alarms exist only while the app `statistics` runs.")
   @Description("Lists the active alarms")
   List<AlarmResponse> listAlarms(Optional<DatapathId> dpid);
 }

@@ -42,7 +42,8 @@ public interface AppApi {
       @Description("The state that was last requested.") RunState desiredState,
       @Description("Number of the latest request to start or stop it.") long attempt,
       @Description(
-              "Requested version. It is empty for a built-in app, and remote for a remote app.")
+              "Requested version. It is empty for a built-in app, and 'remote' for an app"
+                  + " that runs in its own process, such as a Python app.")
           String version,
       @Description("SHA-256 of the requested jar, or empty for a built-in app.") String sha256,
       @Description("Whether the app is built in.") boolean builtIn,
@@ -51,14 +52,15 @@ public interface AppApi {
                   + " next app gets it only if app 1 does not handle it.")
           Optional<Integer> order,
       @Description("Status by replica name.") Map<String, AppOnReplica> replicas,
-      @Description("Why the settings of a running app may not have their effect.")
+      @Description("Why the settings of a running app may not work as intended.")
           List<String> warnings) {}
 
   @Description("A part of an app's log.")
   record AppLogResponse(
       @Description("Messages by replica name, oldest first. An unreachable replica has none.")
           Map<String, List<AppLogMessage>> replicas,
-      @Description("The value of the parameter after that continues the log.") String next) {}
+      @Description("Pass this value as the parameter 'after' to get the following messages.")
+          String next) {}
 
   @Route("GET apps")
   @Description("Lists the apps and their status on each replica")
@@ -105,10 +107,11 @@ public interface AppApi {
       value = "GET apps/{app}/log",
       waits = true,
       notes =
-          "Messages and stack traces since the app was last started. Each replica keeps the latest"
-              + " 2,000 of all apps. Repeat the request with the parameter after until no more come.")
+          "Messages and stack traces since the app was last started. Each replica keeps"
+              + " the latest 2,000 messages of all apps together. Repeat the request with the"
+              + " parameter 'after' until the response has no messages.")
   @Description("Returns the log of an installed app")
   AppLogResponse getLogOfApp(
       @Description(APP) String app,
-      @Description("The value of next in the previous response.") Optional<String> after);
+      @Description("The value of 'next' in the previous response.") Optional<String> after);
 }

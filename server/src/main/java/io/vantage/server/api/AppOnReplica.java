@@ -14,7 +14,8 @@ import java.util.Optional;
 @Description(
     "The status of an app on one replica. Counters are present only if the app runs there.")
 public record AppOnReplica(
-    @Description("State on this replica; unknown if the replica does not answer.") State state,
+    @Description("State on this replica. It is 'unknown' if the replica does not answer.")
+        State state,
     @Description("Number of the start or stop request that led to this state.") long attempt,
     @Description("Running version; empty for a built-in app.") String version,
     @Description("SHA-256 of the running jar; empty for a built-in app.") String sha256,

@@ -20,7 +20,8 @@ public interface BackupApi {
   String BACKUP_TYPE = "application/octet-stream";
   String YAML_TYPE = "application/yaml";
   String STALE =
-      "Return what this replica has applied, perhaps without the latest changes. Needs no majority.";
+      "Use this replica's own copy of the state, which may lack the latest changes."
+          + " This works even if no majority of the replicas is running.";
   String REPEATABLE =
       " The body is checked before anything changes. Only the differences are applied, one after the"
           + " other. After a failure, send the request again.";
@@ -53,7 +54,7 @@ public interface BackupApi {
 
   @Description("What has been changed, or would be.")
   record DifferenceResponse(
-      @Description("Whether nothing was changed.") boolean dryRun,
+      @Description("Whether this was a dry run, which changes nothing.") boolean dryRun,
       @Description("Number of added items.") int added,
       @Description("Number of changed items.") int changed,
       @Description("Number of removed items.") int removed,
@@ -96,7 +97,8 @@ public interface BackupApi {
       consumes = {YAML_TYPE, Route.JSON},
       maxBytes = MAX_EXPORT_BYTES,
       notes =
-          "The body is an export. Each of its sections replaces the current one, except that apps are"
+          "The body is an export. Each of its sections replaces that part of the"
+              + " cluster's state, except that apps are"
               + " never removed."
               + REPEATABLE)
   @Description("Replaces the desired state with that of an export")

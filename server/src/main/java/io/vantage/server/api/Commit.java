@@ -8,7 +8,9 @@ import io.vantage.network.Receipt;
 import io.vantage.server.api.schema.Description;
 
 /** The position of a committed change in the log of its partition. */
-@Description("Position of a committed change. Reads take it as minIndex=PARTITION:INDEX.")
+@Description(
+    "Position of a committed change. To make a read include this change, pass"
+        + " minIndex=PARTITION:INDEX.")
 public record Commit(
     PartitionId partition, @Description("Index in the partition's log.") long index) {
 

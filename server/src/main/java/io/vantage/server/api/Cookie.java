@@ -7,7 +7,10 @@ import io.vantage.southbound.Cookies;
 
 /** The cookie of a flow rule. A client chooses its lower 48 bits. */
 public record Cookie(long value) {
-  /** Parses the 48 bits of a client, or a whole cookie of Vantage as a response shows it. */
+  /**
+   * Parses a cookie. The text is either the client's 48 bits, or all 64 bits as a response shows
+   * them. In that case, Vantage's upper 16 bits are removed.
+   */
   public static Cookie parse(String text) {
     String rule = "must be a 48-bit number, for example 0x1f or 31";
     try {

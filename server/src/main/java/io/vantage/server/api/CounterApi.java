@@ -15,7 +15,8 @@ import java.util.Optional;
 /** Reads port counters from the switches. */
 @Description("Counters of ports and links.")
 public interface CounterApi {
-  String RATES = "Also measures rates, over this many seconds. The response takes that long.";
+  String RATES =
+      "Also measures rates, over this many seconds. The response is delayed by that time.";
 
   @Description("Counters of a port since its switch started. Unsupported counters are missing.")
   record PortCountersResponse(
@@ -69,8 +70,9 @@ public interface CounterApi {
       waits = true,
       produces = Route.EVENT_STREAM,
       notes =
-          "An endless stream of server-sent events of the type counters, whose data is the response of"
-              + " GET counters. The first comes at once. The others have the rates since the one before.")
+          "An endless stream of server-sent events of the type `counters`, whose data is"
+              + " the response of `GET counters`. The first event comes at once. Each later"
+              + " event also has the rates since the previous event.")
   @Description("Streams the counters")
   InputStream followCounters(
       Optional<DatapathId> dpid,

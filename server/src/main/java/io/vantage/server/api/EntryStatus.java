@@ -8,7 +8,8 @@ import io.vantage.server.api.schema.Description;
 public record EntryStatus(
     FlowState state,
     @Description(
-            "Why it has FAILED, or why it has no effect although it is ADDED. Otherwise empty.")
+            "In state 'FAILED', the reason for the failure. In state 'ADDED', why the item"
+                + " has no effect, if that is known. Otherwise empty.")
         String reason,
     @Description("Revision number, which grows with every change to a definition in the partition.")
         long revision) {

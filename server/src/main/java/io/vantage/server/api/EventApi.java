@@ -18,8 +18,9 @@ public interface EventApi {
       errors = 503,
       replicated = false,
       notes =
-          "An endless stream of server-sent events with the fields event, data (a JSON object) and id."
-              + " To resume at any replica, pass the last ID as Last-Event-ID or as from.")
+          "An endless stream of server-sent events with the fields `event`, `data` (a"
+              + " JSON object) and `id`. To resume at any replica, pass the last ID in the"
+              + " header `Last-Event-ID` or in the parameter `from`.")
   @Description("Streams events as they happen")
   InputStream followEvents(
       @Description("Only events of these types, for example flow-changed,link-changed.")
@@ -28,6 +29,7 @@ public interface EventApi {
       @Description("Only events about the switch with this datapath ID.") Optional<DatapathId> dpid,
       @Description("ID of the last event seen.") Optional<String> from,
       @Header("Last-Event-ID")
-          @Description("ID of the last event seen, as browsers send it. It overrides from.")
+          @Description(
+              "ID of the last event seen, as browsers send it. It overrides the parameter 'from'.")
           Optional<String> last);
 }

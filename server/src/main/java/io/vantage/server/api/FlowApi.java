@@ -51,7 +51,7 @@ public interface FlowApi {
   record FlowRequest(
       @Description(DPID) Optional<DatapathId> dpid,
       @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
-      @Description("The matching rule with the highest priority wins.")
+      @Description("If several rules match a packet, the highest priority wins.")
           @Bounds(max = 0xffff)
           @Default("100")
           int priority,
@@ -59,10 +59,11 @@ public interface FlowApi {
       @Description("Actions in order. Without any, the packet is dropped.") List<Action> actions,
       @Description("Next table for the packet. It must be a later one.") @Bounds(min = 1, max = 254)
           Optional<Integer> gotoTable,
-      @Description("Meter that packets pass first.") @Bounds(min = 1, max = Integer.MAX_VALUE)
+      @Description("Meter to apply before the actions.") @Bounds(min = 1, max = Integer.MAX_VALUE)
           Optional<Integer> meter,
       @Description(
-              "A 48-bit value of your choice, for example 0x1f. On the switch, 0x5641 precedes it.")
+              "A 48-bit value of your choice, for example 0x1f. On the switch, the upper 16"
+                  + " bits of the cookie are 0x5641, which marks Vantage's rules.")
           @Default("0")
           Cookie cookie,
       @Description("Time without a packet after which the switch removes the rule, or 0 for never.")
@@ -131,11 +132,14 @@ public interface FlowApi {
       @JsonUnwrapped EntryStatus status,
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
-      @Description("True if its cookie shows that Vantage has not written it.")
+      @Description(
+              "True for a foreign rule: one whose cookie shows that Vantage has not installed it.")
           Optional<Boolean> foreign,
-      @Description("Match fields of a foreign rule that Vantage cannot express, and leaves out.")
+      @Description(
+              "Match fields of a foreign rule that Vantage does not support. They are missing"
+                  + " from 'match'.")
           Optional<List<String>> unknownFields,
-      @Description("Instructions and actions of a foreign rule that Vantage cannot express.")
+      @Description("Instructions and actions of a foreign rule that Vantage does not support.")
           Optional<List<String>> unknownActions) {
 
     /** Returns the response for a rule of the replicated state. */
@@ -175,7 +179,8 @@ public interface FlowApi {
           Optional<Long> index,
       @Description("Number of changed rules.") int rules,
       @Description("The last commit in each partition.") List<Commit> commits,
-      @Description("ADDED if the request waited for it.") Optional<Wait> state,
+      @Description("'ADDED' if the request has waited until the switches confirmed the rules.")
+          Optional<Wait> state,
       @Description(Json.WARNINGS) List<String> warnings) {}
 
   @Route(
@@ -188,15 +193,16 @@ public interface FlowApi {
       @QueryParameters EntryFilter filter,
       @Description("Only rules of this table.") @Bounds(max = 254) Optional<Integer> table,
       @Description(
-              "Also lists rules that are only on the switches: those of other controllers, and"
-                  + " ephemeral rules of apps.")
+              "Also lists rules that are only on the switches: those of other controllers,"
+                  + " and ephemeral rules, which apps install without storing them in the cluster.")
           @Default("false")
           boolean all);
 
   @Route(
       value = {"POST flows", "POST switches/{dpid}/flows"},
       notes =
-          "The rules of a switch are added at once if they fit into 48 kB. Longer lists are added in"
+          "The rules of a switch are added atomically if they fit into 48 kB. Longer"
+              + " lists are added in"
               + " parts. After an error, send all rules again.")
   @Description("Adds flow rules to one or more switches")
   FlowChangeResponse addFlows(
@@ -210,8 +216,8 @@ public interface FlowApi {
   @Route(
       value = "DELETE flows",
       notes =
-          "Deletes the rules in the body, which must all exist, or all rules of an owner that this"
-              + " replica knows.")
+          "Deletes the rules in the body, which must all exist, or all rules of an owner."
+              + " For an owner, it deletes the rules that are in this replica's view.")
   @Description("Deletes flow rules from one or more switches")
   FlowChangeResponse removeFlows(
       @Description("Owner of the rules.") @Bounds(min = 1, max = Json.MAX_OWNER)
@@ -222,8 +228,8 @@ public interface FlowApi {
   @Route(
       value = "DELETE switches/{dpid}/flows",
       notes =
-          "Deletes the rules in the body, or the one in the query. They must all exist. They may"
-              + " belong to other controllers.")
+          "Deletes the rules in the body, or the one in the query. All of these rules"
+              + " must exist. Rules of other controllers can be deleted too.")
   @Description("Deletes flow rules from a switch")
   FlowChangeResponse removeFlowsOfSwitch(
       DatapathId dpid,

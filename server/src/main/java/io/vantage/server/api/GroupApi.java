@@ -53,11 +53,12 @@ public interface GroupApi {
 
   @Description("A bucket: a set of actions.")
   record GroupBucket(
-      @Description("Relative share of packets in a group of type select, where it defaults to 1.")
+      @Description("Relative share of packets in a group of type 'select', where it defaults to 1.")
           @Bounds(max = 0xffff)
           Optional<Integer> weight,
       @Description(
-              "Port that must be up for the bucket to be used, in types fast-failover and select.")
+              "Port that must be up for the bucket to be used, in groups of type"
+                  + " 'fast-failover' or 'select'.")
           Optional<PortNumber> watchPort,
       @Description("Actions in order. Without any, the packet is dropped.") List<Action> actions) {
 

@@ -31,7 +31,9 @@ public interface IntentApi {
       @Description("Cookie of the intent's flow rules.") int number,
       @Description("Installation state.") IntentStatus.State state,
       @Description("Why it has failed or is waiting. Otherwise empty.") String reason,
-      @Description("One path for each direction or branch. Empty if it has failed or has too many.")
+      @Description(
+              "One path for each direction or branch. Empty if the intent has failed, or has"
+                  + " too many paths to list.")
           List<IntentPath> paths,
       @JsonUnwrapped IntentRequest definition) {}
 
@@ -49,7 +51,7 @@ public interface IntentApi {
   IntentResponse putIntent(Key intent, @Body IntentRequest definition);
 
   @Route("POST intents")
-  @Description("Adds an intent, with its number as the ID")
+  @Description("Adds an intent under a generated ID")
   IntentResponse addIntent(@Body IntentRequest definition);
 
   @Route("DELETE intents/{intent}")

@@ -72,9 +72,11 @@ public record IntentRequest(
 
   private static final long MAX_ITEMS = 100;
   private static final String HOST =
-      "MAC address of a host, for type host-to-host. A request may name a known host by its IP address.";
+      "MAC address of a host, for type 'host-to-host'. A request may name a known"
+          + " host by its IP address.";
   private static final String PORTS =
-      " Type point-to-point has one. Type multi-point has one on one side, and any number on the other.";
+      " Type 'point-to-point' has one ingress and one egress port. Type 'multi-point'"
+          + " has either one ingress and many egress ports, or the reverse.";
 
   /** Stands for the definition of a stored intent that cannot be read. */
   public static final IntentRequest UNREADABLE =

@@ -41,7 +41,7 @@ public final class Json {
   static final String WARNINGS =
       "Why the change may have no effect, for example because a port does not exist yet.";
 
-  static final String OWNER = "The owner, by default rest.";
+  static final String OWNER = "Name of the app or client that owns the item, by default 'rest'.";
 
   /** The maximum length of an owner's name, which every rule stores. */
   public static final int MAX_OWNER = 64;
@@ -70,7 +70,7 @@ public final class Json {
   private static final String ACTIONS =
       """
       {"description": "Actions in order, as a list or a string. Without any, the packet is dropped.",
-       "anyOf": [{"type": "string", "description": "Comma-separated, for example output:2, or drop."},
+       "anyOf": [{"type": "string", "description": "Comma-separated, for example 'output:2', or 'drop' for no actions."},
                  {"type": "array", "items":
       """
           + ACTION
@@ -85,7 +85,7 @@ public final class Json {
       """
       {"description": "Port number, or the name of a reserved port.",
        "anyOf": [{"type": "integer", "minimum": 0, "maximum": 4294967295, "description": "For example 1."},
-                 {"type": "string", "description": "For example local."}]}
+                 {"type": "string", "description": "For example 'local'."}]}
       """;
   private static final String CONNECT_POINT =
       """
@@ -192,7 +192,10 @@ public final class Json {
             : node.asText());
   }
 
-  /** Parses the name of a partition. No partition has an invalid name, so the status is 404. */
+  /**
+   * Parses the name of a partition. An invalid name fails with status 404, like any other partition
+   * that does not exist.
+   */
   public static PartitionId partition(String name) {
     try {
       return new PartitionId(name);
@@ -201,7 +204,10 @@ public final class Json {
     }
   }
 
-  /** Parses the name of a replica. No replica has an invalid name, so the status is 404. */
+  /**
+   * Parses the name of a replica. An invalid name fails with status 404, like any other replica
+   * that does not exist.
+   */
   public static ReplicaId replica(String name) {
     try {
       return new ReplicaId(name);

@@ -13,7 +13,7 @@ import io.vantage.server.api.schema.Route;
 import java.util.List;
 import java.util.Optional;
 
-/** Lists and adds partitions, and moves their leaders. */
+/** Lists and adds partitions, and transfers their leaders. */
 @Description("Partitions and their leaders.")
 public interface PartitionApi {
   @Description("A partition of the network's state.")
@@ -23,7 +23,9 @@ public interface PartitionApi {
       @Description("Raft term of the leader.") long term,
       @Description("Latest log index that this replica has applied.") long appliedIndex,
       @Description("Number of switches in the partition.") long switches,
-      @Description("Why this replica does not follow the partition, if it does not.")
+      @Description(
+              "The fault that keeps this replica from applying the partition's log, if there"
+                  + " is one.")
           Optional<String> fault) {}
 
   @Description("The next data partition, for example p4 after p3.")
@@ -34,13 +36,14 @@ public interface PartitionApi {
   @RequestBody(examples = "{\"replica\": \"r1\", \"timeoutMs\": 3000}")
   record TransferRequest(
       ReplicaId replica,
-      @Description("Time limit of the transfer, by default the setting transfer-timeout.")
+      @Description("Time limit of the transfer, by default the setting 'transfer-timeout'.")
           @Bounds(min = 1, max = 60_000)
           Optional<Integer> timeoutMs) {}
 
   @Description("Result of a leadership transfer.")
   record TransferResponse(
-      @Description("Whether the leadership moved.") MoveOutcome outcome,
+      @Description("Whether the leader was transferred, or the replica was the leader already.")
+          MoveOutcome outcome,
       PartitionId partition,
       Optional<ReplicaId> from,
       ReplicaId to,
@@ -48,14 +51,16 @@ public interface PartitionApi {
       @Description("How long commits had to wait, in milliseconds.") Optional<Double> pauseMs,
       @Description("Number of switches that the leader reaches only through another replica.")
           long relayedSwitches,
-      @Description("How long SEER leaves the leader in place, in seconds. 0 if it never moves it.")
+      @Description(
+              "How long SEER leaves the leader in place, in seconds. It is 0 if the active"
+                  + " strategy never moves leaders.")
           long pinnedSeconds) {}
 
   @Description("The hashes of a partition's state on all replicas.")
   record ComparisonResponse(
       PartitionId partition,
       @Description("Log index at which the states were hashed.") long index,
-      @Description("Whether all hashes that were given are equal.") boolean equal,
+      @Description("Whether the hashes of all replicas that returned one are equal.") boolean equal,
       List<StateHash> replicas) {}
 
   @Description("The hash of a replica's state.")
@@ -87,7 +92,9 @@ public interface PartitionApi {
 
   @Route(
       value = "POST comparisons",
-      notes = "A replica that differs from the majority replaces its state, and raises an alarm.")
+      notes =
+          "A replica that differs from the majority discards its own state, copies the"
+              + " state of another replica, and raises an alarm.")
   @Description("Compares the states of all replicas by their hashes")
   List<ComparisonResponse> compareStates();
 }

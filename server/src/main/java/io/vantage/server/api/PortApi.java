@@ -15,7 +15,9 @@ import java.util.Optional;
 /** Lists ports, enables and disables them, and configures their queues. */
 @Description("Ports and their queues. The switches store these settings, and the cluster does not.")
 public interface PortApi {
-  String NEEDS_OVSDB = "Needs the database of Open vSwitch. The error says how to reach it.";
+  String NEEDS_OVSDB =
+      "Needs the database of Open vSwitch. If no replica can reach that database, the"
+          + " error message says how to allow it.";
 
   /** The highest queue ID of Open vSwitch's linux-htb. */
   int MAX_QUEUE = 0xefff;
@@ -67,7 +69,8 @@ public interface PortApi {
   record QueueResponse(
       DatapathId dpid,
       PortNumber port,
-      @Description("Queue ID, for the action set_queue. Other packets take queue 0.") int id,
+      @Description("Queue ID, for the action set_queue. Packets without that action use queue 0.")
+          int id,
       @JsonUnwrapped QueueRates rates) {}
 
   @Description("A queue that the switch has changed.")

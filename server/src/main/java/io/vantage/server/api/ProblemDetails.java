@@ -9,7 +9,7 @@ import java.util.Optional;
 /** The body of every error response. */
 @Description("A problem document (RFC 9457), which says why a request failed.")
 public record ProblemDetails(
-    @Description("Always about:blank.") String type,
+    @Description("Always 'about:blank'.") String type,
     @Description("Meaning of the status.") String title,
     @Description("The HTTP status.") @Bounds(min = 400, max = 599) int status,
     @Description("What is wrong with this request.") String detail,

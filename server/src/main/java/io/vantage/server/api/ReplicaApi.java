@@ -25,7 +25,7 @@ public interface ReplicaApi {
   record ReplicaResponse(
       ReplicaId id,
       @Description("Its address or host name.") String host,
-      @Description("Its port for the other replicas.") int port,
+      @Description("Its TCP port for the other replicas.") int port,
       @Description("Whether this is the replica that serves the request.") boolean local,
       @Description("Partitions that the replica leads.") List<PartitionId> leads,
       @Description("Whether the replica is drained, so that it leads nothing.") boolean drained) {}
@@ -54,16 +54,17 @@ public interface ReplicaApi {
       @Description("Switches that are connected to no other replica.")
           List<DatapathId> exclusiveSwitches,
       @Description(
-              "The drained and unreachable replicas, if the others are no majority. While all of"
-                  + " them are down, no change can be made.")
+              "The drained and the unreachable replicas. The list is empty if the remaining"
+                  + " replicas form a majority. Otherwise, no change can be made while all listed"
+                  + " replicas are down.")
           List<ReplicaId> neededForMajority) {}
 
-  @Description("A replica that runs with an empty data directory and the setting join = true.")
+  @Description("A replica that runs with an empty data directory and the setting 'join = true'.")
   @RequestBody
   record NewReplica(
       ReplicaId id,
       @Description("Address or host name where the others reach it.") String host,
-      @Description("Its port for the other replicas.")
+      @Description("Its TCP port for the other replicas.")
           @Bounds(min = 1, max = 65_535)
           @Default("5679")
           int port) {}
@@ -104,7 +105,8 @@ public interface ReplicaApi {
       value = "DELETE replicas/{replica}/drain",
       notes =
           "Wait until the replica is ready, because it cannot take back its partitions while it is"
-              + " catching up. Leaders that somebody has chosen since the drain stay.")
+              + " catching up. A partition is not given back if its leader was transferred by"
+              + " hand since the drain.")
   @Description("Lets a replica lead again, starting with the partitions that it led before")
   Commit undrainReplica(ReplicaId replica);
 
@@ -127,7 +129,8 @@ public interface ReplicaApi {
   @Route(
       value = "DELETE members/change",
       notes =
-          "A joining replica is removed. A leaving one stays, unless it has already lost its vote.")
+          "A joining replica is removed. A leaving one stays, unless it has already"
+              + " stopped voting in Raft.")
   @Description("Cancels the membership change in progress")
   MembershipResponse cancelMemberChange();
 }

@@ -29,7 +29,8 @@ public interface SeerApi {
   @Description("The strategy that places leaders in the whole cluster.")
   @RequestBody(examples = "{\"strategy\": \"native\"}")
   record StrategyRequest(
-      @Description("Name of a built-in or installed strategy, or off for none.") String strategy) {}
+      @Description("Name of a built-in or installed strategy, or 'off' for none.")
+          String strategy) {}
 
   @Description("The new strategy and the position of its commit.")
   record StrategyResponse(
@@ -37,7 +38,9 @@ public interface SeerApi {
 
   @Description("A decision of the strategy.")
   record DecisionResponse(
-      @Description("Whether to move the leader, to move it in order to explore, or to stay.")
+      @Description(
+              "'move' transfers the leader to a better replica. 'explore' transfers it in"
+                  + " order to measure another replica. 'stay' keeps it.")
           DecisionKind kind,
       Optional<ReplicaId> from,
       Optional<ReplicaId> to,
@@ -64,7 +67,7 @@ public interface SeerApi {
       @Description("Components of the score, by name.") Map<String, Optional<Double>> partsMs,
       @Description("A remark, for example why it is not a candidate.") String note) {}
 
-  @Description("A past leadership move.")
+  @Description("A past leader transfer.")
   record PastMove(
       @JsonInclude Optional<Double> msAgo,
       DecisionResponse decision,
@@ -74,7 +77,7 @@ public interface SeerApi {
   record ExplanationResponse(
       @JsonUnwrapped PlacementSummary summary,
       @Description("Replicas that could lead.") List<CandidateResponse> candidates,
-      @Description("The latest moves.") List<PastMove> moves) {}
+      @Description("The latest leader transfers.") List<PastMove> moves) {}
 
   @Description("Measurements of a replica.")
   record ReplicaMeasurements(
@@ -92,12 +95,13 @@ public interface SeerApi {
 
   @Description("Effect of moving leaders, compared with leaving each where it was elected.")
   record TrackRecordResponse(
-      @Description("Age of the record.") long sinceMsAgo,
-      @Description("Number of leadership moves.") long moves,
-      @Description("Number of failed moves.") long failedMoves,
+      @Description("Time since counting began, in milliseconds.") long sinceMsAgo,
+      @Description("Number of leader transfers.") long moves,
+      @Description("Number of failed transfers.") long failedMoves,
       @JsonInclude
           @Description(
-              "How much the moves have lowered the predicted response time. It is null in the first"
+              "How much the transfers have lowered the predicted response time. It is null in"
+                  + " the first"
                   + " five minutes with requests.")
           Optional<Double> savedPercent,
       @JsonInclude @Description("Half-width of the 95 % confidence interval of savedPercent.")
@@ -112,9 +116,11 @@ public interface SeerApi {
       @Description("Latest measurements.") List<ReplicaMeasurements> replicas,
       @Description("Latest decisions.") List<PlacementSummary> partitions,
       @JsonInclude Optional<TrackRecordResponse> trackRecord,
-      @Description("The setting seer.sites, for strategy vantage.") List<List<ReplicaId>> sites,
+      @Description("The setting 'seer.sites', which the strategy 'vantage' uses.")
+          List<List<ReplicaId>> sites,
       @JsonInclude
-          @Description("The setting seer.p99-bound, for strategy vantage. Null for no bound.")
+          @Description(
+              "The setting 'seer.p99-bound', which the strategy 'vantage' uses. Null for no bound.")
           Optional<Double> p99BoundMs,
       @Description("Counters since the elector started.") SeerStatus.Counters counters,
       @JsonInclude @Description("Strategy set for the cluster, or null if none was set.")
@@ -123,7 +129,9 @@ public interface SeerApi {
 
   @Route(
       value = "GET seer",
-      notes = "Comes from the elector. Without one, elector is null and partitions is empty.")
+      notes =
+          "The response comes from the elector. If there is no elector, the field"
+              + " `elector` is null and `partitions` is empty.")
   @Description("Returns SEER's measurements and decisions")
   SeerResponse getSeer();
 

@@ -23,8 +23,8 @@ public interface TraceApi {
   record TracedRule(
       @Description("Flow table.") int table,
       @Description("Priority.") int priority,
-      @Description("The match, or any.") String match,
-      @Description("Actions and instructions, or drop.") String actions,
+      @Description("The match, or 'any' if the rule matches all packets.") String match,
+      @Description("Actions and instructions, or 'drop' if there are none.") String actions,
       @Description("The owner, or empty for a rule that is only on the switch.") String owner,
       @Description("Why the switch has refused the rule.") Optional<String> refusal) {}
 
@@ -38,16 +38,18 @@ public interface TraceApi {
 
   @Description("The path of one packet.")
   record TracedPacket(
-      @Description("Whether it arrives.") boolean arrives,
+      @Description("Whether the packet arrives.") boolean arrives,
       @Description("Where it arrives, or why it does not.") String reason,
-      @Description("The ports by which it and its copies enter switches, in order.")
+      @Description("The ports by which the packet and its copies enter switches, in order.")
           List<ConnectPoint> hops,
-      @Description("The rules that it matches, without those that only pass it on.")
+      @Description(
+              "The rules that the packet matches, except those that only send it to the next"
+                  + " table.")
           List<TraceStep> steps) {}
 
   @Description("The paths of a packet and its reply through one set of rules.")
   record TracedExchange(
-      @Description("Whether both arrive.") boolean works,
+      @Description("Whether both the packet and its reply arrive.") boolean works,
       TracedPacket packet,
       Optional<TracedPacket> reply) {}
 
@@ -63,18 +65,22 @@ public interface TraceApi {
 
   @Description("The result of one test.")
   record PolicyTestResult(
-      @Description("The line.") String test,
+      @Description("The test, as it was given in the request.") String test,
       @Description("Whether the outcome is the expected one.") boolean passed,
       @Description(
-              "What happens to the packets. It is unknown if a host is unknown or unreachable.")
+              "What happens to the packets. The outcome is 'unknown' when a host is not known"
+                  + " or cannot be reached.")
           Trace.Outcome outcome,
-      @Description("Where they arrive, or what drops them.") String reason) {}
+      @Description("Where the packets arrive, or what drops them.") String reason) {}
 
   @Description("The results of tests.")
   record PolicyTestResponse(
       @Description("Number of tests that have failed.") long failed,
       @Description("In the order of the tests.") List<PolicyTestResult> results,
-      @Description("Why the rules may differ from the settings.") List<String> warnings) {}
+      @Description(
+              "Names the policy apps that are stopped. Their rules still apply, but may not"
+                  + " reflect their current settings.")
+          List<String> warnings) {}
 
   @Route(
       value = "GET trace",
@@ -82,14 +88,18 @@ public interface TraceApi {
   @Description("Follows a packet and its reply, rule by rule")
   TraceResponse tracePacket(
       @Description("The sender: " + HOST) String from,
-      @Description("The receiver, or the address of a service: " + HOST) String to,
-      @Description("tcp/PORT, udp/PORT, ip/NUMBER or ping.") @Default("\"ping\"") String traffic);
+      @Description("The receiver, or the virtual IP address of a load-balanced service: " + HOST)
+          String to,
+      @Description("Kind of packet: 'tcp/PORT', 'udp/PORT', 'ip/NUMBER' or 'ping'.")
+          @Default("\"ping\"")
+          String traffic);
 
   @RequiresRole(Role.VIEWER)
   @Route(
       value = "POST policy/tests",
       notes =
-          "Sends no packet and changes nothing. Waits for a change of segments that is in progress.")
+          "Sends no packet and changes nothing. If segments are being changed, it first"
+              + " waits until that change is complete.")
   @Description("Checks expectations against the desired rules")
   PolicyTestResponse testPolicy(@Body PolicyTestRequest tests);
 }

@@ -17,7 +17,10 @@ public interface UpgradeApi {
   record UpgradeResponse(
       @Description("Feature level of the cluster.") int level,
       @Description("Highest level that this replica supports.") int supported,
-      @Description("Whether the level rises only on request.") boolean held,
+      @Description(
+              "Whether the upgrade is held, so that the level rises only with 'POST"
+                  + " upgrade/finish'.")
+          boolean held,
       @Description("Why the level cannot rise yet.") Optional<String> obstacle,
       List<SupportedLevel> replicas) {}
 

@@ -116,9 +116,9 @@ public final class AppControl implements AutoCloseable {
   }
 
   /**
-   * Stops a suspended app on all replicas, because it would do the same harm to the next replica
-   * that gets its packets. Does nothing if the app has been changed meanwhile, for example
-   * upgraded.
+   * Stops an app on all replicas after this replica has suspended it for misbehaving. Otherwise,
+   * the app would misbehave in the same way on the next replica that gets its packets. Does nothing
+   * if the app has been changed meanwhile, for example upgraded.
    */
   private void stopEverywhere(String name, String reason) {
     if (!reconciler.runsDesiredVersion(name)) {

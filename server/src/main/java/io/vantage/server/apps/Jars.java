@@ -36,7 +36,10 @@ import java.util.regex.Pattern;
 public final class Jars implements AutoCloseable {
   private static final Pattern SHA256 = Pattern.compile("[0-9a-f]{64}");
 
-  /** Younger jars are never deleted, because an unused jar may be about to be installed. */
+  /**
+   * The minimum age at which an unused jar is deleted. A jar is copied to the replicas before its
+   * installation is committed, so a new jar looks unused for a moment.
+   */
   private static final Duration MIN_AGE = Duration.ofMinutes(10);
 
   private static final String STORE_SUBJECT = "apps.keep";

@@ -182,8 +182,8 @@ public record Backups(
 
   /**
    * Assigns the switches of a backup to partitions. They keep their partitions if the backup uses
-   * exactly the partitions of this cluster, and if the assignment policy is regional. Otherwise,
-   * they are assigned again.
+   * exactly the partitions of this cluster, and if the assignment policy is {@code regional}.
+   * Otherwise, they are assigned again.
    */
   private DesiredState assignPartitions(DesiredState state) {
     List<PartitionId> data = view.dataPartitions();

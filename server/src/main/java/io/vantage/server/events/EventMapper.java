@@ -47,7 +47,10 @@ final class EventMapper {
     }
   }
 
-  /** A restored partition has no mapping. Subscribers that miss events because of it see a gap. */
+  /**
+   * The mapping for each class of event. The event that a snapshot has replaced a partition's state
+   * has none. Subscribers that miss events because of the snapshot get a gap event.
+   */
   static final Map<Class<?>, Mapping<?>> MAPPINGS =
       Maps.uniqueIndex(
           List.of(

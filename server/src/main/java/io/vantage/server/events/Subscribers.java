@@ -65,7 +65,10 @@ public final class Subscribers implements AutoCloseable {
   private final AtomicBoolean wakeUpPending = new AtomicBoolean();
   private volatile PartitionCount partitions = PartitionCount.of(0);
 
-  /** Discards tasks after its shutdown, because the partition threads must not get exceptions. */
+  /**
+   * The thread that serves all streams. After its shutdown it discards new tasks instead of
+   * rejecting them, because the partition threads that submit them must not get exceptions.
+   */
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(1, task -> Async.daemon("events", task), new DiscardPolicy());
 
@@ -124,7 +127,8 @@ public final class Subscribers implements AutoCloseable {
       Map<PartitionId, EventPosition> seen =
           EventPosition.parseId(id, cluster.partitions().keySet());
       PartitionCount count = partitions;
-      // An ID that names all original partitions is older than those added since, and their events.
+      // If the ID names all initial partitions, the subscriber follows every partition. A partition
+      // that is missing from the ID was added later, so all of its events are new.
       if (seen.size() > count.initial() && seen.containsKey(PartitionId.SYSTEM)) {
         count.ids().stream()
             .skip(count.initial())

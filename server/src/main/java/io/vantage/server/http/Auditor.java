@@ -20,7 +20,10 @@ import java.util.function.IntConsumer;
 public final class Auditor {
   private static final int QUOTED_BYTES = 1000;
 
-  /** Refusals are rate-limited, so that strangers cannot push changes out of the log. */
+  /**
+   * The maximum number of refused requests to record. The log has a fixed size, so without a limit
+   * a client without a token could overwrite the entries about changes.
+   */
   private static final int REFUSALS_PER_MINUTE = 10;
 
   private final AuditLog log;
@@ -59,7 +62,7 @@ public final class Auditor {
                 status));
   }
 
-  /** Records a refused request, unless it is a mere read without a token. */
+  /** Records a refused request, unless it is a read without a token. */
   public void refused(Context context, int status) {
     boolean notable =
         context.method() != HandlerType.GET || context.header(Authenticator.AUTHORIZATION) != null;
@@ -87,8 +90,7 @@ public final class Auditor {
       if (next < 0 || next > ' ') {
         text.append((char) (next & 0xff));
       } else if (text.length() > 0 && text.charAt(text.length() - 1) != ' ') {
-        text.append(
-            ' '); // White space is collapsed, because it could push the rest out of the quote.
+        text.append(' '); // Only the start is logged, so padding could hide the content.
       }
     }
     String quoted = new String(text.toString().getBytes(StandardCharsets.ISO_8859_1), UTF_8);

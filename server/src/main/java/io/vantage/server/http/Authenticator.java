@@ -52,8 +52,9 @@ public final class Authenticator {
     routes.beforeMatched(context -> authorize(context, minimumRole(context)));
     routes.after(
         context -> {
-          // Close the connection, because an unauthenticated client could otherwise pipeline
-          // minutes of work.
+          // Close the connection. Otherwise, a client without a token could queue many requests on
+          // it
+          // (HTTP pipelining), and keep the server busy for minutes.
           if (caller(context).isEmpty()) {
             context.header("Connection", "close");
           }

@@ -22,7 +22,7 @@ public final class ConcurrencyLimit {
   }
 
   /**
-   * Returns a limit that one caller may use up.
+   * Returns a limit that all callers share. A single caller may take all permits.
    *
    * @param activity follows the limit in the error message, for example {@code backups are running}
    */
@@ -30,7 +30,10 @@ public final class ConcurrencyLimit {
     return new ConcurrencyLimit(limit, limit, activity);
   }
 
-  /** Returns a limit of which one token gets only a quarter, unless it is an administrator's. */
+  /**
+   * Returns a limit under which the requests of one token may take only a quarter of the permits.
+   * Administrators may take all of them.
+   */
   public static ConcurrencyLimit withLimitPerToken(int limit, String activity) {
     return new ConcurrencyLimit(limit, limit / 4, activity);
   }

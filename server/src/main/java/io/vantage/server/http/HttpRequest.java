@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 
 /** A request whose body has arrived completely. */
 public record HttpRequest(Context context, byte[] bytes, Route route) implements Operation.Request {
-  /** Enough for 10,000 rules. A JSON tree takes up to 50 bytes for each token. */
+  /**
+   * Limits a parsed body to about 50 MB of memory, because each JSON token takes up to 50 bytes.
+   * The limit is high enough for a request with 10,000 rules.
+   */
   private static final int MAX_JSON_TOKENS = 1_000_000;
 
   /** Parses the JSON of clients. It is strict, and limits the size of the tree. */

@@ -104,8 +104,8 @@ public final class HttpServer implements AutoCloseable {
   }
 
   /**
-   * Rejects unencrypted requests from other machines, and requests from web pages of other sites.
-   * The host name is checked too, because another site can make its own name resolve to this
+   * Rejects unencrypted requests from other machines, and requests from web pages of other origins.
+   * The host name is checked too, because another website can make its own name resolve to this
    * address (DNS rebinding).
    */
   private static void checkSource(

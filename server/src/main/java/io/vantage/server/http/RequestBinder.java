@@ -106,7 +106,7 @@ public final class RequestBinder {
             Iterables.partition(items, ITEMS_PER_CHUNK),
             chunk -> {
               byte[] array = Json.write(chunk);
-              array[0] = (byte) (first[0] ? ' ' : ','); // Both brackets of the chunk must go.
+              array[0] = (byte) (first[0] ? ' ' : ','); // Replaces the chunk's '['.
               first[0] = false;
               return Arrays.copyOf(array, array.length - 1);
             });

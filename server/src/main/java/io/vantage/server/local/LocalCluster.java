@@ -285,7 +285,7 @@ public record LocalCluster(Path directory) {
   }
 
   /**
-   * Makes this the cluster that commands use by default.
+   * Records this as the last started cluster, which commands use if no cluster is running.
    *
    * @return false if this cannot be recorded, for example because the user has no home directory.
    *     Commands then need {@code --dir}
@@ -300,7 +300,10 @@ public record LocalCluster(Path directory) {
     }
   }
 
-  /** Returns the cluster that this user last started, if it has not been stopped or deleted. */
+  /**
+   * Returns the cluster that this user last started, even if its replicas have crashed. The result
+   * is empty after {@code vantage cluster stop}, or if the cluster was deleted.
+   */
   public static Optional<LocalCluster> lastStarted() {
     try {
       return Optional.of(new LocalCluster(Path.of(Files.readString(currentFile()).strip())))

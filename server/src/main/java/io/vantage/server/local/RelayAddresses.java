@@ -6,9 +6,9 @@ import io.vantage.model.DatapathId;
 
 /**
  * Computes the loopback addresses of the emulated wide-area network. A connection to such an
- * address reaches a replica through the relay. The address tells the relay both the source and the
- * destination, and the port is the replica's own port. {@code mininet-topologies/cluster.py} uses
- * the same scheme.
+ * address reaches a replica through the WAN emulator. The address tells the emulator both the
+ * source and the destination, and the port is the replica's own port. {@code
+ * mininet-topologies/cluster.py} uses the same scheme.
  */
 public final class RelayAddresses {
   /** Host of the emulator's API. */

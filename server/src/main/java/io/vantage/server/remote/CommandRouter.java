@@ -60,7 +60,8 @@ final class CommandRouter {
     }
     try {
       boolean sent = request.command().sendTo(to.get(), request.app());
-      // An OpenFlow 1.0 switch can clear the rules of only one app at a time, so that is retried.
+      // An OpenFlow 1.0 switch can clear the rules of only one app at a time. So a ClearRules that
+      // was not sent is retried.
       return sent
           ? Outcome.SENT
           : request.command() instanceof ClearRules ? Outcome.TRY_AGAIN : Outcome.LOST;

@@ -18,9 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Acts as the proxy of a remote app on one replica. It sends the matching packets to the app's home
- * replica, and applies the app's verdict. If the home is gone, packets wait until their deadline
- * for the app to reconnect to another replica. Thread-safe and non-blocking.
+ * Acts as the proxy of a remote app on one replica. A remote app runs in its own process, and its
+ * home is the replica that it is connected to. The proxy sends the subscribed packets to the home,
+ * and applies the app's verdict. If the home is gone, packets wait until their deadline for the app
+ * to reconnect to another replica. Thread-safe and non-blocking.
  */
 final class RemoteApp {
   /** Maximum size of all packets that wait for the app. Further packets skip it. */
@@ -91,8 +92,8 @@ final class RemoteApp {
   }
 
   /**
-   * Cancels the unanswered offers, so that they are retried. A home that hangs would otherwise keep
-   * them until their deadline.
+   * Cancels the unanswered offers, so that they are retried. Otherwise, packets that were offered
+   * to a home that hangs would wait until their deadline.
    */
   private void cancelOffers() {
     unanswered.forEach(each -> each.cancel(false));

@@ -35,9 +35,10 @@ import java.util.stream.Stream;
  * replica.
  *
  * <p>Subscriptions are not replicated through Raft, because they end with their connection and must
- * be able to move while a partition has no leader. Instead, each home replica announces its
- * subscriptions twice a second, and the others drop a subscription after four seconds without an
- * announcement. If two subscriptions have the same name, the newer one ends the older one.
+ * be able to move while a partition has no leader. Instead, the replica that an app is connected to
+ * (its home) announces the app's subscription twice a second, and the others drop a subscription
+ * after four seconds without an announcement. If two subscriptions have the same name, the newer
+ * one ends the older one.
  *
  * <p>Thread-safe and non-blocking. One thread makes all changes, and it is idle while there are no
  * subscriptions.

@@ -13,7 +13,10 @@ sealed interface RemoteMessage {
       RecordCodec.forMessages(
           RemoteMessage.class, SwitchCommand.class, Verdict.class, Action.class);
 
-  /** A subscription and its home replica. If two have the same name, the newer one wins. */
+  /**
+   * A subscription and its home, which is the replica that the app is connected to. If two have the
+   * same name, the newer one wins.
+   */
   record Lease(Subscription subscription, ReplicaId home) {
     static final Comparator<Lease> AGE =
         Comparator.comparingLong((Lease lease) -> lease.subscription.started())

@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Represents the connection of a remote app at its home replica, and tracks the packets that the
- * app has not answered yet. The masters of the switches limit their number. Thread-safe and
- * non-blocking.
+ * Represents the connection of a remote app at its home, which is the replica that the app is
+ * connected to. It tracks the packets that the app has not answered yet. Their number needs no
+ * limit here, because the masters that send them limit it. Thread-safe and non-blocking.
  */
 public final class Subscriber {
   /** Sends messages to the app. Its methods may be called on any thread, and must not block. */

@@ -13,7 +13,10 @@ import io.vantage.server.http.ConcurrencyLimit;
 
 /** Serves backups, restores, exports and imports. */
 final class BackupResource implements BackupApi {
-  /** Only a few of them may run at once, because each holds the whole state in memory. */
+  /**
+   * Limits the concurrent backups, restores, exports and imports, because each holds the whole
+   * state in memory.
+   */
   private final ConcurrencyLimit limit =
       ConcurrencyLimit.of(2, "backups, restores, exports or imports are already running");
 

@@ -55,7 +55,10 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
     return store.remove(intent.name());
   }
 
-  /** Refuses an impossible intent now, so that it does not use up a number. */
+  /**
+   * Validates a request before the intent gets its number, so that invalid requests do not use up
+   * the limited numbers.
+   */
   private Function<IntentId, Intent> validated(IntentRequest request) {
     Function<IntentId, Intent> definition = id -> request.toIntent(id, this::findHost);
     if (definition.apply(new IntentId(IntentId.MAX)) instanceof Intent.HostToHost pair

@@ -118,14 +118,19 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
   }
 
   private static void addSeer(MeterRegistry registry, TrackRecord record) {
-    new Metric(registry, "seer_moves_total", "Leadership moves by SEER in the whole cluster.")
+    new Metric(
+            registry,
+            "seer_moves_total",
+            "Number of leader transfers that SEER has made in the whole cluster.")
         .set(record.moves());
     new Metric(
             registry,
             "seer_baseline_response_milliseconds",
-            "Total response time if SEER had moved no leader.")
+            "Estimated sum of the response times of all requests if SEER had never moved a leader.")
         .set(Math.round(record.baselineMillis()));
-    String saved = "Part of seer_baseline_response_milliseconds saved by moving leaders.";
+    String saved =
+        "Estimated response time that SEER has saved, compared with"
+            + " seer_baseline_response_milliseconds.";
     new Metric(registry, "seer_saved_milliseconds", saved).set(Math.round(record.savedMillis()));
   }
 

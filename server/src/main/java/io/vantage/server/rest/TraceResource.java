@@ -47,7 +47,10 @@ record TraceResource(Tracers tracers) implements TraceApi {
         packet.arrives() && reply.map(TracedPacket::arrives).orElse(true), packet, reply);
   }
 
-  /** Follows the packets to all addresses or backends, and returns one that is lost, if any is. */
+  /**
+   * Traces one packet to each address of the receiver, or to each backend of a load-balanced
+   * service. If any packet is lost, the result is the trace of that packet.
+   */
   private TracedPacket follow(TestTraffic traffic, PacketTracer tracer) {
     Trace trace = Trace.firstUnexpected(Trace.Outcome.ALLOWED, traffic.trace(tracer, false));
     boolean arrives = trace.outcome() == Trace.Outcome.ALLOWED;

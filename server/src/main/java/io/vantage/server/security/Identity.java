@@ -94,7 +94,8 @@ public final class Identity {
           "replicas on several machines need certificates: put ca.crt, admin.token, %s.crt and %1$s.key from 'vantage cluster init' beside the configuration file"
               .formatted(settings.replica()));
     }
-    // Each sudo user gets a separate token, because the user keeps a copy of it permanently.
+    // Each sudo user gets a separate token. The user keeps a copy of it permanently, so it must
+    // not be valid for clusters that other users start.
     return settings
         .credentials()
         .map(Credentials::new)

@@ -158,7 +158,7 @@ public final class TestApi implements AutoCloseable {
 
   /** Has this many data partitions; with one, both switches are in it. */
   public TestApi(int partitions) {
-    this(partitions, RecentEvents.KEPT, Subscribers.Limits.DEFAULTS);
+    this(partitions, RecentEvents.MAX_EVENTS_PER_PARTITION, Subscribers.Limits.DEFAULTS);
   }
 
   /** Keeps this many events per partition. */

@@ -26,11 +26,11 @@ public final class Document {
   /** Descriptions of the error responses by status. */
   private static final Map<Integer, String> ERRORS =
       ImmutableMap.of(
-          400, "The request is invalid; errors lists every invalid part.",
+          400, "The request is invalid. The field 'errors' lists every invalid part.",
           401, "The token is missing, unknown, revoked or expired.",
           403, "The role of the token does not allow this.",
-          404, "No such object; the detail lists the existing ones.",
-          409, "Not possible in the current state; the detail says why.",
+          404, "No such object. The field 'detail' lists the existing ones.",
+          409, "Not possible in the current state. The field 'detail' says why.",
           412, "The object does not match If-Match; nothing was changed.",
           413, "The body is too large.",
           415, "The Content-Type of the body is not supported.",
@@ -104,7 +104,7 @@ public final class Document {
     token
         .put("type", "http")
         .put("scheme", "bearer")
-        .put("description", "As 'vantage token' prints it.");
+        .put("description", "A token, for example the one that 'vantage token' prints.");
     ObjectNode problemSchema = responseShapes.of(problem).schema();
     for (Map.Entry<Integer, String> each : ERRORS.entrySet()) {
       ObjectNode response = responses.putObject("Problem" + each.getKey());
@@ -187,7 +187,7 @@ public final class Document {
          "required": ["%s", "total"],
          "properties": {
            "%s": {"type": "array", "description": "The items, in a stable order.", "items": %s},
-           "total": {"type": "integer", "description": "Number of items without limit and offset."}}}
+           "total": {"type": "integer", "description": "Number of items in the whole list, ignoring 'limit' and 'offset'."}}}
         """
             .formatted(name, name, items));
   }

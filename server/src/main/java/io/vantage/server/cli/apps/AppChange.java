@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /** The options of a command that changes an app, and waits until all replicas have applied that. */
 final class AppChange extends ApiOptions {
-  /** The additional time for a request, because an installation copies a jar to all replicas. */
+  /** Added to the timeout of a request, because an installation copies a jar to all replicas. */
   private static final int EXTRA_SECONDS = 60;
 
   @Option(

@@ -36,7 +36,8 @@ public final class AppCommands {
   @Command(
       description = {
         "Lists the apps and their status on each replica.",
-        "A packet goes to the running apps in their ORDER, until one handles it. If an app has thrown"
+        "A packet goes to the running apps in their ORDER, until one handles it. LATE"
+            + " counts the calls of an app that took longer than 100 ms. If an app has thrown"
             + " exceptions, the last one is shown below the table."
       },
       footer = "  vantage app list")
@@ -86,14 +87,16 @@ public final class AppCommands {
       @Option(
               names = "--clear",
               description =
-                  "Also deletes its flow rules, groups and meters, even if it is stopped already.")
+                  "Also deletes the app's flow rules, groups and meters, even if the app is"
+                      + " already stopped.")
           boolean clear) {
     change.print(change.setState(app, RunState.STOPPED));
     FlowApi flows = change.of(FlowApi.class, 60);
     EntryFilter owned = EntryFilter.ownedBy(app);
     if (clear) {
       flows.removeFlows(
-          Optional.of(app), Optional.empty()); // Rules go first, because they refer to the others.
+          Optional.of(app),
+          Optional.empty()); // Remove rules first, because they use groups and meters.
       GroupApi groups = change.of(GroupApi.class);
       groups.listGroups(Optional.empty(), owned).stream()
           .filter(group -> group.status().state() != FlowState.PENDING_REMOVE)
@@ -132,8 +135,9 @@ public final class AppCommands {
   @Command(
       description = {
         "Shows the settings of an app, or changes some of them.",
-        "The app is not restarted, and need not be running. Settings that do not fit the network cause a"
-            + " warning, or are refused if they can only do harm."
+        "The app is not restarted, and need not be running. A setting that does not fit"
+            + " the current network causes a warning. If the app considers the setting"
+            + " harmful, the change is refused."
       },
       footer = "  vantage app settings my-app priority=20 'hosts=[\"10.0.0.1\"]'")
   static void settings(

@@ -20,8 +20,10 @@ import picocli.CommandLine.Parameters;
     name = "dev",
     description = {
       "Rebuilds and installs an app whenever its sources change.",
-      "It follows the app's log, and shows compiler errors and stack traces. The last version that started keeps running."
-          + " It builds with Maven, without tests. Ctrl-C ends it and leaves the app installed."
+      "The command builds with Maven, without tests. It prints the app's log,"
+          + " compiler errors and stack traces. If a new version fails to build or start,"
+          + " the previous one keeps running. Ctrl-C ends the command and leaves the app"
+          + " installed."
     },
     footer = "  vantage app dev my-app")
 final class AppDevCommand extends LocalCommand {

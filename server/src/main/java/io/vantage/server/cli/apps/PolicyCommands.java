@@ -26,15 +26,19 @@ import picocli.CommandLine.Parameters;
 public final class PolicyCommands {
   private static final int MAX_FILE_BYTES = 4 << 20;
 
-  /** The additional time for the request, because it waits for a change of segments. */
+  /**
+   * Added to the timeout of the request, because the replica waits while segments are being
+   * changed.
+   */
   private static final int EXTRA_SECONDS = 10;
 
   @Command(
       description = {
         "Checks expectations against the rules, without sending a packet.",
-        "Each line is FROM to TO [PROTOCOL[/PORT]]: allowed|denied, and # begins a comment. As in Mininet,"
-            + " h5 is the host with the address 10.0.0.5. Such a name or a MAC address stands for all"
-            + " addresses of the host. Without a protocol, the line is about ping. Exits with 1 if a test"
+        "Each line has the form 'FROM to TO [PROTOCOL[/PORT]]: allowed|denied', and '#'"
+            + " begins a comment. As in Mininet, 'h5' is the host with the address 10.0.0.5."
+            + " If you give such a name or a MAC address, all IP addresses of the host are"
+            + " tested. A line without a protocol tests ping. Exits with 1 if a test"
             + " fails."
       },
       footer = "  vantage policy test - <<< 'h1 to h5 tcp/80: denied'")
@@ -42,7 +46,7 @@ public final class PolicyCommands {
       @Mixin ApiOptions api,
       @Parameters(
               paramLabel = "FILE",
-              description = "File with the expectations, or - for standard input.")
+              description = "File with the expectations, or '-' for standard input.")
           Path file) {
     SortedMap<Integer, String> tests = readTests(file);
     PolicyTestResponse response =

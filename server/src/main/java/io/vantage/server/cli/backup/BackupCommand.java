@@ -16,16 +16,17 @@ import picocli.CommandLine.Parameters;
     description = {
       "Saves the cluster's state to a file, while the cluster runs.",
       "The file has the rules, the intents, the apps with their jars, settings and state, and the configuration."
-          + " It includes every change that was acknowledged before. It appears only when it is complete and has"
-          + " been read again."
+          + " It includes every change that was acknowledged before the command started."
+          + " The file gets its name only after it has been written completely and checked."
     },
     footer = "  vantage backup monday.backup")
 public final class BackupCommand implements Runnable {
-  /** The additional time for all requests that carry the whole state. */
+  /** Added to the timeout of all requests that carry the whole state. */
   static final int EXTRA_SECONDS = 600;
 
   static final String STALE =
-      "Takes what the replica has applied, perhaps without the latest changes. Needs no majority.";
+      "Uses the replica's own copy of the state, which may lack the latest changes."
+          + " This works even if no majority of the replicas is running.";
 
   private record Summary(
       String file,

@@ -12,7 +12,8 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Applies a file that 'vantage export' has written.",
-      "Each section of the file replaces the current one, except that apps are never removed. "
+      "Each section of the file replaces that part of the cluster's state, except"
+          + " that apps are never removed. "
           + Upload.REPEATABLE
     },
     footer = "  vantage import network.yaml --dry-run")

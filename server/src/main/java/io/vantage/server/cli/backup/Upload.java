@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 /** The options and the output of a command that applies a file to the cluster. */
 final class Upload extends ApiOptions {
   static final String REPEATABLE =
-      "It checks the whole file first, and changes only what differs. After an interruption, run it again.";
+      "The command checks the whole file first, and changes only what differs. If it"
+          + " is interrupted, run it again.";
 
   @Option(names = "--dry-run", description = "Lists the differences and changes nothing.")
   private boolean dryRun;

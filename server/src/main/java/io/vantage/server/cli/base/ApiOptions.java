@@ -73,7 +73,10 @@ public class ApiOptions {
         .toList();
   }
 
-  /** Moves the first ready replica to the front, because one that has just started knows little. */
+  /**
+   * Moves the first ready replica to the front, because a replica that has just started may have
+   * outdated state.
+   */
   static List<String> readyFirst(List<String> urls) {
     Stream<String> ready =
         urls.stream()
@@ -91,7 +94,7 @@ public class ApiOptions {
     return client().of(api);
   }
 
-  /** Returns a part of the API, for an operation that may take so many seconds more than others. */
+  /** Returns a part of the API, with a timeout that is longer by {@code extraSeconds}. */
   public <T> T of(Class<T> api, long extraSeconds) {
     return client().withExtraTime(Duration.ofSeconds(extraSeconds)).of(api);
   }

@@ -47,7 +47,7 @@ public final class Columns<T> {
     return value.toString().isEmpty() ? "-" : value.toString();
   }
 
-  /** Formats a number with so many decimal places, or a dash if it is missing. */
+  /** Formats a number with the given number of decimal places, or a dash if it is missing. */
   public static String decimal(Optional<Double> number, int places) {
     return text(number.map(value -> String.format(Locale.ROOT, "%." + places + "f", value)));
   }

@@ -26,7 +26,9 @@ public final class ReadOptions extends ApiOptions {
   @Option(
       names = "--min-index",
       paramLabel = "PARTITION:INDEX",
-      description = "Waits until the replica has applied this commit, which a change has printed.")
+      description =
+          "Waits until the replica has applied this commit, for example p1:123. Commands"
+              + " that change something print their commit.")
   private Optional<Commit> minIndex = Optional.empty();
 
   /** Whether {@code --watch} replaces the output on a terminal, rather than adding to it. */
@@ -90,7 +92,10 @@ public final class ReadOptions extends ApiOptions {
     } while (awaitNextRound());
   }
 
-  /** Returns false without {@code --watch}, or if the reader of the output has gone, like head. */
+  /**
+   * Returns false without {@code --watch}, or if standard output was closed, for example by {@code
+   * head}.
+   */
   private boolean awaitNextRound() {
     if (watch.isEmpty() || System.out.checkError()) {
       return false;

@@ -14,8 +14,9 @@ public final class AlarmCommands {
   @Command(
       description = {
         "Lists the active alarms.",
-        "These are unreachable replicas and switches, the loss of the majority, damped ports, and the port"
-            + " alarms of the statistics app."
+        "These are unreachable replicas and switches, the loss of the majority, damped"
+            + " ports (which are not used because they go up and down too often), and the port"
+            + " alarms of the app 'statistics'."
       },
       footer = "  vantage alarm list --watch")
   static void list(@Mixin ReadOptions api) {

@@ -32,12 +32,14 @@ import picocli.CommandLine.Parameters;
     name = "cluster",
     description = {
       "Starts, stops and checks a cluster of replicas.",
-      "On this machine, replica i is named r<i> and listens on 127.0.0.<i>. It uses port 6653 for switches, 8181"
+      "On this machine, replica i is named r<i> and listens on 127.0.0.<i>. It uses"
+          + " TCP port 6653 for switches, 8181"
           + " for the REST API and 5679 for the other replicas.",
       "",
-      "All commands use the cluster that runs on this machine, whoever started it. If none is running, the"
-          + " commands below use the one that you last started and have not stopped, or else the one in"
-          + " ~/.vantage/cluster. --dir selects another."
+      "These commands choose their cluster in this order: (1) the one in --dir, (2)"
+          + " the one that is running on this machine, whoever started it, (3) the one that"
+          + " you last started, unless you have run 'vantage cluster stop' since, (4) the"
+          + " one in ~/.vantage/cluster."
     },
     subcommands = {
       ClusterStartCommand.class,
@@ -52,8 +54,9 @@ public final class ClusterCommands {
   @Command(
       description = {
         "Compares the states of all replicas by their hashes.",
-        "It fails if they differ, or if no other replica gives a hash. A replica that differs from the majority"
-            + " replaces its state, and raises an alarm."
+        "The command fails if the hashes differ, or if only one of several replicas"
+            + " returns a hash. A replica that differs from the majority discards its own"
+            + " state, copies the state of another replica, and raises an alarm."
       },
       footer = "  vantage cluster verify")
   static int verify(@Mixin ApiOptions api) {
@@ -66,7 +69,7 @@ public final class ClusterCommands {
       boolean compared = hashes > 1 || each.replicas().size() == 1;
       consistent &= compared && each.equal();
       lines.add(
-          "%s at %d: %s; %s"
+          "%s at log index %d: %s; %s"
               .formatted(
                   each.partition(),
                   each.index(),
@@ -82,7 +85,8 @@ public final class ClusterCommands {
   @Command(
       description = {
         "Lists who has changed what, and the refused requests.",
-        "Each replica keeps its part in the file audit.jsonl in its data directory."
+        "Each replica records the requests that it receives in the file audit.jsonl in"
+            + " its data directory. This command merges those files."
       },
       footer = "  vantage cluster audit --user grafana")
   static void audit(
@@ -91,9 +95,12 @@ public final class ClusterCommands {
               names = "--limit",
               paramLabel = "N",
               defaultValue = "100",
-              description = "Number of entries, the latest ones (default: 100).")
+              description = "How many of the latest entries to show (default: 100).")
           int limit,
-      @Option(names = "--user", paramLabel = "NAME", description = "Only requests with this token.")
+      @Option(
+              names = "--user",
+              paramLabel = "NAME",
+              description = "Only requests made with the token of this name.")
           Optional<String> user) {
     api.show(
         () -> api.of(AccessApi.class).getAudit(limit, user),
@@ -132,7 +139,7 @@ public final class ClusterCommands {
   @Command(
       description = {
         "Restarts one replica, or starts it if it is not running.",
-        "It waits until the replica is ready, unless most replicas are down."
+        "If a majority of the replicas is running, the command waits until this one is ready."
       },
       footer = "  vantage cluster restart r2")
   static void restart(
@@ -157,7 +164,8 @@ public final class ClusterCommands {
       ClusterStartCommand.awaitReady(List.of(replica), timeoutSeconds, out);
     } else {
       out.printf(
-          "%s started; it becomes ready once most of the %d replicas run ('vantage cluster start'"
+          "%s started; it becomes ready once a majority of the %d replicas is running"
+              + " ('vantage cluster start'"
               + " starts the others)%n",
           id, cluster.replicas().size());
     }
@@ -177,7 +185,7 @@ public final class ClusterCommands {
 
     @Mixin private DirectoryOption directory;
 
-    @Option(names = "--clean", description = "Then deletes the data.")
+    @Option(names = "--clean", description = "Deletes the data of the cluster after stopping it.")
     private boolean clean;
 
     @Override

@@ -60,10 +60,13 @@ final class ClusterStartCommand extends LocalCommand {
           "Comma-separated list of apps to run, or '' for none (default: forwarding,intents).")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
-  @Option(names = "--log-format", paramLabel = "FORMAT", description = "text (default) or json.")
+  @Option(
+      names = "--log-format",
+      paramLabel = "FORMAT",
+      description = "'text' (default) or 'json'.")
   private String logFormat = "text";
 
-  @Option(names = "--clean", description = "First deletes the data of an earlier start.")
+  @Option(names = "--clean", description = "Deletes the data of an earlier start before starting.")
   private boolean clean;
 
   @Option(
@@ -90,7 +93,9 @@ final class ClusterStartCommand extends LocalCommand {
       names = "--for",
       paramLabel = "PID",
       hidden = true,
-      description = "Process that stops the replicas when it ends; 'stop' leaves that to it.")
+      description =
+          "Process that stops the replicas when it ends; 'vantage cluster stop' then"
+              + " needs --dir.")
   private Optional<Long> ownerPid = Optional.empty();
 
   @Override

@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
 /**
  * The {@code --dir} option, which selects the cluster of a command. Without the option, the command
  * uses the cluster that is running on this machine. If none is running, it uses the cluster that
- * this user last started and has not stopped, or else the default directory.
+ * this user last started, unless {@code vantage cluster stop} was run since. Otherwise, it uses the
+ * default directory.
  */
 final class DirectoryOption {
   @Spec(Spec.Target.MIXEE)
@@ -29,8 +30,8 @@ final class DirectoryOption {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Directory of the cluster (default: that of the running cluster, else of the one last"
-              + " started and not stopped, else ~/.vantage/cluster).")
+          "Directory of the cluster (default: the running cluster; 'vantage cluster"
+              + " --help' has the details).")
   private Path directory;
 
   private List<RunningReplica> runningReplicas;
@@ -140,7 +141,10 @@ final class DirectoryOption {
     return replica;
   }
 
-  /** Returns replicas of the cluster that run but were not started by 'vantage cluster'. */
+  /**
+   * Returns the unmanaged replicas of a cluster. They run on the cluster's data directories, but
+   * were not started by 'vantage cluster', so there is no PID file for them.
+   */
   List<RunningReplica> unmanagedReplicas(LocalCluster cluster) {
     return runningReplicas().stream()
         .filter(each -> cluster.stopped().stream().anyMatch(r -> r.data().equals(each.data())))

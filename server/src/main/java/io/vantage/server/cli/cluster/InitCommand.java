@@ -70,13 +70,16 @@ public final class InitCommand extends LocalCommand {
       names = "--remote-api",
       description = {
         "Also serves the REST API and the web UI to other machines, over HTTPS.",
-        "Commands with --url then find the token in this directory, through ~/.vantage/hosts."
+        "This directory is linked into ~/.vantage/hosts, so that commands with --url"
+            + " find the token."
       })
   private boolean remoteApi;
 
   @Option(
       names = "--insecure-switches",
-      description = "Accepts switches without TLS, and anything that pretends to be one.")
+      description =
+          "Accepts switches without TLS. Any program that can connect may then act as a"
+              + " switch.")
   private boolean insecureSwitches;
 
   @Option(names = "--json", description = "Prints the replicas and their files as JSON.")
@@ -202,7 +205,7 @@ public final class InitCommand extends LocalCommand {
             + " c1.example.org");
     checkArgument(
         !argument.startsWith(Credentials.AUTHORITY + "="),
-        "this name is that of the authority's files");
+        "this name is reserved for the files of the certificate authority");
     int port =
         hostAndPort.group(2) == null
             ? LocalReplica.RAFT_PORT

@@ -21,8 +21,8 @@ public final class LeaderCommands {
       description = {
         "Transfers the leadership of a partition to a replica.",
         "Changes wait until the transfer is over, so none is lost. If the replica cannot take over, the"
-            + " current leader stays. SEER leaves the new leader in place for 10 minutes, unless it is"
-            + " drained or fails."
+            + " current leader stays. SEER does not move the new leader for 10 minutes,"
+            + " unless that replica is drained or fails."
       },
       footer = "  vantage leader transfer p1 r2")
   static void transfer(
@@ -35,7 +35,7 @@ public final class LeaderCommands {
               names = "--timeout",
               paramLabel = "SECONDS",
               description =
-                  "Aborts the transfer after this time (default: the setting transfer-timeout).")
+                  "Aborts the transfer after this time (default: the setting 'transfer-timeout').")
           Optional<Short> seconds) {
     TransferResponse result =
         api.of(PartitionApi.class, seconds.orElse((short) 0))

@@ -85,7 +85,10 @@ final class MembershipChange extends ApiOptions {
     explainHowToConnectSwitches(id, result.members());
   }
 
-  /** Prints advice, because switches have a fixed list of controllers and never find a new one. */
+  /**
+   * Prints advice, because switches have a fixed list of controllers and do not discover a new
+   * replica by themselves.
+   */
   private void explainHowToConnectSwitches(ReplicaId added, List<ReplicaId> members) {
     List<SwitchResponse> switches = of(SwitchApi.class).listSwitches();
     long unconnected = switches.stream().filter(each -> !each.replicas().contains(added)).count();

@@ -40,7 +40,8 @@ public final class PartitionCommands {
       description = {
         "Adds a data partition, which cannot be removed again.",
         "It waits until the partition has a leader. New switches may be assigned to it, and 'vantage switch"
-            + " move' moves others there. The state of apps stays in the original partitions."
+            + " move' moves others there. The state of apps stays in the partitions with"
+            + " which the cluster was created."
       },
       footer = "  vantage partition add p4")
   static void add(
@@ -49,7 +50,8 @@ public final class PartitionCommands {
               paramLabel = "PARTITION",
               arity = "0..1",
               description =
-                  "Its name (default: the next one). With a name, the command can be repeated safely.")
+                  "Name of the new partition (default: the next name, for example p4 after p3)."
+                      + " If you give the name, repeating the command does not add another partition.")
           Optional<PartitionId> name) {
     PartitionApi partitions = api.of(PartitionApi.class);
     PartitionId id = name.orElseGet(() -> PartitionId.data(partitions.listPartitions().size()));

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks that a port is free. If it is in use, finds the process that listens on it, and tells the
- * user how to stop that process.
+ * Checks that a TCP port is free. If it is in use, finds the process that listens on it, and tells
+ * the user how to stop that process.
  */
 public final class PortUserFinder {
   private static final Pattern PROCESS = Pattern.compile("\\(\\(\"(.*?)\",pid=(\\d+)");
@@ -65,8 +65,8 @@ public final class PortUserFinder {
   }
 
   /**
-   * Fails if the address does not belong to this machine. In that case, not even a free port can be
-   * bound.
+   * Fails if the address does not belong to this machine. It finds that out by binding any free
+   * port at the address.
    */
   private static void requireLocalAddress(String address) {
     try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getByName(address))) {

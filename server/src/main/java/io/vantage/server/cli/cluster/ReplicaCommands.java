@@ -34,13 +34,14 @@ public final class ReplicaCommands {
 
   private static final String NEW_REPLICA =
       "The new replica (default port: 5679). It must run with an empty data directory, with 'join = true',"
-          + " and with a certificate from 'vantage certificate issue'. Leave it out in a cluster from"
+          + " and with a certificate from 'vantage certificate issue'. Omit this argument"
+          + " in a cluster from"
           + " 'vantage cluster start'.";
 
   @Command(
       description = {
         "Lists the replicas, and the partitions that each one leads.",
-        "* marks the replica that has responded."
+        "'*' marks the replica that has answered this command."
       },
       footer = "  vantage replica list")
   static void list(@Mixin ReadOptions api) {
@@ -79,7 +80,8 @@ public final class ReplicaCommands {
               names = "--timeout",
               paramLabel = "SECONDS",
               defaultValue = "30",
-              description = "How long to wait until it can be stopped (default: ${DEFAULT-VALUE}).")
+              description =
+                  "How long to wait until the replica can be stopped (default: ${DEFAULT-VALUE}).")
           int seconds) {
     ReplicaApi replicas = api.of(ReplicaApi.class);
     DrainResponse drain = replicas.drainReplica(replica);
@@ -104,7 +106,7 @@ public final class ReplicaCommands {
     api.print(drain, text);
   }
 
-  /** Returns why the others cannot do without a replica yet, if that is so. */
+  /** Returns why a drained replica must not be stopped yet, or empty if it can be stopped. */
   private static Optional<String> whyStillNeeded(
       ApiOptions api, List<ReplicaResponse> all, ReplicaId replica) {
     List<String> reasons = new ArrayList<>();
@@ -123,7 +125,8 @@ public final class ReplicaCommands {
       description = {
         "Lets a drained replica lead again.",
         "It waits until the replica is ready, and then gives back the partitions that the replica led before."
-            + " Leaders that 'vantage leader transfer' has chosen since then stay."
+            + " A partition is not given back if you have used 'vantage leader transfer' on"
+            + " it since the drain."
       },
       footer = "  vantage replica undrain r2")
   static void undrain(
@@ -133,7 +136,8 @@ public final class ReplicaCommands {
               names = "--timeout",
               paramLabel = "SECONDS",
               defaultValue = "60",
-              description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
+              description =
+                  "How long to wait until the replica is ready (default: ${DEFAULT-VALUE}).")
           int seconds) {
     ReplicaApi replicas = api.of(ReplicaApi.class);
     if (replicas.listReplicas().stream()

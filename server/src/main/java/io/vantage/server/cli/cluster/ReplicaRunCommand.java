@@ -34,7 +34,7 @@ final class ReplicaRunCommand extends LocalCommand {
   @Option(
       names = "--until-end-of",
       paramLabel = "PID",
-      description = "Also stops when this process ends.")
+      description = "Also stops the replica when the process with this ID ends.")
   private Optional<Long> owner = Optional.empty();
 
   @Override

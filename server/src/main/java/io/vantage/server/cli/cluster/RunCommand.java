@@ -47,27 +47,32 @@ public final class RunCommand extends LocalCommand {
               + " all available ones.")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
-  @Option(names = "--port", paramLabel = "PORT", description = "Port for switches (default: 6653).")
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      description = "TCP port for switches (default: 6653).")
   private int port = LocalReplica.OPENFLOW_PORT;
 
   @Option(
       names = "--bind",
       paramLabel = "ADDRESS",
       description =
-          "Address for switches (default: 127.0.0.1, for this machine only). Another one,"
-              + " such as 0.0.0.0, needs --insecure; for TLS, see 'vantage cluster init'.")
+          "Address for switches (default: 127.0.0.1, for this machine only). Any other"
+              + " address, such as 0.0.0.0, needs --insecure; for TLS, see 'vantage cluster"
+              + " init'.")
   private String bind = LOOPBACK;
 
   @Option(
       names = "--insecure",
       description =
-          "Accepts switches from other machines without TLS, and anything that pretends to be one.")
+          "Accepts switches from other machines without TLS. Any program that can connect"
+              + " may then act as a switch.")
   private boolean insecure;
 
   @Option(
       names = "--http",
       paramLabel = "PORT",
-      description = "Port of the web UI and the REST API (default: 8181).")
+      description = "TCP port of the web UI and the REST API (default: 8181).")
   private int http = LocalReplica.HTTP_PORT;
 
   @Option(names = "--keep", description = "Keeps the state of the last run.")

@@ -54,8 +54,10 @@ public final class SeerCommands implements Runnable {
 
   @Command(
       description = {
-        "Explains the placement of a partition's leader, or briefly of all.",
-        "SCORE is the predicted commit delay if the candidate led, so the lowest is best. It is the sum of these parts:",
+        "Explains why SEER has chosen the leader of a partition.",
+        "Without PARTITION, it prints one line for each partition. SCORE is the"
+            + " predicted commit delay if the candidate were the leader, so the lowest is"
+            + " best. It is the sum of these parts:",
         PARTS
       },
       footer = "  vantage seer explain p1")
@@ -96,7 +98,7 @@ public final class SeerCommands implements Runnable {
       description = {
         "Shows or sets the strategy that places leaders.",
         "Without NAME, it shows the active strategy and all available ones. A new strategy takes effect at once"
-            + " in the whole cluster. 'off' stops all measurements and moves."
+            + " in the whole cluster. 'off' stops all measurements and automatic leader transfers."
       },
       footer = "  vantage seer strategy rtt-only")
   static void strategy(
@@ -104,7 +106,7 @@ public final class SeerCommands implements Runnable {
       @Parameters(
               arity = "0..1",
               paramLabel = "NAME",
-              description = "Name of the strategy, for example vantage.")
+              description = "Name of the strategy, for example 'vantage'.")
           Optional<String> name) {
     SeerApi seer = api.of(SeerApi.class);
     if (name.isPresent()) {

@@ -34,7 +34,7 @@ final class UpgradeCommands {
   @Command(
       description = {
         "Keeps the feature level, so that you can still roll back.",
-        "The level then rises only with 'finish'."
+        "The level then rises only with 'vantage cluster upgrade finish'."
       },
       footer = "  vantage cluster upgrade hold")
   static void hold(@Mixin ApiOptions api) {
@@ -52,7 +52,8 @@ final class UpgradeCommands {
       @Option(
               names = "--force",
               description =
-                  "Continues although replicas are unreachable. Upgrade those before they return.")
+                  "Continues even if some replicas are unreachable. You must upgrade them before"
+                      + " you start them again.")
           boolean force) {
     UpgradeResponse upgrade = api.of(UpgradeApi.class, FINISH_SECONDS).finishUpgrade(force);
     api.print(upgrade, summary(upgrade));

@@ -35,9 +35,11 @@ import picocli.CommandLine.Option;
     name = "support",
     description = {
       "Packs logs, settings and state into a zip file for a bug report.",
-      "It takes what it finds on this machine, even if no replica runs. The logs of the service and of Mininet's"
-          + " replicas need sudo.",
-      "It leaves out data directories, TLS keys, the environment, all texts in the settings of installed apps, and"
+      "It collects the files on this machine, even if no replica runs. Use sudo to"
+          + " include the logs of the systemd service and of replicas that Mininet has"
+          + " started.",
+      "It leaves out data directories, TLS keys, the environment, all string values"
+          + " in the settings of installed apps, and"
           + " whatever is labelled as a password, token or secret. Addresses of hosts and switches stay in, and so does"
           + " anything else that an app has logged."
     },

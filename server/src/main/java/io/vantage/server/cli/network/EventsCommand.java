@@ -38,12 +38,16 @@ import picocli.CommandLine.Option;
     description = {
       "Prints network events as they happen.",
       "Each line has the local time, the event's position in the partition's log, its type and its subject."
-          + " If the replica goes away, the stream continues at another one. A line of the type 'gap' marks"
+          + " If the replica fails or stops, the stream continues at another one. A line of"
+          + " the type 'gap' marks"
           + " missing events."
     },
     footer = "  vantage events --types link-changed,host-changed")
 public final class EventsCommand extends LocalCommand {
-  /** Together with the usual timeout, this covers three of the heartbeats that come every 15 s. */
+  /**
+   * Added to the usual timeout of 20 s. The replica sends a heartbeat every 15 s, so the command
+   * reconnects after three heartbeats are missing.
+   */
   private static final int EXTRA_SILENCE_SECONDS = 25;
 
   private static final long MIN_BACKOFF_MILLIS = 100;

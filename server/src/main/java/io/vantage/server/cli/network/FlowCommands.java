@@ -52,8 +52,9 @@ public final class FlowCommands {
       @Option(
               names = "--all",
               description =
-                  "Also lists rules that are only on the switches: those of other controllers, and ephemeral"
-                      + " rules of apps. Shows at most about 10,000 per switch.")
+                  "Also lists rules that are only on the switches: those of other controllers,"
+                      + " and ephemeral rules, which apps install without storing them in the cluster."
+                      + " Shows at most about 10,000 per switch.")
           boolean all) {
     api.list(
         "flows",
@@ -108,7 +109,8 @@ public final class FlowCommands {
         names = "--priority",
         paramLabel = "N",
         description =
-            "0 to 65535. The matching rule with the highest priority wins (default: 100).")
+            "0 to 65535. If several rules match a packet, the highest priority wins"
+                + " (default: 100).")
     private int priority = 100;
 
     @Option(
@@ -116,7 +118,8 @@ public final class FlowCommands {
         paramLabel = "FIELD=VALUE,...",
         description =
             "Packets to match, for example in_port=1,eth_type=0x800,ip_dst=10.0.0.2 (default: all)."
-                + " ip, ipv6, arp, icmp, tcp and udp are short for the matching types.")
+                + " 'ip', 'ipv6', 'arp', 'icmp', 'tcp' and 'udp' are short for the eth_type and"
+                + " ip_proto of that protocol.")
     private Match match = Match.ANY;
   }
 
@@ -134,12 +137,19 @@ public final class FlowCommands {
               required = true,
               paramLabel = "ACTION,...",
               description =
-                  "drop, or one or more of output:PORT, group:ID, set_field:FIELD=VALUE, push_vlan, pop_vlan,"
+                  "Either 'drop', or one or more of output:PORT, group:ID, set_field:FIELD=VALUE,"
+                      + " push_vlan, pop_vlan,"
                       + " set_queue:ID and dec_ttl.")
           String actions,
-      @Option(names = "--goto-table", paramLabel = "N", description = "Continues in this table.")
+      @Option(
+              names = "--goto-table",
+              paramLabel = "N",
+              description = "Sends the packet on to this table.")
           Optional<Integer> gotoTable,
-      @Option(names = "--meter", paramLabel = "ID", description = "Meter that packets pass first.")
+      @Option(
+              names = "--meter",
+              paramLabel = "ID",
+              description = "Meter to apply before the actions.")
           Optional<Integer> meter,
       @Option(
               names = "--cookie",
@@ -161,7 +171,7 @@ public final class FlowCommands {
       @Option(
               names = "--wait",
               paramLabel = "STATE",
-              description = "With ADDED, waits until the switch has confirmed the rule.")
+              description = "'--wait ADDED' waits until the switch has confirmed the rule.")
           Optional<FlowApi.Wait> wait,
       @Option(
               names = "--timeout",

@@ -15,7 +15,13 @@ import picocli.CommandLine.Mixin;
 /** The commands for hosts. */
 @Command(name = "host", description = "Lists the hosts that have sent packets.")
 public final class HostCommands {
-  @Command(description = "Lists the known hosts.", footer = "  vantage host list --json")
+  @Command(
+      description = {
+        "Lists the known hosts.",
+        "LOCATION is the switch and port where the host is attached. SINCE is when the"
+            + " host was first seen at that port."
+      },
+      footer = "  vantage host list --json")
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "hosts",
@@ -37,7 +43,8 @@ public final class HostCommands {
   private static void explainWhyNoneIsKnown(ApiOptions api) {
     api.out()
         .println(
-            "The forwarding app learns a host when it sends a packet. learning-switch learns none.");
+            "The app 'forwarding' learns a host when the host sends a packet. The app"
+                + " 'learning-switch' does not record hosts.");
     List<String> installed =
         api.of(AppApi.class).listApps().stream()
             .filter(app -> !app.builtIn() && app.desiredState() == RunState.RUNNING)
@@ -46,7 +53,8 @@ public final class HostCommands {
     if (!installed.isEmpty()) {
       api.out()
           .println(
-              "forwarding sees only packets that these apps pass on: " + Columns.text(installed));
+              "The app 'forwarding' receives only the packets that these apps do not handle: "
+                  + Columns.text(installed));
     }
   }
 }

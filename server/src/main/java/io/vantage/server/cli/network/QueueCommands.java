@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "queue", description = "Lists, sets or removes output queues of Open vSwitch.")
 public final class QueueCommands {
   private static final String ID =
-      "Queue ID, for the action set_queue:ID. Other packets take queue 0.";
+      "Queue ID, for the action set_queue:ID. Packets without that action use queue 0.";
 
   @Command(description = "Lists the queues of a switch.", footer = "  vantage queue list 1")
   static void list(
@@ -56,7 +56,8 @@ public final class QueueCommands {
               names = "--port-kbps",
               paramLabel = "N",
               description =
-                  "The rate that all queues of the port share (default: unchanged, at first the port's speed).")
+                  "The rate that all queues of the port share (default: the current value, which"
+                      + " is initially the port's speed).")
           Optional<Long> shared) {
     print(
         api,

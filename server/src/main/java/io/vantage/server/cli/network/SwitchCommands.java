@@ -103,7 +103,7 @@ public final class SwitchCommands {
               paramLabel = "SECONDS",
               defaultValue = "15",
               description =
-                  "How long to wait for the result (default: 15). The move itself continues.")
+                  "How long to wait for the result (default: 15). The move continues after this time.")
           short seconds) {
     SwitchMoveResponse move =
         api.of(SwitchApi.class, seconds)

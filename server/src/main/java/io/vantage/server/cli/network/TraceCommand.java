@@ -22,7 +22,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows why a packet arrives or not, rule by rule.",
       "Follows the packet and its reply through the desired rules, without sending anything. If the rules"
-          + " on the switches give another result, it shows that too. Exits with 1 unless both arrive."
+          + " on the switches give another result, it shows that too. Exits with 1 unless"
+          + " both the packet and its reply arrive."
     },
     footer = "  vantage trace h1 h2 tcp,80")
 public final class TraceCommand extends LocalCommand {
@@ -31,17 +32,20 @@ public final class TraceCommand extends LocalCommand {
   @Parameters(
       index = "0",
       paramLabel = "FROM",
-      description = "IP or MAC address of the sender, or h1 for 10.0.0.1.")
+      description = "IP or MAC address of the sender, or a Mininet name such as 'h1' for 10.0.0.1.")
   private String from;
 
-  @Parameters(index = "1", paramLabel = "TO", description = "The receiver, or a service.")
+  @Parameters(
+      index = "1",
+      paramLabel = "TO",
+      description = "The receiver, or the virtual IP address of a load-balanced service.")
   private String to;
 
   @Parameters(
       index = "2",
       arity = "0..1",
       paramLabel = "TRAFFIC",
-      description = "tcp,PORT, udp,PORT, ip,NUMBER or ping (default).")
+      description = "Kind of packet: 'tcp,PORT', 'udp,PORT', 'ip,NUMBER' or 'ping' (default).")
   private String traffic = "ping";
 
   @Option(

@@ -36,7 +36,8 @@ public final class CertificateCommands {
   @Command(
       description = {
         "Lists the certificates in use, and when they expire.",
-        "It fails if one expires within 30 days, or if a replica refuses its new files."
+        "It fails if one expires within 30 days, or if a replica cannot use its changed"
+            + " certificate files."
       },
       footer = "  vantage certificate list")
   static int list(@Mixin ApiOptions api) {
@@ -144,7 +145,8 @@ public final class CertificateCommands {
       name = "switch",
       description = {
         "Issues certificates for switches.",
-        "For Open vSwitch, one for each machine: ovs-vsctl set-ssl NAME.key NAME.crt ca.crt"
+        "Open vSwitch needs one certificate for each machine. Install it with:"
+            + " ovs-vsctl set-ssl NAME.key NAME.crt ca.crt"
       },
       footer = "  vantage certificate switch rack1")
   static void issueToSwitch(
@@ -169,7 +171,7 @@ public final class CertificateCommands {
 
   @Command(
       description = {
-        "Renews certificates for the same keys.",
+        "Renews certificates, and keeps their keys.",
         "Afterwards, copy each new NAME.crt to its machine."
       },
       footer = "  vantage certificate renew --days 365")

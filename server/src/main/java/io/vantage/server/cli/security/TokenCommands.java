@@ -51,7 +51,7 @@ public final class TokenCommands implements Runnable {
   }
 
   @Command(
-      description = "Creates a token, and prints it only this once.",
+      description = "Creates a token and prints it. It cannot be shown again.",
       footer = "  vantage token create grafana --valid 30d")
   static void create(
       @Mixin ApiOptions api,
@@ -61,8 +61,8 @@ public final class TokenCommands implements Runnable {
               paramLabel = "ROLE",
               defaultValue = "viewer",
               description =
-                  "A viewer (default) reads. An operator also changes the network. An administrator also installs"
-                      + " apps and changes the cluster.")
+                  "'viewer' (default) may only read. 'operator' may also change the network."
+                      + " 'administrator' may also install apps and change the cluster.")
           Role role,
       @Option(
               names = "--valid",
