@@ -4,7 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 /** The name of a partition: {@code system}, or {@code p1}, {@code p2} and so on. */
 public record PartitionId(String name) implements Comparable<PartitionId> {
-  /** The partition that owns global state: switch map, configuration and app state. */
+  /**
+   * The partition for the state of the whole cluster, such as the configuration and the partition
+   * of each switch.
+   */
   public static final PartitionId SYSTEM = new PartitionId("system");
 
   public PartitionId {

@@ -20,14 +20,14 @@ public interface PartitionLog {
   Leadership leadership();
 
   /**
-   * Returns whether this replica is the <em>settled</em> leader: it leads and has applied the first
-   * entry of its term. Its state then contains all updates that earlier leaders acknowledged. Use
-   * this to decide which replica controls the switches.
+   * Returns whether this replica is an <em>up-to-date</em> leader: it leads and has applied the
+   * first entry of its term. Its state then contains all updates that earlier leaders acknowledged.
+   * Use this to decide which replica controls the switches.
    */
   boolean isUpToDateLeader();
 
   /**
-   * Returns whether this replica is the {@linkplain #isUpToDateLeader settled leader} in exactly
+   * Returns whether this replica is the {@linkplain #isUpToDateLeader up-to-date leader} in exactly
    * this term. Check this before acting on an earlier decision, because the replica may have lost
    * and regained leadership since then.
    */
@@ -37,8 +37,9 @@ public interface PartitionLog {
 
   /**
    * Registers a leadership listener. It is called once with the current leadership, then after
-   * every change, and again when a new leader has settled. It always receives the latest value.
-   * Calls are made in order on the partition's thread, so the listener must not block.
+   * every change, and again when a new leader has become up to date. The listener always receives
+   * the latest value. Calls are made in order on the partition's thread, so the listener must not
+   * block.
    */
   void onLeadership(Consumer<Leadership> listener);
 
@@ -70,8 +71,8 @@ public interface PartitionLog {
 
   /**
    * Compares the states of all replicas, by hashing them at the same log index. This also happens
-   * periodically. A replica that differs from the majority replaces its state. The future fails if
-   * there is no result within a minute.
+   * periodically. A replica that differs from the majority discards its own state and copies the
+   * leader's. The future fails if there is no result within a minute.
    */
   CompletableFuture<StateHashes> compareStates();
 

@@ -15,7 +15,7 @@ public sealed interface TransferOutcome {
   record AlreadyThere(PartitionId partition, ReplicaId leader, long term)
       implements TransferOutcome {}
 
-  /** Leadership did not move, or a replica other than the target won. No update was lost. */
+  /** The leader did not change, or a replica other than the target won. No update was lost. */
   record Aborted(PartitionId partition, Reason reason, String detail) implements TransferOutcome {}
 
   /** The reason why a transfer was aborted. */
@@ -29,8 +29,8 @@ public sealed interface TransferOutcome {
     OTHER_LEADER,
     TIMEOUT,
     /**
-     * The requester may not move this leader, for example because it is no longer SEER's elector,
-     * the replica that decides where leaders run.
+     * The requester may not transfer this leadership, for example because it is no longer SEER's
+     * elector, the replica that decides where leaders run.
      */
     REQUEST_REFUSED
   }

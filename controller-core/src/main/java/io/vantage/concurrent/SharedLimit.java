@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Limits a resource that many clients usage, such as memory or connections. When the limit is
+ * Limits a resource that many clients share, such as memory or connections. When the limit is
  * exceeded, the client that has been stalled longest is evicted. If no client is stalled, the
  * client that uses the most is evicted. So a slow or greedy client cannot lock out the others.
  * Thread-safe.

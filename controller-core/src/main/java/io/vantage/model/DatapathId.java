@@ -31,8 +31,8 @@ public record DatapathId(long value) implements Comparable<DatapathId> {
   }
 
   /**
-   * Implemented by hand, like {@link #hashCode}, because the generated methods are slow until the
-   * JIT has compiled them.
+   * Compares two IDs. This method and {@link #hashCode} are written by hand, because the generated
+   * methods are slow until the JIT has compiled them.
    */
   @Override
   public boolean equals(Object other) {

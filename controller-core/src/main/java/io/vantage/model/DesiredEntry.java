@@ -7,11 +7,16 @@ package io.vantage.model;
 public interface DesiredEntry {
   FlowState state();
 
-  /** Returns why the entry has failed, or {@link FailureCause#NONE}. */
+  /** Returns the category of the failure, or {@link FailureCause#NONE}. */
   FailureCause cause();
 
-  /** Returns the failure as text for users, or an empty string. */
+  /** Returns the error message for users, or an empty string. */
   String reason();
 
+  /**
+   * Returns the number of the last change to the desired rule, group or meter. Each partition
+   * counts these changes. A change of the {@link #state} that the switch reports does not raise the
+   * revision.
+   */
   long revision();
 }

@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param rule the rule on the switch. Its cookie includes Vantage's tag in the top 16 bits, and its
  *     owner is empty.
- * @param unknownFields the match fields that are missing from {@code rule} because Vantage cannot
- *     express them. Only rules of other controllers have any.
+ * @param unknownFields the match fields that are missing from {@code rule} because Vantage does not
+ *     support them. Only rules of other controllers have any.
  * @param unknownActions the instructions and actions that are missing for the same reason, such as
  *     {@code experimenter action}
  */
@@ -29,10 +29,11 @@ public record FlowCounters(
   }
 
   /**
-   * Returns whether Vantage can express the whole rule. An incomplete rule may only be displayed,
-   * because its key could be mistaken for that of another rule.
+   * Returns whether Vantage has decoded all match fields and actions of the rule. Any other rule
+   * may only be displayed, because without the missing fields its key could equal that of another
+   * rule.
    */
-  public boolean isComplete() {
+  public boolean isFullyDecoded() {
     return unknownFields.isEmpty() && unknownActions.isEmpty();
   }
 }

@@ -29,8 +29,8 @@ public record FlowKey(DatapathId dpid, int table, int priority, Match match)
   }
 
   /**
-   * Implemented by hand, because the generated method is slow until the JIT has compiled it, for
-   * example while a snapshot is loaded.
+   * Returns the hash code. This method is written by hand, because the generated method is slow
+   * until the JIT has compiled it, for example while a snapshot is loaded.
    */
   @Override
   public int hashCode() {

@@ -15,7 +15,7 @@ public enum Stage {
   /** Copies traffic to mirror ports. */
   MIRRORS,
   /**
-   * Decides which segment (an isolated group of hosts, see the segments app) a packet belongs to.
+   * Decides which segment (an isolated group of hosts, see the app "segments") a packet belongs to.
    * At an edge port, this table tags the packet with the segment's VLAN.
    */
   SEGMENTS,

@@ -10,15 +10,18 @@ package io.vantage.model;
 public final class TableLayout {
   // Priorities, from lowest to highest. Rules that users add have priority 100 by default.
 
-  /** Reactive forwarding, the learning switch and flood rules. */
+  /** The priority of reactive forwarding, the learning switch and flood rules. */
   public static final int FORWARDING_PRIORITY = 10;
 
-  /** Pairs of hosts that the traffic app has moved to another path. */
+  /** The priority for pairs of hosts that the app "traffic" has rerouted. */
   public static final int REROUTED_PRIORITY = 30;
 
   public static final int INTENT_PRIORITY = 50;
 
-  /** The virtual addresses of the load balancer, in the services table. */
+  /**
+   * The priority for the virtual addresses of the load balancer, in the table of {@link
+   * Stage#SERVICES}.
+   */
   public static final int SERVICE_PRIORITY = 100;
 
   /** The rules of an access list, a rate limit or a mirror are above this priority. */
@@ -28,33 +31,36 @@ public final class TableLayout {
   public static final int POLICY_TOP_PRIORITY = 30_000;
 
   /**
-   * Lets a packet skip the limits and mirrors during its second pass through the tables, which
-   * happens after the load balancer has rewritten the packet.
+   * The priority of the rules that let a packet skip the limits and mirrors during its second pass
+   * through the tables, which happens after the load balancer has rewritten the packet.
    */
   public static final int SECOND_PASS_PRIORITY = POLICY_TOP_PRIORITY + 1;
 
-  /** Drops frames with two VLAN tags, which could evade a policy. */
+  /** The priority of the rules that drop frames with two VLAN tags, which could evade a policy. */
   public static final int DOUBLE_TAG_PRIORITY = POLICY_TOP_PRIORITY + 2;
 
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
 
-  /** The first of six priorities of the segments app on a switch with a single table. */
+  /** The first of six priorities of the app "segments" on a switch with a single table. */
   public static final int SINGLE_TABLE_SEGMENT_PRIORITY = 35_000;
 
   /** The last of twelve priorities that send IP fragments to the controller, two per stage. */
   public static final int FRAGMENT_PRIORITY = 39_999;
 
-  /** Sends the probes of link discovery to the controller. */
+  /** The priority of the rules that send the probes of link discovery to the controller. */
   public static final int PROBE_PRIORITY = 40_000;
 
   /** The first of four priorities that carry mirrored copies to another switch. */
   public static final int REMOTE_MIRROR_PRIORITY = 45_000;
 
-  /** The first of six priorities of the segments app in its own table. */
+  /** The first of six priorities of the app "segments" in its own table. */
   public static final int SEGMENT_PRIORITY = 65_530;
 
-  /** Sends outgoing frames to the egress table, the last table of the switch. */
+  /**
+   * The priority of the rule that sends outgoing frames to the egress table, the last table of the
+   * switch.
+   */
   public static final int EGRESS_PRIORITY = 65_535;
 
   // Metadata bits.

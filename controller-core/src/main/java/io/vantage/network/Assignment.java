@@ -22,12 +22,15 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
   public static final Assignment REGIONAL = new Assignment(Map.of(), true);
   public static final Assignment HASH = new Assignment(Map.of(), false);
 
-  /** Round-trip times that differ by less than this count as equal. It is about 100 km of fibre. */
+  /**
+   * Round-trip times that differ by less than this count as equal. This is the round-trip time of
+   * about 100 km of fibre.
+   */
   private static final Duration MIN_TOLERANCE = Duration.ofMillis(1);
 
   /**
-   * Round-trip times also count as equal if they differ by less than a tenth of the shortest one.
-   * This is the divisor.
+   * Round-trip times also count as equal if they differ by less than the shortest one divided by
+   * this value.
    */
   private static final int TOLERANCE_DIVISOR = 10;
 
@@ -41,10 +44,10 @@ public record Assignment(Map<DatapathId, PartitionId> listed, boolean regional) 
   }
 
   /**
-   * Returns the partition for a switch. For this choice, the partitions are dealt to the replicas
-   * in turn: {@code p1} to the first replica, {@code p2} to the second, and so on. If several
-   * replicas are equally near, as in one data centre, the datapath ID decides, which spreads the
-   * switches evenly.
+   * Returns the partition for a switch. For this choice, the partitions are assigned to the
+   * replicas in turn: {@code p1} to the first replica, {@code p2} to the second, and so on. If
+   * several replicas are equally near, as in one data centre, the datapath ID decides, which
+   * spreads the switches evenly.
    *
    * @param replicas all replicas, in the order of the configuration
    * @param partitions all data partitions, in order. There must be at least one.

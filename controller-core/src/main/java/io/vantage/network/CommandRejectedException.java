@@ -5,7 +5,8 @@ import com.google.common.base.Strings;
 /** Thrown if the state machine rejects a committed command. Nothing was changed. */
 public class CommandRejectedException extends RuntimeException {
   /**
-   * Creates the exception without a stack trace, because a busy leader may reject many commands.
+   * Creates the exception without a stack trace, because a stack trace is expensive and a busy
+   * leader may reject many commands.
    */
   public CommandRejectedException(String reason) {
     super(reason, null, false, false);

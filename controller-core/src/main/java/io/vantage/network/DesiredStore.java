@@ -148,7 +148,7 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
 
   /**
    * Returns whether the switch has the entry or will get it. A rule with a timeout may have
-   * expired, so such a rule is written again, which also restarts its timeouts.
+   * expired, so such a rule is written again. That also restarts its timeouts.
    */
   private static boolean isInstalledOrPending(DesiredEntry entry) {
     boolean mayHaveExpired = entry instanceof FlowEntry flow && flow.rule().hasTimeout();

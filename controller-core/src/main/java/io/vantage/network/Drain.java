@@ -17,13 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves leadership away from a drained replica, for example during maintenance. A drained replica
- * may not lead, so it hands over every partition that it leads now or wins later. After it is
- * undrained, the replica takes back the partitions that it led before. The {@link DrainState}
- * records both.
+ * Transfers leadership away from a drained replica, for example during maintenance. A drained
+ * replica may not lead, so it transfers the leadership of every partition that it leads now or wins
+ * later. After it is undrained, the replica takes back the partitions that it led before. The
+ * {@link DrainState} records both.
  *
- * <p>A replica whose state stays stale also hands over the partition {@code system}, because apps
- * that serve the whole cluster run on that partition's leader.
+ * <p>A replica whose state stays stale (see {@link Cluster#isOperational}) also transfers the
+ * leadership of the system partition. Apps that serve the whole cluster run on that partition's
+ * leader, and would otherwise act on outdated state.
  *
  * <p>Every replica runs one instance for itself. Thread-safe, and never blocks.
  */
@@ -49,17 +50,21 @@ public final class Drain {
   private final Duration transferTimeout;
   private final Set<PartitionId> transferring = ConcurrentHashMap.newKeySet();
 
-  /** Partitions whose preferred successor did not take over. */
+  /**
+   * The partitions whose last transfer failed. Their next transfer ignores the {@linkplain
+   * PartitionLog#preferredSuccessors preferred successors}.
+   */
   private final Set<PartitionId> declinedBySuccessor = ConcurrentHashMap.newKeySet();
 
-  private int attempts;
+  private int nextTargetIndex;
 
   /** The number of checks for which this replica has led {@code system} with a stale state. */
   private int staleChecks;
 
   /**
-   * The number of stale checks after which {@code system} is handed over. It doubles with each
-   * handover, because all replicas may be stale.
+   * The number of stale checks after which the leadership of the system partition is transferred.
+   * The number doubles with each transfer, because if all replicas are stale, they would otherwise
+   * keep passing the leadership around.
    */
   private int maxStaleChecks = INITIAL_MAX_STALE_CHECKS;
 
@@ -69,7 +74,7 @@ public final class Drain {
   /**
    * Creates the drain logic of the local replica.
    *
-   * @param transferTimeout how long a leadership transfer may hold commands
+   * @param transferTimeout how long a leadership transfer may delay commands
    */
   public Drain(Cluster cluster, Network network, Duration transferTimeout) {
     this.cluster = cluster;
@@ -80,11 +85,11 @@ public final class Drain {
   /**
    * Starts the leadership transfers that are due. Call it periodically, from one thread.
    *
-   * @param isViewCurrent whether this replica's view is up to date. An old view may still show it
-   *     as drained.
+   * @param isViewCurrent whether this replica's view is up to date. An old view may still show this
+   *     replica as drained.
    */
   public void reconcile(boolean isViewCurrent) {
-    handOverSystemIfStale();
+    transferSystemIfStale();
     if (isViewCurrent) {
       followDrainState();
     }
@@ -132,7 +137,7 @@ public final class Drain {
     return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
   }
 
-  private void handOverSystemIfStale() {
+  private void transferSystemIfStale() {
     PartitionLog system = cluster.partition(PartitionId.SYSTEM);
     boolean stale = !cluster.isOperational();
     staleChecks = stale && system.isUpToDateLeader() ? staleChecks + 1 : 0;
@@ -140,7 +145,7 @@ public final class Drain {
     if (staleChecks > maxStaleChecks) {
       staleChecks = 0;
       maxStaleChecks *= 2;
-      handOver(system);
+      transferAway(system);
     }
   }
 
@@ -148,7 +153,7 @@ public final class Drain {
     DrainState state = network.view().drainState();
     List<PartitionId> formerlyLed = state.formerlyLedBy(cluster.local());
     if (state.drained().contains(cluster.local())) {
-      cluster.partitions().values().forEach(this::handOver);
+      cluster.partitions().values().forEach(this::transferAway);
     } else if (formerlyLed.isEmpty()) {
       takeBackChecks = 0;
     } else if (takeBackChecks++ % CHECKS_PER_ATTEMPT == 0) {
@@ -157,7 +162,7 @@ public final class Drain {
     }
   }
 
-  private void handOver(PartitionLog log) {
+  private void transferAway(PartitionLog log) {
     List<ReplicaId> others =
         mayLead(cluster, network.view()).stream()
             .filter(id -> !id.equals(cluster.local()))
@@ -167,15 +172,16 @@ public final class Drain {
           log.preferredSuccessors().stream()
               .filter(id -> others.contains(id) && !declinedBySuccessor.contains(log.id()))
               .findFirst()
-              .orElseGet(() -> others.get(attempts++ % others.size()));
-      log.transfer(target, transferTimeout).thenAccept(outcome -> handedOver(log.id(), outcome));
+              .orElseGet(() -> others.get(nextTargetIndex++ % others.size()));
+      log.transfer(target, transferTimeout)
+          .thenAccept(outcome -> onTransferEnded(log.id(), outcome));
     }
   }
 
-  private void handedOver(PartitionId partition, TransferOutcome outcome) {
+  private void onTransferEnded(PartitionId partition, TransferOutcome outcome) {
     if (outcome instanceof TransferOutcome.Moved) {
       declinedBySuccessor.remove(partition);
-      LOG.info("{} has handed over: {}", cluster.local(), outcome);
+      LOG.info("{} has transferred a leadership: {}", cluster.local(), outcome);
     } else {
       declinedBySuccessor.add(partition);
     }

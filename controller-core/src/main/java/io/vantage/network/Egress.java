@@ -33,7 +33,7 @@ import java.util.TreeSet;
  * }</pre>
  *
  * <p>Outputs to a port are replaced only while the port's {@link #group} is installed and the
- * {@link #entry} rule exists. The segments app, which isolates groups of hosts, adds both once it
+ * {@link #entry} rule exists. The app "segments", which isolates groups of hosts, adds both once it
  * is configured. Mirror rules are exempt, because a copy is meant to leave its segment.
  *
  * @param table the egress table
@@ -42,7 +42,7 @@ import java.util.TreeSet;
 public record Egress(int table, SortedSet<Integer> ports) {
   public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
 
-  /** The name of the mirror app, whose rules bypass the egress table. */
+  /** The name of the app "mirror", whose rules bypass the egress table. */
   public static final String MIRROR = "mirror";
 
   /** Matches frames on their way to the egress table. */
@@ -68,7 +68,8 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   /**
-   * Returns the switch whose egress an event may have changed. Restored snapshots are not covered.
+   * Returns the switch whose egress an event may have changed. The caller must handle {@link
+   * NetworkEvent.PartitionRestored} separately.
    */
   public static Optional<DatapathId> changedBy(NetworkEvent event) {
     if (event instanceof NetworkEvent.GroupChanged changed

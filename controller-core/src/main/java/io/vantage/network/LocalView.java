@@ -99,8 +99,9 @@ public final class LocalView implements NetworkView {
   }
 
   /**
-   * Returns whether a command names the wrong partition, which happens if the command was built
-   * from this replica's settings before {@link #setPartitions} was called.
+   * Returns whether a command names the wrong partition. That happens if the command was built
+   * before {@link #setPartitions} was called, when only the partition count in this replica's
+   * settings was known.
    */
   boolean isMisaddressed(NetworkCommand.ForKey command) {
     Partitions current = partitionInfo.get();

@@ -6,9 +6,10 @@ import io.vantage.network.NetworkCommand.StageSwitch;
 import java.util.List;
 
 /**
- * The state of a switch in one partition, with respect to moves. A partition accepts commands for a
- * switch only in the state {@link Owned}, and only if they carry the ID of the move that brought
- * the switch here. So a command that was sent before a move never takes effect after it.
+ * The state of a switch in one partition, with respect to switch moves (moves of a switch to
+ * another partition). A partition accepts commands for a switch only in the state {@link Owned},
+ * and only if they carry the ID of the move that brought the switch here. So a command that was
+ * sent before a move never takes effect after it.
  *
  * <pre>{@code
  * old partition:  Owned ---freeze----> Frozen ---release---> Gone

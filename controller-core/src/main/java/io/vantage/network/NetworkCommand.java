@@ -24,9 +24,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A change of the network's state. {@link ForSystem} commands go to the system partition, {@link
- * ForSwitch} commands to the partition of their switch, {@link ForMove} commands to one of the two
- * partitions involved in a move, {@link ForPartition} commands to the partition they name.
+ * A change of the network's state. The type of a command decides which partition it goes to:
+ *
+ * <ul>
+ *   <li>{@link ForSystem}: the system partition
+ *   <li>{@link ForSwitch}: the partition of the switch
+ *   <li>{@link ForMove}: the old or the new partition of a switch move
+ *   <li>{@link ForPartition}: the partition that the command names
+ * </ul>
  */
 public sealed interface NetworkCommand {
   /**

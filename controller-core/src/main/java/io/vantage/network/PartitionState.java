@@ -90,7 +90,7 @@ final class PartitionState {
     registerAppStateCommands();
   }
 
-  /** Returns an empty state that belongs to no view and publishes no events. */
+  /** Returns an empty state that is not part of a {@link LocalView} and publishes no events. */
   static PartitionState detached() {
     return new PartitionState(PartitionId.SYSTEM, new SwitchCopies(), event -> {});
   }
@@ -380,8 +380,8 @@ final class PartitionState {
     }
 
     /**
-     * Undoes the freezing or staging of a switch. If the command to freeze or stage arrives only
-     * afterwards, it is rejected as too late.
+     * Aborts a switch move in this partition, by undoing the freeze or the staging (see {@link
+     * MoveState}). A command to freeze or stage that arrives afterwards is rejected as too late.
      */
     void cancel(MoveState next) {
       MoveState current = of(next.dpid());

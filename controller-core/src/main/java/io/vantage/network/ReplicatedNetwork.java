@@ -243,8 +243,8 @@ public final class ReplicatedNetwork implements Network {
     }
 
     /**
-     * Returns whether a command must wait, so that it does not overtake waiting commands, commands
-     * resent by another thread, or commands in flight to an outdated address.
+     * Returns whether a command must wait, so that it does not overtake earlier commands. Those may
+     * be waiting here, being resent by another thread, or in flight to an outdated address.
      */
     private boolean mustWait(Address address) {
       return !waiting.isEmpty() || inFlight > 0 && (resending || !address.equals(lastAddress));

@@ -18,7 +18,10 @@ import java.util.function.Predicate;
  * A read of several entries is not atomic.
  */
 final class StateStore {
-  /** The limits keep a faulty app from filling the memory of all replicas. */
+  /**
+   * The maximum number of entries of one app. Like the other limits, it keeps a faulty app from
+   * filling the memory of all replicas.
+   */
   static final int MAX_ENTRIES_PER_APP = 50_000;
 
   static final long MAX_CHARACTERS_PER_APP = 16L << 20;

@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves switches between partitions. It runs on the leader of the system partition, which records
  * the moves. Every step is an idempotent command, and the next step depends only on committed
- * state. So a new leader can resume a move, and two drivers at once do no harm.
+ * state. So a new leader can resume a move, and two coordinators at once do no harm.
  *
  * <pre>{@code
  * old partition       system partition         new partition
- *       |                    |--- StageSwitch 0 ---->|  shows that it can commit
- *       |<-- FreezeSwitch ---|                       |  from now on, senders hold commands
+ *       |                    |--- StageSwitch 0 ---->|  checks that the new partition is available
+ *       |<-- FreezeSwitch ---|                       |  commands for the switch now wait
  *       |                    |--- StageSwitch 1.. -->|  copies the state in parts
- *       |                DecideMove                  |  commits, or aborts after PREPARE_TIMEOUT
+ *       |                DecideMove                  |  commits or, after a timeout, aborts the move
  *       |                    |--- ActivateSwitch --->|  if aborted: UnstageSwitch
  *       |<-- ReleaseSwitch --|                       |  if aborted: UnfreezeSwitch
  *       |                 EndMove                    |  forgets the move
@@ -51,14 +51,17 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   static final Duration INTERVAL = Duration.ofMillis(200);
 
   /**
-   * An upper bound on the copy attempts that a leader of the system partition makes in one term.
+   * The ID of a copy attempt is the Raft term of the system partition multiplied by this value,
+   * plus a counter. So the attempts of a later leader have higher IDs, and replace those of an
+   * earlier leader.
    */
   private static final long ATTEMPTS_PER_TERM = 1 << 24;
 
   /**
-   * An upper bound on the number of elections in the old partition during a move. This number is
-   * added to the OpenFlow generation ID of the new master. So leaders of the old partition can
-   * serve the switch until the new master takes over, but not afterwards.
+   * How far the OpenFlow generation IDs of the new partition start above those of the old one. A
+   * generation ID grows with the Raft term, and the old partition may still elect leaders during
+   * the move. The gap is larger than any realistic number of such elections. So once the new master
+   * has taken over, the switch rejects every leader of the old partition as stale.
    */
   private static final long GENERATION_GAP = 1 << 24;
 
@@ -70,13 +73,13 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   private final NetworkView.Subscription subscription;
   private final ScheduledFuture<?> periodicCheck;
   private final AtomicLong attempts = new AtomicLong();
-  private final Set<DatapathId> switchesBeingDriven = ConcurrentHashMap.newKeySet();
+  private final Set<DatapathId> switchesWithRunningPhase = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> startNanosByMove = new ConcurrentHashMap<>();
   private final Map<Long, Long> freezeNanosByMove = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /**
-   * Creates a driver, which starts at once and acts whenever this replica leads the system
+   * Creates a coordinator, which starts at once and acts whenever this replica leads the system
    * partition.
    *
    * @param nanoTime returns nanoseconds since an arbitrary origin
@@ -94,7 +97,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
             this::resumeMoves, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Stops this driver. The next leader resumes the moves in progress. */
+  /** Stops this coordinator. The next leader resumes the moves in progress. */
   @Override
   public void close() {
     closed = true;
@@ -113,13 +116,13 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
       return;
     }
     for (SwitchMove move : view.moves().values()) {
-      if (switchesBeingDriven.add(move.dpid())) {
-        drive(move);
+      if (switchesWithRunningPhase.add(move.dpid())) {
+        runPhase(move);
       }
     }
   }
 
-  private void drive(SwitchMove move) {
+  private void runPhase(SwitchMove move) {
     CompletableFuture<?> phase;
     try {
       phase =
@@ -133,12 +136,15 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     }
     phase.whenComplete(
         (done, error) -> {
-          switchesBeingDriven.remove(move.dpid());
+          switchesWithRunningPhase.remove(move.dpid());
           if (error == null) {
             resumeMoves();
           } else {
             LOG.info(
-                "Move of {}: {} failed: {}", move.dpid(), move.phase(), unwrap(error).toString());
+                "Move of switch {} failed in phase {} and will be retried: {}",
+                move.dpid(),
+                move.phase(),
+                unwrap(error).toString());
           }
         });
   }
@@ -160,7 +166,10 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     return prepared.whenComplete((done, error) -> timeout.cancel(false));
   }
 
-  /** Freezes the switch and copies its state. */
+  /**
+   * Freezes the switch, so that its state no longer changes, and copies that state to the new
+   * partition.
+   */
   private CompletableFuture<?> stage(SwitchMove move) {
     Leadership leadership = system.leadership();
     long attempt = leadership.term() * ATTEMPTS_PER_TERM + attempts.incrementAndGet();
@@ -202,9 +211,9 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     return activate(move)
         .thenCompose(
             active -> {
-              long pause = pauseNanos(move);
+              long frozenNanos = frozenNanos(move);
               return propose(move.from(), new NetworkCommand.ReleaseSwitch(move.dpid(), move.id()))
-                  .thenCompose(released -> end(move, pause));
+                  .thenCompose(released -> end(move, frozenNanos));
             });
   }
 
@@ -213,12 +222,17 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
    * succeeds, so the state can be copied again if necessary.
    */
   private CompletableFuture<?> activate(SwitchMove move) {
-    MoveState old = view.stateMachine(move.from()).state().moves.of(move.dpid());
-    if (old.moveId() > move.id() || old instanceof MoveState.Gone && old.moveId() == move.id()) {
+    MoveState stateInOldPartition = view.stateMachine(move.from()).state().moves.of(move.dpid());
+    if (stateInOldPartition.moveId() > move.id()
+        || stateInOldPartition instanceof MoveState.Gone
+            && stateInOldPartition.moveId() == move.id()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (!(old instanceof MoveState.Frozen frozenState && frozenState.moveId() == move.id())) {
-      return freeze(move).thenCompose(caughtUp -> activate(move));
+    if (!(stateInOldPartition instanceof MoveState.Frozen frozenState
+        && frozenState.moveId() == move.id())) {
+      // This replica's view does not show the freeze yet. Freezing is idempotent, so repeat it in
+      // order to wait until the view has caught up.
+      return freeze(move).thenCompose(visibleInView -> activate(move));
     }
     NetworkCommand.ActivateSwitch activation =
         new NetworkCommand.ActivateSwitch(
@@ -231,7 +245,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
                     : CompletableFuture.failedFuture(error));
   }
 
-  private long pauseNanos(SwitchMove move) {
+  private long frozenNanos(SwitchMove move) {
     Long since = freezeNanosByMove.get(move.id());
     return since == null ? 0 : nanoTime.getAsLong() - since;
   }
@@ -240,24 +254,24 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     return CompletableFuture.allOf(
             propose(move.to(), new NetworkCommand.UnstageSwitch(move.dpid(), move.id())),
             propose(move.from(), new NetworkCommand.UnfreezeSwitch(move.dpid(), move.id())))
-        .thenCompose(done -> end(move, pauseNanos(move)));
+        .thenCompose(done -> end(move, frozenNanos(move)));
   }
 
-  private CompletableFuture<?> end(SwitchMove move, long pauseNanos) {
+  private CompletableFuture<?> end(SwitchMove move, long frozenNanos) {
     return proposeAndAwait(
-            PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), pauseNanos))
+            PartitionId.SYSTEM, new NetworkCommand.EndMove(move.dpid(), move.id(), frozenNanos))
         .thenAccept(
             ended -> {
               startNanosByMove.remove(move.id());
               freezeNanosByMove.remove(move.id());
               LOG.info(
-                  "Move of switch {} from {} to {}: {}; commands waited for {} ms {}",
+                  "Move of switch {} from {} to {}: {}{}. Commands waited for {} ms",
                   move.dpid(),
                   move.from(),
                   move.to(),
                   move.phase(),
-                  pauseNanos / 1e6,
-                  move.reason());
+                  move.reason().isEmpty() ? "" : ", because " + move.reason(),
+                  frozenNanos / 1e6);
             });
   }
 

@@ -161,8 +161,8 @@ final class TopologyStore {
   }
 
   /**
-   * Adds or updates a host. The later of two locations wins. Addresses are merged, because replicas
-   * may have seen different ones.
+   * Adds or updates a host. If the host was seen at two ports, the later sighting wins. Addresses
+   * are merged, because replicas may have seen different ones.
    */
   void updateHost(Host reported) {
     ConnectPoint location = reported.location();

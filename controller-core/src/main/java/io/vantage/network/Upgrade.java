@@ -111,7 +111,9 @@ public final class Upgrade {
         .thenAccept(all -> LOG.info("the cluster is at {}", cluster.level()));
   }
 
-  /** Returns why the replicas cannot move to the level of this release, or empty if they can. */
+  /**
+   * Returns why the replicas cannot be raised to the level of this release, or empty if they can.
+   */
   public static Optional<String> obstacle(
       Cluster cluster, Map<ReplicaId, FeatureLevel> levels, boolean force) {
     List<String> obstacles = new ArrayList<>();

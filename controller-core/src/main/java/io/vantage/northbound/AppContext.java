@@ -97,7 +97,7 @@ public interface AppContext {
   /**
    * Returns whether this replica leads the system partition, which holds the state of the whole
    * cluster. Use it for work that only one instance of the app should do. Call it each time,
-   * because the leadership moves.
+   * because the leader can change at any time.
    *
    * <p>The result is also false in three cases:
    *
@@ -110,8 +110,8 @@ public interface AppContext {
   boolean leadsCluster();
 
   /**
-   * Returns whether this replica has caught up after its start. Until then, events replay earlier
-   * changes.
+   * Returns whether this replica has applied everything that was committed before its start. Until
+   * then, the events that listeners receive describe earlier changes.
    */
   boolean hasCaughtUp();
 

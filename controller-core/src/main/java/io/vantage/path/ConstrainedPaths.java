@@ -89,8 +89,8 @@ public final class ConstrainedPaths {
    * Returns two paths that share no cable, and both meet the constraints. It prefers pairs that
    * share no switch, and among them the pair with the fewest links in total.
    *
-   * <p>With a latency bound, it may fail although a pair with more links would meet the bound,
-   * because finding such a pair is NP-hard.
+   * <p>With a latency bound, this method may fail although a pair with more links would meet the
+   * bound. It does not search for such a pair, because that problem is NP-hard.
    *
    * @throws NoPathException if no pair is found
    */

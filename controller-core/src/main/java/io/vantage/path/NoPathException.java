@@ -7,7 +7,8 @@ package io.vantage.path;
  */
 public final class NoPathException extends RuntimeException {
   /**
-   * Creates the exception without a stack trace, because paths are recomputed after every change.
+   * Creates the exception without a stack trace. A stack trace is expensive, and this exception may
+   * be thrown for many paths after every change of the topology.
    */
   NoPathException(String reason) {
     super(reason, null, false, false);

@@ -85,8 +85,9 @@ public final class Paths {
   /**
    * Returns whether packets from the host at {@code location} may be sent out of {@code port}. If
    * the port leads to an unmanaged switch, this is allowed only for the LAN's port that is nearest
-   * to the host. The unmanaged switch learns the host behind the sending port, and would drop
-   * packets for the host that arrive from there too.
+   * to the host. The unmanaged switch learns that the host is behind the port that sends its
+   * packets. If packets to the host then came from that same port, the unmanaged switch would drop
+   * them.
    */
   public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
     return portsOnSameLan(port).size() <= 2
@@ -181,8 +182,8 @@ public final class Paths {
     }
 
     /**
-     * Builds the spanning tree. A link to a disconnected switch gets no leaf port, because that
-     * switch may still flood.
+     * Builds the spanning tree. A link to a disconnected switch gets no port in {@link
+     * SpanningTree#leaves}, because that switch may still flood.
      */
     private SpanningTree spanningTree() {
       Set<ConnectPoint> tree = floodTree.get().lansByPort.keySet();

@@ -129,7 +129,7 @@ final class AppRuntime implements AutoCloseable {
   }
 
   /**
-   * Calls the app on the thread that its isolation requires, and waits until the call returns.
+   * Calls the app, on its own thread if the app is isolated, and waits until the call returns.
    *
    * @return false if this thread was interrupted before that
    */
@@ -273,8 +273,9 @@ final class AppRuntime implements AutoCloseable {
   }
 
   /**
-   * Handles what the app's code has thrown. A JVM error, such as lack of memory, is rethrown unless
-   * the app is isolated, because only then is the app known to be the cause.
+   * Handles what the app's code has thrown. A JVM error, such as lack of memory, is rethrown,
+   * because any code may have caused it. On the thread of an isolated app, it counts as a failure
+   * of that app instead.
    */
   private void handleThrown(String purpose, Throwable thrown) {
     boolean isJvmError = thrown instanceof Error && !isProgrammingError(thrown);

@@ -88,8 +88,8 @@ final class Backlog {
   }
 
   /**
-   * Removes and returns the matching packets. The rest stay in the queue, so that their duplicates
-   * are always recognised.
+   * Removes and returns the packets that pass the filter. The rest stay in the queue, so that their
+   * duplicates are always recognised.
    */
   private synchronized List<Waiting> removeIf(Predicate<Waiting> ready) {
     List<Waiting> taken = new ArrayList<>();

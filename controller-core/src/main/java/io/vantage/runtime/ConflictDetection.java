@@ -18,7 +18,9 @@ import java.util.function.LongSupplier;
 final class ConflictDetection {
   private static final int MAX_CHECKS = 4096;
 
-  /** How long a check is remembered. It takes 4 to 6 s (RFC 5227, section 2.1). */
+  /**
+   * How long a check is remembered. A host needs 4 to 6 s for its check (RFC 5227, section 2.1).
+   */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
   private final ExpiringSet<Check> checks;

@@ -45,7 +45,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private static final long RETRY_MILLIS = 100;
   private static final long HOST_CHECK_MILLIS = 1_000;
 
-  /** How often the packets that wait for a late app are passed to the next app. */
+  /** The interval at which packets that wait for a slow app are passed to the next app. */
   private static final long RELEASE_MILLIS = 50;
 
   @VisibleForTesting final MasteredSwitches switches;
@@ -281,10 +281,11 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   }
 
   /**
-   * Decides whether a packet must be forwarded if another replica leads its switch. A switch that
-   * has no roles yet sends its packets to every replica, and an OpenFlow 1.0 switch always does, so
-   * the leader has them already. A packet is forwarded only in two cases: this replica was the
-   * master until recently, or the leader has no connection to the switch.
+   * Decides whether a packet must be forwarded if another replica leads its switch. Usually the
+   * leader has the packet already, because a switch sends its packets to every replica until the
+   * OpenFlow roles are set. An OpenFlow 1.0 switch always does so. A packet is forwarded only in
+   * two cases: this replica was the master until recently, or the leader has no connection to the
+   * switch.
    */
   private OtherLeaderAction otherLeaderAction(SwitchChannel channel, SwitchHandle latest) {
     boolean wasMaster =

@@ -30,7 +30,7 @@ final class FloodTree {
   private final BooleanSupplier allPartitionsHaveLeaders;
   private final LongSupplier nanoTime;
 
-  /** The open ports, with the time since which each may have been in use. */
+  /** The open ports, with the earliest time at which each may have carried flooded frames. */
   private final Map<ConnectPoint, Long> openSince = new HashMap<>();
 
   private SpanningTree target = new SpanningTree(Set.of(), Set.of());

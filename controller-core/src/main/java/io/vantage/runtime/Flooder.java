@@ -45,7 +45,7 @@ record Flooder(Edges edges, PacketRouter router, FloodRules rules, UnicastFloods
     return isCopy;
   }
 
-  /** Floods a packet, or gives it to the switch's next master if the leadership has just moved. */
+  /** Floods a packet, or gives it to the switch's next master if the leader has just changed. */
   private boolean floodOrRedeliver(PacketIn packet, SwitchHandle sw) {
     boolean flooded = flood(packet, sw);
     if (!flooded && !sw.isActive()) {

@@ -153,7 +153,10 @@ final class HostAging {
     }
   }
 
-  /** Removes a host, unless a rule with an idle timeout shows that it is still sending. */
+  /**
+   * Removes a host, unless it still has a rule with an idle timeout. Such a rule would have expired
+   * if the host had stopped sending.
+   */
   private void removeIfIdle(Host host) {
     MatchField source = Field.ETH_SRC.is(host.mac());
     MatchField port = Field.IN_PORT.is(host.location().port());

@@ -106,8 +106,8 @@ final class HostLearning {
   }
 
   /**
-   * Returns whether the next packet might undo the change, because the host moves or one of its
-   * addresses replaces another.
+   * Returns whether the next packet might undo the change. That is the case if the host moves, or
+   * if one of its addresses replaces another.
    */
   private static boolean mayFlap(Host reported, Host known) {
     return !known.location().equals(reported.location())

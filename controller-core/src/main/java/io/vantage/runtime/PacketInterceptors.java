@@ -59,7 +59,8 @@ final class PacketInterceptors {
       }
       for (PacketInterceptor interceptor : all) {
         List<Action> copies = interceptor.copies(dpid, frame);
-        // A resubmitted frame needs no copies here, because the flow tables mirror it.
+        // A frame that is sent through the flow tables again needs no copies here, because the
+        // mirror rules copy it.
         if (!copies.isEmpty() && !allowed.isEmpty() && !allowed.contains(RESUBMIT)) {
           allowed = Stream.concat(copies.stream(), allowed.stream()).toList();
         }

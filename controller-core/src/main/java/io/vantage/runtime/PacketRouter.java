@@ -26,8 +26,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Delivers packets to the replica that leads their switch: directly if it is this one, with one
- * message if it is another, or after waiting up to {@link #MAX_WAIT} for a leader. Thread-safe and
+ * Delivers packets to the replica that leads their switch's partition. If that is this replica, a
+ * packet is delivered directly. If it is another replica, the packet is forwarded in one message.
+ * If there is no leader, the packet waits for up to {@link #MAX_WAIT}. Thread-safe and
  * non-blocking.
  */
 final class PacketRouter {
@@ -65,8 +66,8 @@ final class PacketRouter {
 
   /**
    * Multicast frames from a port where discovery does not know yet whether there is a link.
-   * Flooding them could cause a loop, and dropping them could hurt a host. So they wait until
-   * discovery has decided, about a second after the port came up.
+   * Flooding them could cause a loop, and dropping them could lose a host's traffic. So they wait
+   * until discovery has decided, about a second after the port came up.
    */
   private final Backlog undecidedArrivals;
 
@@ -138,8 +139,8 @@ final class PacketRouter {
   }
 
   /**
-   * Sends a queued copy of a flooded frame. It does not go to a link if the spanning tree has
-   * changed meanwhile, because the other switch may have the frame already.
+   * Sends a queued copy of a flooded frame. The copy is not sent over a link if the spanning tree
+   * has changed meanwhile, because the other switch may have the frame already.
    */
   private void sendDelayedFlood(Waiting waiting) {
     ConnectPoint port = waiting.forwarded().port();
@@ -217,7 +218,7 @@ final class PacketRouter {
 
   /**
    * Sends a broadcast to another replica, unless too many are unanswered. Without this limit, a
-   * broadcast storm would delay the messages of Raft.
+   * broadcast storm would delay Raft's messages, which use the same connection.
    */
   private void broadcast(ReplicaId to, byte[] message, ConnectPoint from) {
     PortConcurrencyLimiter limiter =

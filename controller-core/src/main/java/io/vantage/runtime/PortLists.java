@@ -56,8 +56,9 @@ final class PortLists {
 
   /**
    * Returns outputs to all edge ports of the switch except one. Frames to unmanaged switches get
-   * the controller's source address. Otherwise such a switch would learn the sender on the wrong
-   * port, and our other ports on that switch could not recognise the frame as a copy.
+   * the controller's source address. Otherwise the unmanaged switch would learn the sender on the
+   * wrong port. Also, the other managed switches that are attached to it could not recognise the
+   * frame as a copy.
    */
   List<Action> edgeActions(ConnectPoint except) {
     Map<Boolean, List<ConnectPoint>> ports = current().edgeByShared.get();

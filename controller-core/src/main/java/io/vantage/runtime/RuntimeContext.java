@@ -234,7 +234,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid) {
     return querySwitch(dpid, SwitchChannel::flowStatistics)
-        .thenApply(all -> all.stream().filter(FlowCounters::isComplete).toList());
+        .thenApply(all -> all.stream().filter(FlowCounters::isFullyDecoded).toList());
   }
 
   private <T> CompletableFuture<T> querySwitch(
@@ -306,8 +306,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     if (!edges.isShared(host.location())) {
       hosts.learn(host);
     } else if (!HostProbes.isKnown(host, view.topology())) {
-      // A port to an unmanaged switch also gets the frames of hosts that are elsewhere. So a host
-      // is recorded there only if it answers a probe.
+      // A port that leads to an unmanaged switch also receives frames from hosts that are attached
+      // to other switches. So a host is recorded at such a port only if it answers a probe.
       host.addresses().forEach(address -> probes.confirm(host, address));
     }
   }

@@ -33,7 +33,8 @@ final class SenderFilter {
   private static final int TIME_COST_FACTOR = 5;
 
   /**
-   * Above this debt, a port's new senders are dropped. It allows half a second of continuous work.
+   * Above this debt, a port's new senders are dropped. This value allows half a second of
+   * continuous processing.
    */
   private static final long MAX_DEBT_NANOS = Duration.ofSeconds(2).toNanos();
 

@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
  * first switch. Thread-safe.
  *
  * <p>All switches must treat a frame alike. If one switch flooded the frame, and the next switch
- * forwarded it to a destination that was just learned, the frame could arrive twice. So the first
- * replica announces the frame's hash to the others before flooding, and the other replicas flood
- * exactly the frames that were announced.
+ * forwarded it to a destination that was just learned, the frame could arrive twice. So the master
+ * of the first switch announces the frame's hash to the others before flooding, and the other
+ * replicas flood exactly the frames that were announced.
  */
 final class UnicastFloods {
   private static final String SUBJECT = "floods";

@@ -6,7 +6,10 @@ import io.vantage.southbound.SwitchMessage.ClearCookies;
 /**
  * Converts between the cookie that a rule's owner chose and the cookie on the switch. On the
  * switch, the top 16 bits are a tag that marks the rule as Vantage's, and the low 48 bits are the
- * owner's.
+ * owner's. The owner is the app or user that requested the rule.
+ *
+ * <p>There are two tags. A <em>replicated</em> rule is stored in the cluster's state. An
+ * <em>ephemeral</em> rule exists only on the switch.
  */
 public final class Cookies {
   private static final long OWNER_BITS = 0xffff_ffff_ffffL;
@@ -46,7 +49,8 @@ public final class Cookies {
   }
 
   /**
-   * Returns the cookie as its owner chose it. The cookie of a foreign rule is returned unchanged.
+   * Removes Vantage's tag, and so returns the cookie as the rule's owner chose it. The cookie of a
+   * rule that Vantage has not written is returned unchanged.
    */
   public static long withoutTag(long onSwitch) {
     return isForeign(onSwitch) ? onSwitch : onSwitch & OWNER_BITS;

@@ -86,7 +86,7 @@ public interface SwitchChannel {
               for (FlowCounters flow : flows) {
                 long cookie = flow.rule().cookie() & filter.mask();
                 if (cookie == filter.cookie()
-                    && flow.isComplete()
+                    && flow.isFullyDecoded()
                     && shouldContinue.getAsBoolean()) {
                   send(new FlowMod(FlowMod.Command.DELETE, flow.rule(), false));
                 }

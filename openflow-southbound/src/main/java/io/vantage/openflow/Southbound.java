@@ -228,9 +228,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   }
 
   /**
-   * Passes the packet to the listener, so that it can be sent to the new master. The listener is
-   * called only when this replica knows that it has lost mastership. Until then, the packet would
-   * go to the switch from here again, and be refused again.
+   * Passes the packet to the listener, so that the packet can be sent to the new master. The
+   * listener is called only when this replica knows that it has lost mastership. Before that, this
+   * replica would send the packet to the switch itself, and the switch would refuse it again.
    */
   @Override
   public void packetOutRefused(SwitchChannel channel, PacketOut packet) {

@@ -39,7 +39,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixPartition.class);
 
   /** The last values that listeners received. */
-  private record Notification(Leadership leadership, boolean settledHere) {}
+  private record Notification(Leadership leadership, boolean isUpToDateLeader) {}
 
   private final PartitionId id;
   final ThreadContext thread;

@@ -40,7 +40,7 @@ final class FailoverElection {
   private final RaftReplica replica;
   private final ClusterSettings settings;
 
-  /** The preferred successors, best first. */
+  /** The replicas that should take over if the leader fails, best first. */
   volatile List<ReplicaId> preferred = List.of();
 
   FailoverElection(RaftReplica replica) {

@@ -196,7 +196,9 @@ final class LeadershipTransfer {
       role = replica.getRaftRole();
       member = replica.getCluster().getMemberState(EngineMembers.idOf(target));
       if (role.role() != RaftServer.Role.LEADER || !replica.isUpToDateLeader()) {
-        abort(Reason.NO_LEADER, local + " does not lead or has not settled");
+        abort(
+            Reason.NO_LEADER,
+            local + " does not lead, or has not applied the first entry of its term yet");
       } else if (target.equals(local)) {
         finish(new AlreadyThere(id, local, term));
       } else if (member == null) {

@@ -57,15 +57,15 @@ final class ProposalQueue {
   /** How long a new batch waits for more updates when latency is high. */
   private static final Duration LINGER = Duration.ofMillis(1);
 
-  /** Each measured response time moves the average by one part in this many. */
+  /** Each measured response time enters the average with the weight {@code 1 / SMOOTHING}. */
   private static final int SMOOTHING = 4;
 
   /** The maximum number of updates in one log entry. */
   private static final int MAX_BATCH_UPDATES = 512;
 
   /**
-   * A batch whose updates have all timed out is abandoned once the proposal timeout has passed this
-   * many more times.
+   * How long a batch is still resent after all its updates have timed out, as a multiple of the
+   * proposal timeout. The batch is then abandoned.
    */
   private static final int ABANDON_AFTER_TIMEOUTS = 2;
 
@@ -362,7 +362,7 @@ final class ProposalQueue {
     }
   }
 
-  /** Resends the batch in flight, because a new leader is known or has settled. */
+  /** Resends the batch in flight, because a new leader is known or has become up to date. */
   synchronized void leadershipChanged() {
     session.leadershipChanged();
     if (inFlight != null && session.isOpen()) {
@@ -396,10 +396,10 @@ final class ProposalQueue {
   }
 
   /**
-   * Abandons the batch in flight, whose updates timed out long ago. If the old batch took effect
-   * when there is a leader again, it could overwrite later updates. So a new batch replaces it,
-   * even if the new batch is empty. Once the new batch is applied, the state machine refuses the
-   * old one.
+   * Abandons the batch in flight, whose updates timed out long ago. The batch could still take
+   * effect once there is a leader again, and would then overwrite later updates. So a new batch
+   * replaces it, even if the new batch is empty. Once the new batch is applied, the state machine
+   * refuses the old one.
    */
   private void abandonBatch() {
     inFlight = newBatch(takeBatch());

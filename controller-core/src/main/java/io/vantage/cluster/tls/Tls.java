@@ -15,7 +15,10 @@ import javax.net.ssl.X509TrustManager;
 
 /** Helper methods for all uses of TLS: between replicas, with switches, and for HTTPS. */
 public final class Tls {
-  /** The type of in-memory key stores. The default type takes 0.1 s to encrypt a key. */
+  /**
+   * The type of in-memory key stores. The JDK's default type is not used, because it takes 0.1 s to
+   * encrypt a key.
+   */
   public static final String IN_MEMORY = "JKS";
 
   private static final int MAX_REASON_LENGTH = 200;

@@ -183,7 +183,7 @@ final class LocalCluster implements AutoCloseable {
     return Set.copyOf(running.keySet());
   }
 
-  /** Waits for a settled leader. */
+  /** Waits for an up-to-date leader. */
   ReplicaId leader(PartitionId partition) {
     return Awaitility.await("leader of " + partition)
         .atMost(Duration.ofSeconds(15))

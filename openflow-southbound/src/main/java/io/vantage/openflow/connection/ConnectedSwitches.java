@@ -27,8 +27,8 @@ final class ConnectedSwitches {
   private final ConcurrentMap<DatapathId, Connection> bySwitch = new ConcurrentHashMap<>();
 
   /**
-   * Makes {@code newcomer} the connection of its switch, unless it is relayed and the switch has a
-   * direct connection to this replica. Call it on the event loop of {@code newcomer}.
+   * Makes {@code newcomer} the connection of its switch. A relayed connection never replaces a
+   * direct one. Call it on the event loop of {@code newcomer}.
    *
    * @param activate runs on that event loop, after the listener has received the last event of all
    *     earlier connections

@@ -56,9 +56,9 @@ import org.slf4j.LoggerFactory;
  * serves as the {@link SwitchChannel} of its switch. Sending is thread-safe, and everything else
  * runs on the event loop.
  *
- * <p>As the last handler of the Netty pipeline, it handles messages, failures and disconnection.
- * Packet-ins are checked first, because they are the most frequent message. An unreadable message
- * is logged at a limited rate, and does not close the connection.
+ * <p>As the last handler of the Netty pipeline, it handles messages, failures and disconnection. It
+ * tests for packet-ins before other message types, because they are the most frequent. An
+ * unreadable message is logged at a limited rate, and does not close the connection.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements SwitchChannel {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -87,7 +87,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** The back-off for other switches with the same datapath ID. Synchronize on it. */
   final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
-  private boolean announced;
+  private boolean listenerNotified;
 
   Connection(OpenFlowServer server, Channel channel) {
     this.server = server;
@@ -120,7 +120,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   void announce(SwitchDescription description, int tables, List<Port> ports) {
-    announced = true;
+    listenerNotified = true;
     LOG.info("{} connected, OpenFlow {}, {} ports", this, version, ports.size());
     notifyListener(listener -> listener.connected(this, description, tables, ports));
   }
@@ -193,7 +193,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     liveness.end();
     queue.close();
     transactions.close(reason);
-    if (announced) {
+    if (listenerNotified) {
       LOG.info("{} disconnected: {}", this, reason);
       notifyListener(listener -> listener.disconnected(this, reason));
     }
@@ -214,29 +214,29 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /** Handles a message and releases it. */
-  void read(ByteBuf frame) {
+  void read(ByteBuf message) {
     try {
-      int type = MessageType.of(frame);
-      if (MessageType.isAnswer(type) && transactions.isProgress(frame)) {
+      int type = MessageType.of(message);
+      if (MessageType.isAnswer(type) && transactions.isProgress(message)) {
         liveness.answered();
       }
       if (type == MessageType.PACKET_IN) {
-        packetIn(Events.packetIn(frame, dpid()));
+        packetIn(Events.packetIn(message, dpid()));
       } else if (type == MessageType.ECHO_REQUEST) {
-        queue.send(frame.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY));
+        queue.send(message.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY));
       } else if (type == MessageType.ERROR) {
-        error(frame);
+        error(message);
       } else if (type == MessageType.FLOW_REMOVED) {
-        flowRemoved(frame);
+        flowRemoved(message);
       } else if (type == MessageType.PORT_STATUS) {
-        portStatus(Setup.portStatus(frame, dpid()));
+        portStatus(Setup.portStatus(message, dpid()));
       } else {
-        transactions.reply(frame);
+        transactions.reply(message);
       }
     } catch (RuntimeException e) {
-      warnMalformed(frame, e);
+      warnMalformed(message, e);
     } finally {
-      frame.release();
+      message.release();
     }
   }
 
@@ -248,26 +248,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     }
   }
 
-  private void error(ByteBuf frame) {
-    SwitchError error = Errors.read(frame, version);
-    if (transactions.error(MessageType.xid(frame), error)) {
+  private void error(ByteBuf message) {
+    SwitchError error = Errors.read(message, version);
+    if (transactions.error(MessageType.xid(message), error)) {
       return;
     }
     Optional<PacketOut> refused =
         error.kind() == SwitchError.Kind.IS_SLAVE
-            ? Errors.quotedPacketOut(frame, dpid())
+            ? Errors.quotedPacketOut(message, dpid())
             : Optional.empty();
     if (refused.isPresent()) {
       notifyListener(listener -> listener.packetOutRefused(this, refused.get()));
     } else {
-      warn("{} refused message {}: {}", MessageType.xid(frame), error.text());
+      warn("{} refused message {}: {}", MessageType.xid(message), error.text());
     }
   }
 
-  private void flowRemoved(ByteBuf frame) {
+  private void flowRemoved(ByteBuf message) {
     SwitchListener.FlowRemoved removed;
     try {
-      removed = Events.flowRemoved(frame, dpid());
+      removed = Events.flowRemoved(message, dpid());
     } catch (UnsupportedFeatureException | IllegalArgumentException e) {
       // The rule belongs to another controller.
       return;

@@ -22,7 +22,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
   /** The negotiated wire version, or 0 while there is none yet. */
   private int version;
 
-  private boolean broken;
+  private boolean hasFramingError;
 
   /** Accepts only messages of this version (and errors) from now on. */
   void expect(OpenFlowVersion negotiated) {
@@ -31,7 +31,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (broken) {
+    if (hasFramingError) {
       in.skipBytes(in.readableBytes());
       return;
     }
@@ -61,7 +61,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
   }
 
   private void fail(ByteBuf in, String reason) {
-    broken = true;
+    hasFramingError = true;
     in.skipBytes(in.readableBytes());
     throw new CorruptedFrameException(reason);
   }

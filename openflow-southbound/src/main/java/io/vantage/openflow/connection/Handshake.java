@@ -119,25 +119,25 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-    int type = MessageType.of(frame);
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+    int type = MessageType.of(message);
     if (type == MessageType.ECHO_REQUEST || (version.isPresent() && MessageType.isAnswer(type))) {
-      context.fireChannelRead(frame.retain());
+      context.fireChannelRead(message.retain());
       return;
     }
     try {
-      read(frame, type);
+      read(message, type);
     } catch (RuntimeException e) {
-      connection.warnMalformed(frame, e);
+      connection.warnMalformed(message, e);
     }
   }
 
-  private void read(ByteBuf frame, int type) {
+  private void read(ByteBuf message, int type) {
     if (version.isEmpty()) {
-      negotiate(frame, type);
+      negotiate(message, type);
     } else if (type == MessageType.PORT_STATUS) {
       if (dpid.isPresent()) {
-        Setup.PortStatus status = Setup.portStatus(frame, dpid.get());
+        Setup.PortStatus status = Setup.portStatus(message, dpid.get());
         int number = status.port().number();
         if (portChanges.size() < SwitchChannel.MAX_PORTS || portChanges.containsKey(number)) {
           portChanges.put(number, status);
@@ -146,9 +146,9 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     } else if (type == MessageType.PACKET_IN
         && earlyPackets.size() < MAX_EARLY_PACKETS
         && earlyBytes < MAX_EARLY_BYTES) {
-      // Copy the frame, because it would keep the whole read buffer in memory.
-      earlyPackets.add(frame.copy());
-      earlyBytes += frame.readableBytes();
+      // Copy the message, because it would keep the whole read buffer in memory.
+      earlyPackets.add(message.copy());
+      earlyBytes += message.readableBytes();
     }
     updateMemoryUse();
   }
@@ -157,17 +157,17 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     memoryUse.setBytes(earlyBytes + (long) PORT_BYTES * (ports.size() + portChanges.size()));
   }
 
-  private void negotiate(ByteBuf frame, int type) {
+  private void negotiate(ByteBuf message, int type) {
     if (type == MessageType.ERROR) {
-      SwitchError error = Errors.read(frame, OpenFlowVersion.OF_1_3);
+      SwitchError error = Errors.read(message, OpenFlowVersion.OF_1_3);
       if (error.kind() == SwitchError.Kind.HELLO_FAILED) {
         connection.reject("refused the handshake: " + error.text());
       } else {
         connection.warn("{} sent an error before its hello: {}", error.text());
       }
     } else if (type == MessageType.HELLO) {
-      version = Hello.negotiate(frame);
-      version.ifPresentOrElse(this::negotiated, () -> refuse(frame));
+      version = Hello.negotiate(message);
+      version.ifPresentOrElse(this::negotiated, () -> refuse(message));
     }
   }
 
@@ -297,8 +297,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     connection.channel.pipeline().remove(this);
     portChanges.values().forEach(this::apply);
     connection.announce(description, tables, List.copyOf(ports.values()));
-    for (ByteBuf frame = earlyPackets.poll(); frame != null; frame = earlyPackets.poll()) {
-      connection.read(frame);
+    for (ByteBuf message = earlyPackets.poll(); message != null; message = earlyPackets.poll()) {
+      connection.read(message);
     }
   }
 

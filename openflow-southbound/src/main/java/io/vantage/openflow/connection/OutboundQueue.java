@@ -34,7 +34,7 @@ final class OutboundQueue implements Runnable {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private volatile boolean closed;
 
-  /** Confined to the event loop. */
+  /** The total number of bytes that have left the queue. Confined to the event loop. */
   private long drainedBytes;
 
   OutboundQueue(Channel channel, int capacityBytes, MemoryLimit.Allocation memoryUse) {

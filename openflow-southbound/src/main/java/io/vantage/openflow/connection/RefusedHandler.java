@@ -11,10 +11,10 @@ import io.vantage.openflow.protocol.MessageType;
  */
 final class RefusedHandler extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
-  protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-    if (MessageType.of(frame) == MessageType.ECHO_REQUEST && context.channel().isWritable()) {
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+    if (MessageType.of(message) == MessageType.ECHO_REQUEST && context.channel().isWritable()) {
       context.writeAndFlush(
-          frame.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY),
+          message.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY),
           context.voidPromise());
     }
   }

@@ -20,7 +20,7 @@ record Relay(
 
   /**
    * The timeout for sending data. It is long, because data waits while the switch reads slowly. A
-   * lost connection is detected sooner.
+   * lost connection does not depend on this timeout, and is detected sooner.
    */
   private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
 

@@ -25,7 +25,10 @@ import java.util.function.Consumer;
  * switch. Confined to the event loop unless noted.
  */
 final class RelayHandler extends ChannelInboundHandlerAdapter {
-  /** Reading from the switch stops while more than this is waiting for the leader. */
+  /**
+   * Reading from the switch stops while more than this number of bytes waits to be forwarded to the
+   * leader.
+   */
   private static final int MAX_BYTES = 256 * 1024;
 
   /** A transaction ID that the leader never uses. */
@@ -35,8 +38,9 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private static final int MAX_MISSED_ECHOES = 10;
 
   /**
-   * The limit of missed echoes if the switch has reconnected. If the old connection still answers,
-   * the new one belongs to another switch with the same datapath ID.
+   * The number of missed echo replies after which the old connection of a reconnected switch is
+   * closed. If the old connection still answers, the new one belongs to another switch with the
+   * same datapath ID.
    */
   private static final int MAX_MISSED_ECHOES_IF_REPLACED = 2;
 
@@ -157,21 +161,22 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
-    ByteBuf frame = (ByteBuf) message;
+  public void channelRead(ChannelHandlerContext context, Object received) throws IOException {
+    ByteBuf message = (ByteBuf) received;
     try {
-      if (MessageType.of(frame) == MessageType.ECHO_REPLY && MessageType.xid(frame) == ECHO_XID) {
+      if (MessageType.of(message) == MessageType.ECHO_REPLY
+          && MessageType.xid(message) == ECHO_XID) {
         missedEchoes = 0;
         roundTrips.accept(Duration.ofNanos(System.nanoTime() - echoSentNanos));
-      } else if (MessageType.isAnswer(MessageType.of(frame))) {
+      } else if (MessageType.isAnswer(MessageType.of(message))) {
         // The switch is alive, and busy with the leader's requests.
         missedEchoes = Math.min(missedEchoes, 1);
       }
       // The replies to this handler's own echo requests are forwarded too. The leader ignores them,
       // but if forwarding fails, this replica learns that the leader has died.
-      frame.readBytes(buffered, frame.readableBytes());
+      message.readBytes(buffered, message.readableBytes());
     } finally {
-      frame.release();
+      message.release();
     }
   }
 

@@ -47,8 +47,9 @@ final class Transactions {
   private static final int MAX_REPLY_BYTES = 48 << 20;
 
   /**
-   * Barriers and statistics get this many times the normal timeout, because hardware is slow to
-   * install and read rules. Echo requests still detect a dead switch.
+   * The timeout of barriers and statistics requests, as a multiple of the normal timeout. It is
+   * long, because hardware is slow to install and read rules. Echo requests still detect a dead
+   * switch.
    */
   private static final int SLOW_REQUEST_FACTOR = 12;
 
@@ -57,10 +58,10 @@ final class Transactions {
    */
   private static final int MULTIPART_HEADER_BYTES = 16;
 
-  /** A whole multipart reply may take this many times the timeout of one part. */
+  /** The timeout of a whole multipart reply, as a multiple of the timeout of one part. */
   private static final int MAX_EXTENSIONS = 10;
 
-  /** A parsed reply takes up to this many times the memory of its bytes. */
+  /** The maximum memory of a parsed reply, as a multiple of its length on the wire. */
   private static final int MEMORY_PER_BYTE = 4;
 
   /** Appends a message with the given transaction ID. */
@@ -84,9 +85,9 @@ final class Transactions {
      * Processes a reply, or one part of it.
      *
      * @return whether this was the last part. The future is then complete.
-     * @throws RuntimeException if the frame is malformed
+     * @throws RuntimeException if the message is malformed
      */
-    abstract boolean accept(ByteBuf frame);
+    abstract boolean accept(ByteBuf message);
 
     void refuse(SwitchError error) {
       future.completeExceptionally(new SwitchRefusedException(error));
@@ -108,7 +109,7 @@ final class Transactions {
     }
 
     @Override
-    boolean accept(ByteBuf frame) {
+    boolean accept(ByteBuf message) {
       confirm();
       return true;
     }
@@ -180,8 +181,8 @@ final class Transactions {
         nextXid.getAndIncrement(),
         new Pending<T>(replyType) {
           @Override
-          boolean accept(ByteBuf frame) {
-            future.complete(reader.apply(frame));
+          boolean accept(ByteBuf message) {
+            future.complete(reader.apply(message));
             return true;
           }
         },
@@ -224,12 +225,12 @@ final class Transactions {
     }
 
     @Override
-    boolean accept(ByteBuf frame) {
-      bytes += frame.readableBytes();
+    boolean accept(ByteBuf message) {
+      bytes += message.readableBytes();
       checkState(bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
-      items.addAll(type.read(frame, dpid));
+      items.addAll(type.read(message, dpid));
       checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
-      if (MultipartType.hasMore(frame)) {
+      if (MultipartType.hasMore(message)) {
         memoryUse.setBytes((long) MEMORY_PER_BYTE * bytes);
         return false;
       }
@@ -375,8 +376,8 @@ final class Transactions {
    * multipart reply, or answers a newer request than any before, even after the request's timeout.
    * Call it once per message.
    */
-  boolean isProgress(ByteBuf frame) {
-    int xid = MessageType.xid(frame);
+  boolean isProgress(ByteBuf message) {
+    int xid = MessageType.xid(message);
     // Compare differences, because transaction IDs wrap around.
     if (xid - newestAnswered > 0 && nextXid.get() - xid > 0) {
       newestAnswered = xid;
@@ -384,9 +385,9 @@ final class Transactions {
     }
     Pending<?> request = pending.get(xid);
     return request != null
-        && request.replyType == MessageType.of(frame)
+        && request.replyType == MessageType.of(message)
         && (request.replyType != MessageType.MULTIPART_REPLY
-            || frame.readableBytes() > MULTIPART_HEADER_BYTES);
+            || message.readableBytes() > MULTIPART_HEADER_BYTES);
   }
 
   /**
@@ -394,10 +395,10 @@ final class Transactions {
    *
    * @throws RuntimeException if the reply is malformed. The request has then failed.
    */
-  void reply(ByteBuf frame) {
-    int xid = MessageType.xid(frame);
+  void reply(ByteBuf message) {
+    int xid = MessageType.xid(message);
     Pending<?> request = pending.get(xid);
-    if (request == null || request.replyType != MessageType.of(frame)) {
+    if (request == null || request.replyType != MessageType.of(message)) {
       return;
     }
     if (request instanceof Batch) {
@@ -405,14 +406,14 @@ final class Transactions {
     }
     boolean last;
     try {
-      last = request.accept(frame);
+      last = request.accept(message);
     } catch (RuntimeException e) {
       fail(xid, e);
       throw e;
     }
     if (last) {
       remove(xid);
-    } else if (frame.readableBytes() > MULTIPART_HEADER_BYTES) {
+    } else if (message.readableBytes() > MULTIPART_HEADER_BYTES) {
       request.timer.cancel(false);
       startTimeout(xid, request);
     }

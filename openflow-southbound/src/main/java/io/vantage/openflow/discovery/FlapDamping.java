@@ -41,7 +41,7 @@ final class FlapDamping {
   private final Map<Integer, Long> damped = new HashMap<>();
 
   private int round;
-  private int writes;
+  private int writesInRound;
 
   FlapDamping(SwitchContext context) {
     this.context = context;
@@ -92,7 +92,7 @@ final class FlapDamping {
   /** Ends a probe round, and retries the writes that have failed. */
   void round() {
     round++;
-    writes = 0;
+    writesInRound = 0;
     damped.keySet().removeIf(port -> round - losses.get(port).getLast() > STABLE_ROUNDS);
     losses.values().removeIf(rounds -> round - rounds.getLast() > WINDOW_ROUNDS);
     damped.keySet().forEach(this::publish);
@@ -112,7 +112,7 @@ final class FlapDamping {
   }
 
   private void write(NetworkCommand command) {
-    if (++writes <= MAX_WRITES_PER_ROUND) {
+    if (++writesInRound <= MAX_WRITES_PER_ROUND) {
       context.whenDone(
           context.network().submit(command),
           receipt -> {},

@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
  * switch's event loop.
  *
  * <p>A link is removed if no probe has arrived over it for three rounds. Each direction is handled
- * separately. Rounds are counted instead of time, and a new master starts from zero. A busy switch
- * or replica may have failed to send the probes, so the other switch must first confirm that it
- * sent one. Without that confirmation, the link stays for ten rounds.
+ * separately. Rounds are counted instead of time, and a new master starts counting from zero. A
+ * busy switch or replica may have failed to send the probes. So before a link is removed, the
+ * switch at its other end must confirm that it has sent a probe. Without that confirmation, the
+ * link stays for ten rounds.
  *
  * <p>BDDP is the broadcast variant of LLDP (see {@link Probe.Kind}). A link that is seen only by
  * BDDP crosses an unmanaged switch, or a managed switch that has no rules yet. It is accepted if
@@ -189,7 +190,7 @@ final class LinkSightings {
     return round - lastRound > ROUNDS_MISSED;
   }
 
-  /** Records that the port may have a link, so that it does not settle as an edge port yet. */
+  /** Records that the port may have a link, so that it is not classified as an edge port yet. */
   void markUndecided(Link link) {
     bddpSightings.put(link, new BddpSighting(round, 0));
   }

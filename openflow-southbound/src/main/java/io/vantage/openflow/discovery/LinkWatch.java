@@ -132,8 +132,9 @@ final class LinkWatch {
     private long crossingMillis = MIN_CROSSING_MILLIS;
 
     /**
-     * Extra time before the next investigation. It grows after a false alarm and then decays,
-     * because investigations would slow a busy machine down even more.
+     * Extra time before the next investigation. It grows after a false alarm, and then decays. A
+     * false alarm means that the machine is busy, and more investigations would slow it down
+     * further.
      */
     private long slackMillis;
 

@@ -216,7 +216,7 @@ public final class SwitchDiscovery {
     sightings.withdraw(link, "carries no traffic");
     UpPort up = ports.get(link.to().port());
     if (up != null && !discovery.isShared(link.to())) {
-      // Suspending a shared port would cut off its hosts.
+      // A shared port leads to an unmanaged switch. Suspending it would cut off the hosts there.
       silentPorts.add(up.port.number());
       suspend(up);
     }
@@ -318,8 +318,8 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Starts to probe a port that has come up. The settling time starts with the first probe that is
-   * sent, which may be late if the key is not known yet.
+   * Starts to probe a port that has come up. {@link LinkDiscovery#SETTLING_TIME} starts with the
+   * first probe that is sent. That probe is delayed until the key that signs probes is known.
    */
   private void startProbing(UpPort up) {
     if (send(up)) {

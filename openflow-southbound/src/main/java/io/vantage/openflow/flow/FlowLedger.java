@@ -94,8 +94,8 @@ final class FlowLedger {
     }
 
     /**
-     * Returns whether this adds a group or meter. Rules that were refused because it was missing
-     * may then succeed.
+     * Returns whether this change adds a group or meter. Rules that were refused because that group
+     * or meter was missing may then succeed.
      */
     boolean mayUnblockRules() {
       return key instanceof Resource.Key
@@ -178,7 +178,10 @@ final class FlowLedger {
     }
   }
 
-  /** Makes sure that the pending rules are sent before any later ones, whatever their owners. */
+  /**
+   * Makes sure that the pending rules are sent before any later ones, even if they belong to
+   * different apps.
+   */
   void keepOrder() {
     pendingRules.keepOrder();
   }
@@ -347,8 +350,8 @@ final class FlowLedger {
   }
 
   /**
-   * Removes a rule from the queue because the switch's statistics show that it is already
-   * installed, unless the rule was sent after sequence number {@code sinceSequence}.
+   * Removes a rule from the queue, because the switch's statistics show that the rule is already
+   * installed. The rule stays queued if it was sent after sequence number {@code sinceSequence}.
    *
    * @return whether the rule was removed
    */

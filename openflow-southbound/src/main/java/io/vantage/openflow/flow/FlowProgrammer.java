@@ -66,7 +66,7 @@ public final class FlowProgrammer {
   private final AtomicBoolean egressChanged = new AtomicBoolean();
   private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
-  private boolean pausing;
+  private boolean backingOff;
 
   /**
    * Creates the programmer of one switch.
@@ -94,9 +94,9 @@ public final class FlowProgrammer {
     ledger.clear();
     repairBackoff.clear();
     ledger.desiredResources().forEach(each -> ledger.markPending(each.key()));
-    // A switch deletes the rules that use a group together with the group. If a group that Egress
-    // added is being removed, the previous master may have left rules that still use it. So all
-    // rules must be written again first.
+    // A switch deletes the rules that use a group together with the group. If an egress group (see
+    // Egress) is being removed, the previous master may have left rules that still use that group.
+    // So all rules must be written again before the group is removed.
     boolean rewritesAllRules = Egress.isShrinking(view, dpid);
     view.flows(dpid, entry -> entry.state() != FlowState.ADDED || rewritesAllRules).stream()
         .sorted(Comparator.comparingLong(FlowEntry::revision)) // the order of the changes
@@ -238,7 +238,7 @@ public final class FlowProgrammer {
 
   /** Sends as many pending changes as the window allows. */
   void sendPending() {
-    while (context.isMaster() && !pausing && ledger.hasPending()) {
+    while (context.isMaster() && !backingOff && ledger.hasPending()) {
       if (context.channel().isCongested()) {
         pause();
         return;
@@ -311,8 +311,8 @@ public final class FlowProgrammer {
     DesiredKey key = change.key();
     long revision = entry.revision();
     if (change.removes()) {
-      // A switch refuses to delete only what it would refuse to add, so the entry is gone either
-      // way.
+      // If a switch refuses to delete an entry, it would also have refused to add it. So the switch
+      // does not have the entry, whether or not the deletion succeeded.
       outbox.put(Report.removed(key, revision));
       return;
     }
@@ -366,12 +366,12 @@ public final class FlowProgrammer {
   }
 
   private void pause() {
-    if (!pausing) {
-      pausing = true;
+    if (!backingOff) {
+      backingOff = true;
       context.after(
           backoff.next(),
           () -> {
-            pausing = false;
+            backingOff = false;
             sendPending();
           });
     }

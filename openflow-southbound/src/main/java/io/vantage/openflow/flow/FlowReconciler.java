@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * Confined to the switch's event loop.
  *
  * <p>A switch that has not had a master yet is compared immediately. Other switches wait for the
- * next interval, because the previous master has compared them, and a new leader has more urgent
- * work.
+ * next interval, because the previous master has already compared their rules, and a new leader has
+ * more urgent work.
  *
  * <p>A switch may have leftover Vantage rules that this cluster does not know, for example from
  * another cluster, or from before this cluster lost its data. Leftovers still carry traffic, so
@@ -87,8 +87,10 @@ public final class FlowReconciler {
   private boolean reinstallScheduled;
   private long reinstalledAtMillis = -MIN_REINSTALL_INTERVAL_MILLIS;
 
-  /** Grows with each change of mastership, so that late replies can be ignored. */
-  private int epoch;
+  /**
+   * Counts the changes of mastership, so that replies from an earlier mastership can be ignored.
+   */
+  private int mastershipCount;
 
   private long sequenceAtLastComparison;
   private int secondsWithMaster;
@@ -99,7 +101,7 @@ public final class FlowReconciler {
   private boolean repeatRequested;
   private int intervalsToSkip;
 
-  /** The switch is compared once in this many intervals. */
+  /** The number of intervals from one comparison of the switch to the next. */
   private int intervalsPerComparison = 1;
 
   private long intervals;
@@ -172,9 +174,9 @@ public final class FlowReconciler {
 
   /** Called when this replica becomes the master. */
   public void start() {
-    epoch++;
+    mastershipCount++;
     comparing = false;
-    // Intervals to skip may have been counted while another replica was the master.
+    // Do not skip any interval, because this counter may date from before this mastership.
     intervalsToSkip = 0;
     sequenceAtLastComparison = ledger.sequence();
     programmer.start();
@@ -187,7 +189,7 @@ public final class FlowReconciler {
 
   /** Called when this replica stops being the master. */
   public void stop() {
-    epoch++;
+    mastershipCount++;
     programmer.stop();
     lastListedRules = Optional.empty();
     listedRulesMemory.setBytes(0);
@@ -247,8 +249,8 @@ public final class FlowReconciler {
   /**
    * Writes all rules again after somebody has emptied a table, for example with {@code ovs-ofctl
    * del-flows}. The back-off of single rules does not apply, because a switch is useless without
-   * its base rules, and unsafe without its access list. Instead, this is done at most twice a
-   * second.
+   * its {@link BaseRules}, and unsafe without its access list. Instead, this method rewrites the
+   * rules at most twice a second.
    */
   private void reinstallAllRules() {
     if (reinstallScheduled) {
@@ -319,8 +321,8 @@ public final class FlowReconciler {
    * retried too, because there may be room for them now, or the groups that they refer to may exist
    * now.
    *
-   * <p>Their contents are not compared. Unknown groups and meters stay, because a switch does not
-   * record who owns them.
+   * <p>Only the IDs are compared, not the contents. Unknown groups and meters stay, because a
+   * switch does not record who owns them, so they may belong to another controller.
    */
   private void compareIds(boolean groups, Set<Integer> listed, long since) {
     for (Resource each : ledger.desiredResources()) {
@@ -369,7 +371,7 @@ public final class FlowReconciler {
     listedRulesMemory.setBytes(listed.stream().mapToLong(FlowReconciler::bytes).sum());
     Map<FlowKey, FlowRule> onSwitch = new HashMap<>(listed.size() * 4 / 3 + 1);
     boolean switchIsEmpty = true;
-    for (FlowCounters flow : Iterables.filter(listed, FlowCounters::isComplete)) {
+    for (FlowCounters flow : Iterables.filter(listed, FlowCounters::isFullyDecoded)) {
       FlowKey key = flow.rule().key();
       onSwitch.put(key, flow.rule());
       switchIsEmpty &=
@@ -419,8 +421,9 @@ public final class FlowReconciler {
    * Compares one desired rule with the installed one, which is null if it is missing.
    *
    * <p>A missing rule with a timeout counts as expired, because its flow-removed message may have
-   * been lost during a change of master. It is written again instead if it is too young to have
-   * expired, or if the switch is empty and so was restarted or cleared.
+   * been lost during a change of master. There are two exceptions, in which the rule is written
+   * again: the rule is too young to have expired, or the switch has no rules at all, which means
+   * that it was restarted or cleared.
    *
    * <p>A rejected rule is retried only if the table was full or a port was missing.
    *
@@ -488,17 +491,17 @@ public final class FlowReconciler {
    * has changed meanwhile.
    */
   private <T> void read(CompletionStage<T> request, Consumer<T> answered, Runnable then) {
-    int started = epoch;
+    int started = mastershipCount;
     context.whenDone(
         request,
         answer -> {
-          if (started == epoch) {
+          if (started == mastershipCount) {
             answered.accept(answer);
             then.run();
           }
         },
         error -> {
-          if (started == epoch) {
+          if (started == mastershipCount) {
             LOG.debug("Statistics of switch {} not read: {}", dpid, error.toString());
             then.run();
           }

@@ -3,9 +3,9 @@ package io.vantage.openflow.flow;
 import java.time.Clock;
 
 /**
- * Limits the number of unconfirmed changes for one switch. The limit is as many as the switch
- * installs in about half a second. That is about 25 for hardware, and 1,000 for Open vSwitch. This
- * way, confirmations arrive in time, and other requests do not wait long.
+ * Limits the number of unconfirmed changes for one switch. The limit is the number of rules that
+ * the switch installs in about half a second. That is about 25 for hardware, and 1,000 for Open
+ * vSwitch. This way, confirmations arrive in time, and other requests do not wait long.
  *
  * <p>Like a TCP congestion window, the limit grows while confirmations are fast, and shrinks when
  * they are slow. Confined to the switch's event loop.
@@ -15,7 +15,10 @@ final class FlowWindow {
   private static final int MIN_SIZE = 4;
   private static final int MAX_SIZE = 1000;
 
-  /** Batches per window, so that the switch has work while a confirmation is on its way. */
+  /**
+   * The number of batches per window, so that the switch has work while a confirmation is on its
+   * way.
+   */
   private static final int BATCHES = 4;
 
   /**

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Commits reports to the replicated state. A report says whether the switch has added, removed or
- * refused a rule, group or meter. It keeps only the newest report for each key, so its size is
- * limited by the number of keys. Reports are sent in batches, one batch at a time, and retried
+ * refused a rule, group or meter. The outbox keeps only the newest report for each key, so its size
+ * is limited by the number of keys. Reports are sent in batches, one batch at a time, and retried
  * until they are committed. Confined to the switch's event loop.
  */
 final class ReportOutbox {
@@ -37,8 +37,12 @@ final class ReportOutbox {
 
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  private boolean busy;
-  private boolean urgent;
+  private boolean batchInFlight;
+
+  /** Whether {@link #flush} was called, and some of the waiting reports have not been sent yet. */
+  private boolean flushRequested;
+
+  /** Whether {@link #flushThrottled} has sent reports within the last interval. */
   private boolean throttling;
 
   ReportOutbox(SwitchContext context) {
@@ -55,9 +59,12 @@ final class ReportOutbox {
     return waiting.containsKey(key);
   }
 
-  /** Sends the waiting reports. If a batch is in flight, they follow when it is committed. */
+  /**
+   * Sends the waiting reports. If a batch is in flight, they are sent after that batch is
+   * committed.
+   */
   void flush() {
-    urgent = true;
+    flushRequested = true;
     send();
   }
 
@@ -81,16 +88,16 @@ final class ReportOutbox {
   }
 
   private void send() {
-    if (busy || waiting.isEmpty()) {
+    if (batchInFlight || waiting.isEmpty()) {
       return;
     }
-    busy = true;
+    batchInFlight = true;
     List<Report<DesiredKey>> batch = waiting.values().stream().limit(MAX_BATCH_SIZE).toList();
-    urgent &= waiting.size() > batch.size();
+    flushRequested &= waiting.size() > batch.size();
     context.whenDone(
         Async.allOf(commands(batch).stream().map(context.network()::submit).toList()),
-        receipts -> committed(batch),
-        error -> notCommitted(batch, error));
+        receipts -> finishBatch(batch),
+        error -> onBatchFailed(batch, error));
   }
 
   /** Returns commands that are each small enough to be accepted. */
@@ -125,28 +132,29 @@ final class ReportOutbox {
     waiting.clear();
   }
 
-  private void committed(List<Report<DesiredKey>> batch) {
+  private void finishBatch(List<Report<DesiredKey>> batch) {
     backoff.reset();
-    busy = false;
+    batchInFlight = false;
     for (Report<DesiredKey> report : batch) {
       // Compare by identity, because a newer report may be equal to the committed one.
       waiting.computeIfPresent(report.key(), (key, latest) -> latest == report ? null : latest);
     }
-    if (urgent || !throttling) {
+    if (flushRequested || !throttling) {
       send();
     }
   }
 
-  private void notCommitted(List<Report<DesiredKey>> batch, Throwable error) {
+  private void onBatchFailed(List<Report<DesiredKey>> batch, Throwable error) {
     if (error instanceof CommandRejectedException || error instanceof UnknownSwitchException) {
-      LOG.warn("Reports of a switch were refused: {}", error.getMessage());
-      committed(batch);
+      LOG.warn(
+          "The cluster rejected the reports for switch {}: {}", context.dpid(), error.getMessage());
+      finishBatch(batch);
       return;
     }
     context.after(
         backoff.next(),
         () -> {
-          busy = false;
+          batchInFlight = false;
           send();
         });
   }

@@ -96,10 +96,10 @@ public final class Commands {
    * @throws UnsupportedFeatureException if Vantage does not send such messages
    * @throws RuntimeException if it is malformed
    */
-  public static SwitchMessage read(ByteBuf frame, DatapathId dpid) {
-    ByteBuf in = MessageType.body(frame);
-    boolean v10 = MessageType.isVersion10(frame);
-    int type = MessageType.of(frame);
+  public static SwitchMessage read(ByteBuf message, DatapathId dpid) {
+    ByteBuf in = MessageType.body(message);
+    boolean v10 = MessageType.isVersion10(message);
+    int type = MessageType.of(message);
     if (type == MessageType.FLOW_MOD) {
       return readFlowMod(in, v10, dpid);
     } else if (type == MessageType.PACKET_OUT) {

@@ -92,11 +92,11 @@ public final class Errors {
     return Optional.ofNullable(BY_CODE.get(code)).orElseThrow();
   }
 
-  /** Reads an OFPT_ERROR frame. */
-  public static SwitchError read(ByteBuf frame, OpenFlowVersion version) {
-    int body = frame.readerIndex() + MessageType.HEADER_BYTES;
-    int type = frame.getUnsignedShort(body);
-    int code = frame.getUnsignedShort(body + 2);
+  /** Reads an OFPT_ERROR message. */
+  public static SwitchError read(ByteBuf message, OpenFlowVersion version) {
+    int body = message.readerIndex() + MessageType.HEADER_BYTES;
+    int type = message.getUnsignedShort(body);
+    int code = message.getUnsignedShort(body + 2);
     return of(version, type, code);
   }
 

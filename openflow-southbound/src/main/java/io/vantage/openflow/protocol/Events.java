@@ -15,9 +15,10 @@ import io.vantage.southbound.SwitchListener.FlowRemoved;
  * switches write them.
  */
 public final class Events {
-  /** Offset of the data in OpenFlow 1.0, and of the match in 1.3. */
+  /** The offset of the packet data in a packet-in of OpenFlow 1.0. */
   private static final int DATA_OFFSET_10 = 18;
 
+  /** The offset of the match in a packet-in of OpenFlow 1.3. */
   private static final int MATCH_OFFSET_13 = 24;
 
   private Events() {}
@@ -39,34 +40,34 @@ public final class Events {
   }
 
   /** Reads a packet-in. It allocates only the result, because packet-ins are very frequent. */
-  public static PacketIn packetIn(ByteBuf frame, DatapathId dpid) {
-    int start = frame.readerIndex();
-    if (MessageType.isVersion10(frame)) {
-      int inPort = PortNumbers10.fromWire(frame.getUnsignedShort(start + 14));
-      int reason = frame.getUnsignedByte(start + 16);
-      byte[] data = data(frame, start + DATA_OFFSET_10);
-      return new PacketIn(dpid, inPort, frame.getInt(start + 8), reason, 0, -1, data);
+  public static PacketIn packetIn(ByteBuf message, DatapathId dpid) {
+    int start = message.readerIndex();
+    if (MessageType.isVersion10(message)) {
+      int inPort = PortNumbers10.fromWire(message.getUnsignedShort(start + 14));
+      int reason = message.getUnsignedByte(start + 16);
+      byte[] data = data(message, start + DATA_OFFSET_10);
+      return new PacketIn(dpid, inPort, message.getInt(start + 8), reason, 0, -1, data);
     }
     int match = start + MATCH_OFFSET_13;
-    int length = Oxm.length(frame, match);
-    byte[] data = data(frame, match + length + Oxm.padding(length) + 2);
+    int length = Oxm.length(message, match);
+    byte[] data = data(message, match + length + Oxm.padding(length) + 2);
     return new PacketIn(
         dpid,
-        Oxm.inPort(frame, match + 4, match + length),
-        frame.getInt(start + 8),
-        frame.getUnsignedByte(start + 14),
-        frame.getUnsignedByte(start + 15),
-        Cookies.withoutTag(frame.getLong(start + 16)),
+        Oxm.inPort(message, match + 4, match + length),
+        message.getInt(start + 8),
+        message.getUnsignedByte(start + 14),
+        message.getUnsignedByte(start + 15),
+        Cookies.withoutTag(message.getLong(start + 16)),
         data);
   }
 
-  private static byte[] data(ByteBuf frame, int from) {
-    int length = frame.writerIndex() - from;
+  private static byte[] data(ByteBuf message, int from) {
+    int length = message.writerIndex() - from;
     if (length < 0) {
-      throw new MalformedMessageException("packet-in of " + frame.readableBytes() + " bytes");
+      throw new MalformedMessageException("packet-in of " + message.readableBytes() + " bytes");
     }
     byte[] data = new byte[length];
-    frame.getBytes(from, data);
+    message.getBytes(from, data);
     return data;
   }
 
@@ -94,9 +95,9 @@ public final class Events {
    * @throws UnsupportedFeatureException if the match has a field that Vantage does not know
    * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
-  public static FlowRemoved flowRemoved(ByteBuf frame, DatapathId dpid) {
-    ByteBuf in = MessageType.body(frame);
-    boolean v10 = MessageType.isVersion10(frame);
+  public static FlowRemoved flowRemoved(ByteBuf message, DatapathId dpid) {
+    ByteBuf in = MessageType.body(message);
+    boolean v10 = MessageType.isVersion10(message);
     Match match = v10 ? Match10.read(in) : Match.ANY;
     long cookie = in.readLong();
     int priority = in.readUnsignedShort();

@@ -19,9 +19,9 @@ public final class Hello {
    * peer's version bitmap. Without a bitmap, it takes the lower of our newest version and the
    * version in the header.
    */
-  public static Optional<OpenFlowVersion> negotiate(ByteBuf frame) {
-    int bitmap = bitmap(frame);
-    int lowerVersion = Math.min(MessageType.version(frame), OpenFlowVersion.OF_1_3.wire());
+  public static Optional<OpenFlowVersion> negotiate(ByteBuf message) {
+    int bitmap = bitmap(message);
+    int lowerVersion = Math.min(MessageType.version(message), OpenFlowVersion.OF_1_3.wire());
     int offered = bitmap != 0 ? bitmap : 1 << lowerVersion;
     return Stream.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_0)
         .filter(version -> (offered & bit(version)) != 0)
@@ -33,18 +33,18 @@ public final class Hello {
   }
 
   /** Returns the first word of the version bitmap element, or 0 if there is none. */
-  private static int bitmap(ByteBuf frame) {
-    int end = frame.writerIndex();
-    int at = frame.readerIndex() + MessageType.HEADER_BYTES;
+  private static int bitmap(ByteBuf message) {
+    int end = message.writerIndex();
+    int at = message.readerIndex() + MessageType.HEADER_BYTES;
     while (at + 4 <= end) {
-      int type = frame.getUnsignedShort(at);
-      int length = frame.getUnsignedShort(at + 2);
+      int type = message.getUnsignedShort(at);
+      int length = message.getUnsignedShort(at + 2);
       if (length < 4) {
         // The body has no elements. OpenFlow 1.0 allows any content there.
         return 0;
       }
       if (type == BITMAP && length >= 8 && at + 8 <= end) {
-        return frame.getInt(at + 4);
+        return message.getInt(at + 4);
       }
       at += length + Oxm.padding(length);
     }

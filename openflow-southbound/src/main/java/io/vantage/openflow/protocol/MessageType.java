@@ -7,8 +7,8 @@ import io.vantage.model.OpenFlowVersion;
  * Defines the OpenFlow message types, and reads and writes message headers (OpenFlow 1.3, section
  * A.1). The numbers of version 1.3 are also used for 1.0, and translated on the wire.
  *
- * <p>A frame is a buffer with one whole message. Reading a frame does not change its indices, and
- * keeps no reference to it.
+ * <p>A parameter named {@code message} is a buffer with one whole message. The methods that read
+ * such a buffer do not change its indices, and keep no reference to it.
  */
 public final class MessageType {
   public static final int HELLO = 0;
@@ -57,33 +57,33 @@ public final class MessageType {
     return type != ECHO_REQUEST && type != PACKET_IN && type != FLOW_REMOVED && type != PORT_STATUS;
   }
 
-  /** Returns the version number of a frame. */
-  public static int version(ByteBuf frame) {
-    return frame.getUnsignedByte(frame.readerIndex());
+  /** Returns the version number of a message. */
+  public static int version(ByteBuf message) {
+    return message.getUnsignedByte(message.readerIndex());
   }
 
-  /** Returns the message type of a frame, with its number in OpenFlow 1.3. */
-  public static int of(ByteBuf frame) {
-    int type = frame.getUnsignedByte(frame.readerIndex() + TYPE_INDEX);
-    if (type < GROUP_MOD || !isVersion10(frame)) {
+  /** Returns the message type of a message, with its number in OpenFlow 1.3. */
+  public static int of(ByteBuf message) {
+    int type = message.getUnsignedByte(message.readerIndex() + TYPE_INDEX);
+    if (type < GROUP_MOD || !isVersion10(message)) {
       return type;
     }
     return type == GROUP_MOD ? PORT_MOD : type + TYPE_OFFSET_10;
   }
 
-  /** Returns the transaction ID of a frame. */
-  public static int xid(ByteBuf frame) {
-    return frame.getInt(frame.readerIndex() + 4);
+  /** Returns the transaction ID of a message. */
+  public static int xid(ByteBuf message) {
+    return message.getInt(message.readerIndex() + 4);
   }
 
-  /** Returns whether a frame uses OpenFlow 1.0. */
-  static boolean isVersion10(ByteBuf frame) {
-    return version(frame) == OpenFlowVersion.OF_1_0.wire();
+  /** Returns whether a message uses OpenFlow 1.0. */
+  static boolean isVersion10(ByteBuf message) {
+    return version(message) == OpenFlowVersion.OF_1_0.wire();
   }
 
-  /** Returns the body of a frame, with independent indices. */
-  static ByteBuf body(ByteBuf frame) {
-    return frame.slice().skipBytes(HEADER_BYTES);
+  /** Returns the body of a message, with independent indices. */
+  static ByteBuf body(ByteBuf message) {
+    return message.slice().skipBytes(HEADER_BYTES);
   }
 
   /** Appends a message without a body. */

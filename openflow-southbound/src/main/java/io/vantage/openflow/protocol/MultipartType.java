@@ -51,7 +51,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   private static final int ALL_TABLES = 0xff;
 
-  /** A part of a reply is full at this length. Its last item may exceed it. */
+  /** No more items are added to a part of a reply once the part has this length. */
   private static final int FULL_PART_BYTES = 60_000;
 
   /** The flag that says that more parts of the reply follow. */
@@ -61,7 +61,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   private static final int PORT_BYTES = 64;
   private static final int COUNT_BYTES = 16;
 
-  /** Fewer remaining bytes than this are padding. */
+  /** The size of the smallest item. If fewer bytes remain, they are padding. */
   private static final int MIN_ITEM_BYTES = 24;
 
   /** The maximum number of unsupported fields or actions that are listed for a rule. */
@@ -69,7 +69,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Reads all items of a reply. */
   interface Reader<T> {
-    List<T> read(ByteBuf frame, DatapathId dpid);
+    List<T> read(ByteBuf message, DatapathId dpid);
   }
 
   /** Reads an item. */
@@ -111,30 +111,31 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   /** Returns the type number of a request or reply. */
-  public static int of(ByteBuf frame) {
-    return frame.getUnsignedShort(frame.readerIndex() + MessageType.HEADER_BYTES);
+  public static int of(ByteBuf message) {
+    return message.getUnsignedShort(message.readerIndex() + MessageType.HEADER_BYTES);
   }
 
   /** Returns whether more parts of a reply follow. */
-  public static boolean hasMore(ByteBuf frame) {
-    return (frame.getUnsignedShort(frame.readerIndex() + MessageType.HEADER_BYTES + 2) & MORE) != 0;
+  public static boolean hasMore(ByteBuf message) {
+    return (message.getUnsignedShort(message.readerIndex() + MessageType.HEADER_BYTES + 2) & MORE)
+        != 0;
   }
 
   /**
    * Reads one part of a reply. Rules that use extensions of other controllers are marked as not
-   * {@linkplain FlowCounters#isComplete complete}. Invalid items are omitted.
+   * {@linkplain FlowCounters#isFullyDecoded complete}. Invalid items are omitted.
    */
-  public List<T> read(ByteBuf frame, DatapathId dpid) {
-    if (of(frame) != number) {
-      throw new MalformedMessageException("multipart type " + of(frame) + ", not " + number);
+  public List<T> read(ByteBuf message, DatapathId dpid) {
+    if (of(message) != number) {
+      throw new MalformedMessageException("multipart type " + of(message) + ", not " + number);
     }
-    return reader.read(frame, dpid);
+    return reader.read(message, dpid);
   }
 
   private static <T> Reader<T> itemByItem(ItemReader<T> reader) {
-    return (frame, dpid) -> {
-      boolean v10 = MessageType.isVersion10(frame);
-      ByteBuf in = MessageType.body(frame).skipBytes(v10 ? 4 : 8);
+    return (message, dpid) -> {
+      boolean v10 = MessageType.isVersion10(message);
+      ByteBuf in = MessageType.body(message).skipBytes(v10 ? 4 : 8);
       List<T> items = new ArrayList<>();
       while (in.readableBytes() >= MIN_ITEM_BYTES) {
         try {
@@ -175,13 +176,13 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     Setup.write(text.datapath(), 256, out);
   }
 
-  private static <B extends MultipartReplyBody> B body(ByteBuf frame, Class<B> type) {
+  private static <B extends MultipartReplyBody> B body(ByteBuf message, Class<B> type) {
     return type.cast(
-        OpenFlowJavaReader.read(frame, MultipartReplyMessage.class).getMultipartReplyBody());
+        OpenFlowJavaReader.read(message, MultipartReplyMessage.class).getMultipartReplyBody());
   }
 
-  private static List<SwitchDescription> descriptions(ByteBuf frame, DatapathId dpid) {
-    MultipartReplyDesc desc = body(frame, MultipartReplyDescCase.class).getMultipartReplyDesc();
+  private static List<SwitchDescription> descriptions(ByteBuf message, DatapathId dpid) {
+    MultipartReplyDesc desc = body(message, MultipartReplyDescCase.class).getMultipartReplyDesc();
     return List.of(
         new SwitchDescription(
             desc.getMfrDesc(),
@@ -191,11 +192,11 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
             desc.getDpDesc()));
   }
 
-  private static List<Port> ports(ByteBuf frame, DatapathId dpid) {
+  private static List<Port> ports(ByteBuf message, DatapathId dpid) {
     // Some switches append port properties, as in later OpenFlow versions. OpenFlowJava cannot read
     // them.
-    int ports = (frame.readableBytes() - HEADER_BYTES) / PORT_BYTES;
-    ByteBuf known = frame.slice(frame.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
+    int ports = (message.readableBytes() - HEADER_BYTES) / PORT_BYTES;
+    ByteBuf known = message.slice(message.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
     var reply = body(known, MultipartReplyPortDescCase.class).getMultipartReplyPortDesc();
     return Setup.ports(reply.nonnullPorts(), false, dpid);
   }

@@ -22,12 +22,12 @@ final class OpenFlowJavaReader {
   }
 
   /**
-   * Reads a message, and leaves the frame's indices unchanged.
+   * Reads a message, and leaves the message's indices unchanged.
    *
-   * @throws RuntimeException if the frame is malformed or has another type
+   * @throws RuntimeException if the message is malformed or has another type
    */
-  static <T extends DataObject> T read(ByteBuf frame, Class<T> type) {
-    ByteBuf in = frame.slice();
+  static <T extends DataObject> T read(ByteBuf message, Class<T> type) {
+    ByteBuf in = message.slice();
     return type.cast(READER.deserialize(in, Uint8.valueOf(in.readUnsignedByte())));
   }
 }

@@ -47,9 +47,9 @@ final class Oxm {
     int bytes = bytes(field.field(), ipv6);
     boolean exact = field.isExact();
     // An OXM header has the class (16 bits), the field (7), a "has mask" flag (1) and the length
-    // (8). A mask doubles the length.
-    int length = exact ? bytes : 1 << 8 | 2 * bytes;
-    out.writeInt(BASIC_CLASS << 16 | field.field().oxm(ipv6) << 9 | length);
+    // (8). With a mask, the flag (bit 8) is set and the length is doubled.
+    int maskFlagAndLength = exact ? bytes : 1 << 8 | 2 * bytes;
+    out.writeInt(BASIC_CLASS << 16 | field.field().oxm(ipv6) << 9 | maskFlagAndLength);
     write(bytes, field.high(), field.value(), out);
     if (!exact) {
       long bits = ipv6 ? -1 : -1L >>> (Long.SIZE - field.field().width());
@@ -146,7 +146,7 @@ final class Oxm {
     long highMask = !ipv6 ? 0 : masked ? value.readLong() : -1;
     long mask = masked ? readLong(value, bytes) : -1;
     if (ipv6 && highMask == 0 && mask != 0) {
-      throw new UnsupportedFeatureException("an IPv6 mask that is no prefix");
+      throw new UnsupportedFeatureException("an IPv6 mask that is not a prefix");
     }
     return new MatchField(field, high, low, highMask, mask);
   }

@@ -77,11 +77,11 @@ public final class Setup {
     MessageType.finish(start, out);
   }
 
-  public static Features features(ByteBuf frame) {
-    GetFeaturesOutput reply = OpenFlowJavaReader.read(frame, GetFeaturesOutput.class);
+  public static Features features(ByteBuf message) {
+    GetFeaturesOutput reply = OpenFlowJavaReader.read(message, GetFeaturesOutput.class);
     DatapathId dpid = new DatapathId(reply.getDatapathId().longValue());
     int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
-    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isVersion10(frame), dpid);
+    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isVersion10(message), dpid);
     return new Features(dpid, reply.getTables().intValue(), auxiliary, ports);
   }
 
@@ -98,8 +98,8 @@ public final class Setup {
     MessageType.finish(start, out);
   }
 
-  public static RoleReply role(ByteBuf frame) {
-    ByteBuf in = MessageType.body(frame);
+  public static RoleReply role(ByteBuf message) {
+    ByteBuf in = MessageType.body(message);
     Role role = Role.values()[in.readInt()];
     return new RoleReply(role, in.skipBytes(4).readLong());
   }
@@ -113,10 +113,10 @@ public final class Setup {
     MessageType.finish(start, out);
   }
 
-  public static PortStatus portStatus(ByteBuf frame, DatapathId dpid) {
-    PortStatusMessage message = OpenFlowJavaReader.read(frame, PortStatusMessage.class);
-    boolean removed = message.getReason() == PortReason.OFPPRDELETE;
-    return new PortStatus(removed, port(message, MessageType.isVersion10(frame), dpid));
+  public static PortStatus portStatus(ByteBuf message, DatapathId dpid) {
+    PortStatusMessage status = OpenFlowJavaReader.read(message, PortStatusMessage.class);
+    boolean removed = status.getReason() == PortReason.OFPPRDELETE;
+    return new PortStatus(removed, port(status, MessageType.isVersion10(message), dpid));
   }
 
   /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */

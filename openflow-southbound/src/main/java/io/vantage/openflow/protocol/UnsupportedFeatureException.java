@@ -3,13 +3,13 @@ package io.vantage.openflow.protocol;
 import java.util.function.Consumer;
 
 /**
- * Thrown if Vantage's records cannot express a part of a message, such as another controller's
- * extensions. It has no stack trace, so that it is cheap to throw.
+ * Thrown if a part of an OpenFlow message uses a feature that Vantage does not support, such as
+ * another controller's extensions. It has no stack trace, so that it is cheap to throw.
  */
 public final class UnsupportedFeatureException extends RuntimeException {
   /**
-   * Rethrows the exception. Pass it as {@code skipped} if an unsupported part must fail the whole
-   * message.
+   * A handler that rethrows the exception. Pass this handler as {@code skipped} if an unsupported
+   * part must fail the whole message.
    */
   static final Consumer<RuntimeException> STRICT =
       part -> {
@@ -17,8 +17,8 @@ public final class UnsupportedFeatureException extends RuntimeException {
       };
 
   /**
-   * Reads a part of a message. If Vantage cannot express the part, it is skipped, and the reason is
-   * passed to {@code skipped}.
+   * Reads a part of a message. If Vantage does not support the part, the part is skipped, and the
+   * reason is passed to {@code skipped}.
    */
   static void skipIfUnsupported(Consumer<RuntimeException> skipped, Runnable reading) {
     try {

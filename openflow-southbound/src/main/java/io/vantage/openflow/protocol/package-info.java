@@ -3,7 +3,7 @@
  * package needs to know the wire format. Both directions are implemented, because emulated switches
  * use the same code. Match fields come from the table {@link io.vantage.model.Field}.
  *
- * <p>All classes are stateless. A malformed frame causes a {@link MalformedMessageException} or an
- * {@link IndexOutOfBoundsException}.
+ * <p>All classes are stateless. A malformed message causes a {@link MalformedMessageException} or
+ * an {@link IndexOutOfBoundsException}.
  */
 package io.vantage.openflow.protocol;

@@ -61,8 +61,8 @@ public final class Reachability {
     }
 
     /**
-     * Returns this connection without the value of its round-trip time. Only changes of the result
-     * are reported at once, because the round-trip time changes too often.
+     * Returns this connection without the value of its round-trip time. It is used to detect the
+     * changes that must be reported at once. The round-trip time changes too often for that.
      */
     ConnectionInfo withoutRtt() {
       return new ConnectionInfo(isMeasured() ? 0 : UNMEASURED, relayed);
@@ -89,8 +89,8 @@ public final class Reachability {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   // Confined to the thread of the timers.
-  private boolean pausing;
-  private boolean changed;
+  private boolean inReportPause;
+  private boolean changedDuringPause;
 
   /**
    * Starts to receive reports from other replicas immediately.
@@ -247,14 +247,14 @@ public final class Reachability {
   }
 
   private void broadcastSoon() {
-    changed = pausing;
-    if (!pausing) {
-      pausing = true;
+    changedDuringPause = inReportPause;
+    if (!inReportPause) {
+      inReportPause = true;
       timers.after(
           MIN_REPORT_INTERVAL.multipliedBy(1 + localConnections.size() / 250),
           () -> {
-            pausing = false;
-            if (changed) {
+            inReportPause = false;
+            if (changedDuringPause) {
               broadcastSoon();
             }
           });

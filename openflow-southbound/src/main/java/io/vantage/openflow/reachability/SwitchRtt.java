@@ -101,8 +101,8 @@ public final class SwitchRtt {
       factor = 0.8 + 0.4 * random.nextDouble();
     }
     long minNanos = switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND);
-    // At the rate limit there are no quick measurements, because on a busy machine every reply
-    // differs from the previous one.
+    // Make no quick measurements once the rate limit is reached. On a busy machine every round-trip
+    // time differs from the previous one, so they would never end.
     double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * fraction;
     return Duration.ofNanos((long) (nanos * factor));
   }

@@ -27,11 +27,12 @@ import org.slf4j.LoggerFactory;
  * timer thread.
  *
  * <ul>
- *   <li>If a switch is not connected to this replica, it opens a relay through the nearest replica
- *       that has a connection. It closes the relay when it no longer leads the partition.
- *   <li>If no replica has a connection, it reports the switch as disconnected. It waits one second
- *       after losing a connection, or three seconds after becoming leader, because the switch may
- *       be about to connect.
+ *   <li>If a switch is not connected to this replica, this class opens a relay through the nearest
+ *       replica that has a connection. The relay is closed when this replica no longer leads the
+ *       partition.
+ *   <li>If no replica has a connection, this class reports the switch as disconnected. It first
+ *       waits one second after losing a connection, or three seconds after becoming leader, because
+ *       the switch may be about to connect.
  *   <li>If a switch is relayed, and the leader of another partition has been directly connected to
  *       it for ten seconds, the switch is moved to that partition. Only a few switches move at a
  *       time.

@@ -32,7 +32,8 @@ public final class DuplicateDpidCheck {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * The maximum number of checks without a result. The master reads the rules every five seconds.
+   * The maximum number of checks without a result. Several may be needed, because the master reads
+   * the rules of its switch only every five seconds.
    */
   private static final int MAX_CHECKS = 8;
 

@@ -27,7 +27,7 @@ public record Mastership(
   /**
    * Returns the leadership of the switch's partition if this replica leads that partition and is
    * ready to act as its leader. This replica must then be the master. The result is empty if the
-   * switch is being moved, and the partition has already given it up.
+   * switch is being moved, and the old partition has already released the switch.
    */
   Optional<Leadership> ownLeadership(DatapathId dpid) {
     return leadership(dpid)

@@ -25,18 +25,18 @@ import org.slf4j.LoggerFactory;
  * partition (OpenFlow 1.3, section 6.3.4). Confined to the switch's event loop.
  *
  * <pre>{@code
- * settled leader               switch               other replicas
- *       |------ NO_CHANGE ------->|<------ NO_CHANGE -------|
- *       |<----- last ID seen -----|------ last ID seen ---->|
- *       |-- MASTER, base + term ->|<-- SLAVE, last ID seen -|
+ * leader                   switch               other replicas
+ *   |------ NO_CHANGE ------->|<------ NO_CHANGE -------|
+ *   |<----- last ID seen -----|------ last ID seen ---->|
+ *   |- MASTER, offset+term -->|<-- SLAVE, last ID seen -|
  * }</pre>
  *
- * <p>Only the leader requests MASTER, and only once it is settled, which means that it has applied
- * all updates of earlier leaders. Its generation ID is the Raft term plus a base, which is a number
- * that the replicated state stores for each switch. The switch may have seen a higher ID, for
- * example because the cluster's data was wiped. The leader then commits a command that raises the
- * base. It continues only if it still leads in the same term after that commit. So a deposed leader
- * never uses the higher ID.
+ * <p>Only the leader requests MASTER, and only once it has applied all updates of earlier leaders.
+ * Its generation ID is the Raft term plus an offset, which is a number that the replicated state
+ * stores for each switch. The switch may have seen a higher ID, for example because the cluster's
+ * data was wiped. The leader then commits a command that raises the offset. It continues only if it
+ * still leads in the same term after that commit. So a leader that has been replaced never uses the
+ * higher ID.
  *
  * <p>All other replicas request SLAVE with the ID that the switch reports, so a slave never makes
  * the master's ID stale. A former master delays this request a little, so that packets still reach
@@ -59,8 +59,8 @@ public final class RoleKeeper {
   private static final Duration DEMOTION_DELAY = Duration.ofSeconds(1);
 
   /**
-   * The back-off in {@link #disputes} is reset after this many successful verifications, which take
-   * two minutes.
+   * The back-off in {@link #reclaimBackoff} is reset after this many successful verifications,
+   * which take two minutes.
    */
   private static final int STABLE_VERIFICATIONS = 24;
 
@@ -76,26 +76,29 @@ public final class RoleKeeper {
    * The back-off for when another controller, such as another cluster, keeps taking the master
    * role.
    */
-  private final Backoff disputes = new Backoff(Duration.ofMillis(50), Duration.ofMinutes(1));
+  private final Backoff reclaimBackoff = new Backoff(Duration.ofMillis(50), Duration.ofMinutes(1));
 
   /** The leadership in which the switch has confirmed this replica as its master. */
   private Optional<Leadership> confirmedMastership = Optional.empty();
 
   /**
-   * The leadership in which this replica must be the master. If it is empty, it must be a slave.
+   * The leadership in which this replica must be the master. It is empty if this replica must be a
+   * slave.
    */
   private Optional<Leadership> desiredMastership = Optional.empty();
 
   private Role currentRole = Role.EQUAL;
-  private int confirmations;
+  private int successfulVerifications;
   private boolean answersRoles;
   private boolean lacksRoles;
   private boolean ignoresSlaveRequests;
-  private boolean busy;
-  private boolean demoting;
-  private boolean pausing;
-  private int pauses;
-  private int raises;
+  private boolean requestInFlight;
+  private boolean demotionScheduled;
+  private boolean backingOff;
+  private int lastPauseNumber;
+
+  /** How often in a row this replica has raised the generation offset. */
+  private int consecutiveRaises;
 
   /**
    * Creates the role keeper of one switch.
@@ -128,13 +131,13 @@ public final class RoleKeeper {
     if (!current.equals(confirmedMastership)) {
       end();
     }
-    if (busy || (pausing && current.equals(desiredMastership))) {
+    if (requestInFlight || (backingOff && current.equals(desiredMastership))) {
       return;
     }
     if (!current.equals(desiredMastership)) {
       desiredMastership = current;
-      pausing = false;
-      raises = 0;
+      backingOff = false;
+      consecutiveRaises = 0;
       backoff.reset();
     }
     if (context.network().view().partitionOf(dpid).isEmpty()) {
@@ -151,10 +154,10 @@ public final class RoleKeeper {
    * that happens repeatedly.
    */
   public void reclaimMasterRole() {
-    if (currentRole == Role.MASTER && !busy) {
+    if (currentRole == Role.MASTER && !requestInFlight) {
       currentRole = Role.EQUAL;
       end();
-      Duration pause = disputes.next();
+      Duration pause = reclaimBackoff.next();
       LOG.info("Switch {} has another master. Requesting the role again in {}", dpid, pause);
       pause(pause);
     }
@@ -164,14 +167,14 @@ public final class RoleKeeper {
    * Checks the role, because a switch does not notify a master when another controller takes over.
    */
   private void verify() {
-    if (confirmedMastership.isPresent() && !lacksRoles && !busy) {
+    if (confirmedMastership.isPresent() && !lacksRoles && !requestInFlight) {
       context.whenDone(
           context.channel().requestRole(Role.NO_CHANGE, 0),
           reply -> {
             if (reply.role() == Role.SLAVE) {
               reclaimMasterRole();
-            } else if (++confirmations == STABLE_VERIFICATIONS) {
-              disputes.reset();
+            } else if (++successfulVerifications == STABLE_VERIFICATIONS) {
+              reclaimBackoff.reset();
             }
           },
           error -> LOG.debug("Role of switch {} not verified: {}", dpid, error.toString()));
@@ -197,7 +200,7 @@ public final class RoleKeeper {
   }
 
   private void request(Role role, long generation, Consumer<RoleReply> then) {
-    busy = true;
+    requestInFlight = true;
     CompletableFuture<RoleReply> reply = context.channel().requestRole(role, generation);
     context.whenDone(reply, any -> answersRoles = true, error -> {});
     if (answersRoles || backoff.failures() == 0) {
@@ -245,7 +248,7 @@ public final class RoleKeeper {
       done();
     } else if (reported != UNDEFINED && reported - generation > 0) {
       // The signed difference allows the IDs to wrap around.
-      raiseGenerationBase(reported);
+      raiseGenerationOffset(reported);
     } else {
       request(Role.MASTER, generation, reply -> onMasterReply(ownLeadership, reply));
     }
@@ -257,7 +260,7 @@ public final class RoleKeeper {
       return;
     }
     currentRole = Role.MASTER;
-    busy = false;
+    requestInFlight = false;
     if (isCurrent(ownLeadership)) {
       becomeMaster(ownLeadership);
     } else {
@@ -266,13 +269,14 @@ public final class RoleKeeper {
   }
 
   /**
-   * Raises the generation base above the switch's ID. This needs a commit by a majority, so a
-   * deposed leader notices that it is deposed before it uses the new ID.
+   * Raises the generation offset, so that this leader's generation ID exceeds the one that the
+   * switch has reported. This needs a commit by a majority. So a leader that has been replaced
+   * finds that out before it uses the new ID.
    */
-  private void raiseGenerationBase(long reported) {
+  private void raiseGenerationOffset(long reported) {
     String id = Long.toUnsignedString(reported);
-    if (++raises > MAX_RAISES) {
-      raises = 0;
+    if (++consecutiveRaises > MAX_RAISES) {
+      consecutiveRaises = 0;
       failed(new IllegalStateException("generation id " + id));
       return;
     }
@@ -289,15 +293,17 @@ public final class RoleKeeper {
     }
     if (currentRole != Role.MASTER) {
       requestSlave();
-    } else if (!demoting) {
-      demoting = true;
+    } else if (!demotionScheduled) {
+      demotionScheduled = true;
       context.after(DEMOTION_DELAY, this::demote);
     }
   }
 
   private void demote() {
-    demoting = false;
-    if (currentRole == Role.MASTER && !busy && mastership.ownLeadership(dpid).isEmpty()) {
+    demotionScheduled = false;
+    if (currentRole == Role.MASTER
+        && !requestInFlight
+        && mastership.ownLeadership(dpid).isEmpty()) {
       requestSlave();
     }
   }
@@ -329,15 +335,15 @@ public final class RoleKeeper {
     LOG.info(
         "Master of switch {} ({}, term {})", dpid, ownLeadership.partition(), ownLeadership.term());
     confirmedMastership = Optional.of(ownLeadership);
-    confirmations = 0;
-    raises = 0;
+    successfulVerifications = 0;
+    consecutiveRaises = 0;
     backoff.reset();
     onMastershipStarted.accept(ownLeadership);
   }
 
   /**
-   * Returns the generation ID for a term. The base is added so that the ID is higher than any that
-   * the switch has seen before.
+   * Returns the generation ID for a term. The offset is added so that the ID is higher than any
+   * that the switch has seen before.
    */
   private long generation(Leadership leadership) {
     return context.network().view().generationOffset(dpid) + leadership.term();
@@ -348,12 +354,12 @@ public final class RoleKeeper {
   }
 
   private void done() {
-    busy = false;
+    requestInFlight = false;
     reconsider();
   }
 
   private void failed(Throwable error) {
-    busy = false;
+    requestInFlight = false;
     if (error instanceof SwitchGoneException) {
       return;
     }
@@ -369,20 +375,20 @@ public final class RoleKeeper {
     } else if (backoff.failures() > MAX_FAILURES) {
       context.channel().close("no role after " + MAX_FAILURES + " attempts: " + error.getMessage());
     } else {
-      LOG.debug("Role of switch {} not settled: {}", dpid, error.toString());
+      LOG.debug("Role request to switch {} did not succeed: {}", dpid, error.toString());
       pause(pause);
     }
   }
 
   private void pause(Duration pause) {
-    pausing = true;
-    int number = ++pauses;
+    backingOff = true;
+    int number = ++lastPauseNumber;
     context.after(
         pause,
         () -> {
-          if (number == pauses) {
+          if (number == lastPauseNumber) {
             // A newer pause has not replaced this one.
-            pausing = false;
+            backingOff = false;
             reconsider();
           }
         });

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assigns a new switch to a partition. If the choice depends on round-trip times, it first measures
- * its own, and waits briefly for those of the other replicas. Confined to the switch's event loop.
+ * Assigns a new switch to a partition. If the choice depends on round-trip times, this class first
+ * measures the round-trip time from this replica, and then waits briefly for the measurements of
+ * the other replicas. Confined to the switch's event loop.
  */
 final class SwitchAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchAssigner.class);

@@ -49,7 +49,7 @@ public final class SwitchReporter {
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
   private boolean reportAll;
-  private boolean busy;
+  private boolean proposalsInFlight;
   private boolean checkScheduled;
 
   public SwitchReporter(
@@ -108,14 +108,14 @@ public final class SwitchReporter {
 
   /** Proposes the changes that the view lacks. It must also be called periodically. */
   public void check() {
-    if (!context.isMaster() || busy) {
+    if (!context.isMaster() || proposalsInFlight) {
       return;
     }
     List<NetworkCommand> changes = changes(context.network().view().topology());
     if (changes.isEmpty()) {
       return;
     }
-    busy = true;
+    proposalsInFlight = true;
     reportAll = false;
     context.whenDone(
         Async.allOf(
@@ -138,7 +138,7 @@ public final class SwitchReporter {
   }
 
   private void proceed() {
-    busy = false;
+    proposalsInFlight = false;
     check();
   }
 

@@ -226,7 +226,7 @@ class OpenVSwitchTest {
 
   private Set<FlowRule> readRules() throws Exception {
     return get(channel.flowStatistics()).stream()
-        .filter(FlowCounters::isComplete)
+        .filter(FlowCounters::isFullyDecoded)
         .map(FlowCounters::rule)
         .collect(Collectors.toCollection(HashSet::new));
   }

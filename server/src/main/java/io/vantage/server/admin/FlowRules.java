@@ -76,7 +76,7 @@ public record FlowRules(
     Stream<FlowResponse> others =
         switches.stream()
             .flatMap(found::on)
-            .filter(flow -> !flow.isComplete() || view.flow(flow.rule().key()).isEmpty())
+            .filter(flow -> !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
             .filter(flow -> selected.test(FlowState.ADDED, remoteApps.withOwner(flow.rule())))
             .map(flow -> FlowResponse.ofUnmanaged(remoteApps.withOwner(flow.rule()), flow));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();

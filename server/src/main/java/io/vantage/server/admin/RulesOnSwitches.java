@@ -60,7 +60,7 @@ public record RulesOnSwitches(
         found,
         found.values().stream()
             .flatMap(List::stream)
-            .filter(FlowCounters::isComplete)
+            .filter(FlowCounters::isFullyDecoded)
             .collect(toMap(flow -> flow.rule().key(), flow -> flow, (first, second) -> first)));
   }
 }

@@ -33,7 +33,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
             onSwitches
                 .read(Set.of(dpid))
                 .on(dpid)
-                .filter(FlowCounters::isComplete)
+                .filter(FlowCounters::isFullyDecoded)
                 .map(flow -> apps.remote.withOwner(flow.rule())));
   }
 

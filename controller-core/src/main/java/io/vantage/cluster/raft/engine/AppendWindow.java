@@ -36,7 +36,7 @@ final class AppendWindow {
   /** A follower counts as distant if its round-trip time is longer than this. */
   private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** A longer round-trip time raises the estimate by one part in this many. */
+  /** A longer round-trip time enters the estimate with the weight {@code 1 / SMOOTHING}. */
   private static final int SMOOTHING = 32;
 
   private final RaftReplica replica;
@@ -47,7 +47,7 @@ final class AppendWindow {
     private int uncounted;
 
     /** Whether an uncounted heartbeat is in flight. */
-    private boolean heartbeat;
+    private boolean heartbeatInFlight;
 
     /**
      * An estimate of the shortest round-trip time. The estimate falls at once but rises slowly, so
@@ -127,10 +127,10 @@ final class AppendWindow {
     }
     if (uncounted) {
       state.completeAppend();
-      if (heartbeat && follower.heartbeat) {
+      if (heartbeat && follower.heartbeatInFlight) {
         return result;
       }
-      follower.heartbeat |= heartbeat;
+      follower.heartbeatInFlight |= heartbeat;
       follower.uncounted++;
     }
     var unused =
@@ -142,7 +142,7 @@ final class AppendWindow {
                   follower.onResponse(request, sentNanos, response);
                   if (uncounted) {
                     follower.uncounted--;
-                    follower.heartbeat &= !heartbeat;
+                    follower.heartbeatInFlight &= !heartbeat;
                   }
                   if (request.term() != replica.getTerm()
                       || replica.getCluster().getMemberState(to) != state

@@ -57,7 +57,10 @@ public final class Compactor {
    */
   private static final int PAUSE_FACTOR = 20;
 
-  /** The log may grow to this many times its limit while a follower still needs its entries. */
+  /**
+   * The size that the log may reach while a follower still needs its entries, as a multiple of the
+   * normal size limit.
+   */
   private static final int MAX_RETENTION_FACTOR = 4;
 
   /** Entries are not kept for a follower that has missed this many requests in a row. */

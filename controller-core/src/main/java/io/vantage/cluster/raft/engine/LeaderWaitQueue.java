@@ -39,16 +39,16 @@ public final class LeaderWaitQueue {
   }
 
   /**
-   * Runs the action once there is a settled leader. If the action finds no leader, it is retried
-   * until the time limit.
+   * Runs the action once there is an up-to-date leader. If the action finds no leader, it is
+   * retried until the time limit.
    */
   <R extends RaftResponse> CompletableFuture<R> pass(Supplier<CompletableFuture<R>> action) {
     return new Request<>(action, true).attempt();
   }
 
   /**
-   * Runs the action once there is a settled leader. The action is never retried, because a failure
-   * may only mean that the response was lost.
+   * Runs the action once there is an up-to-date leader. The action is never retried, because a
+   * failure may only mean that the response was lost.
    */
   <R extends RaftResponse> CompletableFuture<R> passOnce(Supplier<CompletableFuture<R>> action) {
     return new Request<>(action, false).attempt();
@@ -66,8 +66,8 @@ public final class LeaderWaitQueue {
     }
 
     CompletableFuture<R> attempt() {
-      // Count first and check second, so that a transfer that starts to hold requests sees every
-      // request that has just passed.
+      // Count the request before checking whether it must wait. A leader transfer that starts in
+      // between then knows that this request is in flight.
       AtomicInteger inFlightCounter = inFlight;
       inFlightCounter.incrementAndGet();
       if (mustWait() && tryEnqueue()) {
@@ -123,7 +123,7 @@ public final class LeaderWaitQueue {
     }
   }
 
-  /** Returns whether requests must wait for a settled leader. */
+  /** Returns whether requests must wait for an up-to-date leader. */
   public boolean mustWait() {
     return heldForTransfer
         || replica.getLeader() == null

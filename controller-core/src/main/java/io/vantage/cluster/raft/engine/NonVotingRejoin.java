@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
  *       disk that was rolled back.
  *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
  *       timeout, responses from a majority are enough for this.
- *   <li>Otherwise its disk was lost or rolled back. The replica waits for enough responses to
- *       include one member of every earlier majority, and so learns the latest term. It does not
- *       follow a leader of an earlier term. It may vote once its log has everything that the leader
- *       has committed, including an entry of the leader's own term.
+ *   <li>Otherwise its disk was lost or rolled back. The replica waits until so many others have
+ *       responded that every earlier majority includes one of them. From their responses it learns
+ *       the latest term. It does not follow a leader of an earlier term. It may vote once its log
+ *       has everything that the leader has committed, including an entry of the leader's own term.
  * </ul>
  *
  * <pre>{@code
@@ -137,7 +137,8 @@ public final class NonVotingRejoin {
   public void begin() {
     replica.getThreadContext().execute(this::pollOthers);
     if (isAlone()) {
-      // Wait first. Members that were added after this disk's last write would contact us.
+      // Wait first, because members that this disk does not know may have been added. If there are
+      // any, they will contact this replica.
       replica.getThreadContext().schedule(settings.timing().election(), this::allowVotingIfAlone);
     }
   }

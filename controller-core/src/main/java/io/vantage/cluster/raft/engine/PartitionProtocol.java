@@ -128,7 +128,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   @Override
   public void registerOpenSessionHandler(
       Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> handler) {
-    // Never retry, because a session whose response was lost stays open for a long time.
+    // Never retry. If only the response was lost, a retry would open a second session, and the
+    // first one would stay open for a long time.
     openSessionHandler = request -> replica.waitQueue.passOnce(() -> handler.apply(request));
     super.registerOpenSessionHandler(openSessionHandler);
   }
@@ -161,8 +162,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    * also refused while this replica hears from a leader, because the candidate would needlessly
    * depose that leader.
    *
-   * <p>A pre-vote also resets the back-off towards the candidate. The leader may have given up on
-   * the candidate, and would otherwise not contact it for up to a minute.
+   * <p>A pre-vote also resets the back-off towards the candidate. After many failed appends, the
+   * leader would otherwise not contact the candidate for up to a minute.
    */
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
@@ -228,9 +229,10 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   /**
-   * Returns whether the candidate lacks entries that this replica's snapshot covers. The log is
-   * empty just after a snapshot from the leader, and the engine then votes for any candidate. That
-   * could lose committed entries. Must be called on the Raft thread.
+   * Returns whether the candidate lacks entries that this replica's snapshot covers. Just after
+   * this replica has received a snapshot, its log is empty. The engine compares only logs, so it
+   * would then vote for any candidate, even for one that lacks committed entries. Must be called on
+   * the Raft thread.
    *
    * @param lastIndex last index of the candidate's log
    */

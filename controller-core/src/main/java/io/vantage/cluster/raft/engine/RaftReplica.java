@@ -36,8 +36,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 
 /**
- * This replica's Raft instance for one partition. It extends the engine's context with workarounds
- * for the engine's defects. All methods run on the Raft thread unless noted.
+ * This replica's Raft instance for one partition. It extends the context class of the engine (the
+ * Atomix Raft library) with workarounds for the engine's defects. All methods run on the Raft
+ * thread unless noted.
  */
 public final class RaftReplica extends RaftContext {
   /** Receives events on the Raft thread or the apply thread. It must not block. */
@@ -210,7 +211,7 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Records the commit index of the first leader heard from. Thread-safe.
+   * Records the commit index of the first leader that this replica hears from. Thread-safe.
    *
    * @param index the commit index, or 0 if the leader does not know it yet
    */
@@ -448,9 +449,9 @@ public final class RaftReplica extends RaftContext {
 
   @Override
   public void setLastApplied(long index) {
-    boolean settledBefore = isUpToDateLeader();
+    boolean wasUpToDateLeader = isUpToDateLeader();
     super.setLastApplied(index);
-    if (!settledBefore && isUpToDateLeader()) {
+    if (!wasUpToDateLeader && isUpToDateLeader()) {
       observer.leadershipChanged();
     }
     observer.applied(index);

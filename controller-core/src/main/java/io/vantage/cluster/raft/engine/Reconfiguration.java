@@ -24,10 +24,10 @@ import java.util.stream.Stream;
  * data:            +-> adds a voter -> drops a voter ------+
  * }</pre>
  *
- * <p>Each step adds or removes one voter, so that the old and the new majority overlap. Before the
- * next step, the leader must commit an entry of its own term that was appended after the previous
- * step (Ongaro's dissertation, chapter 4, with the correction of 2015). All methods run on the Raft
- * thread unless noted.
+ * <p>Each step adds or removes one voter, so that the old and the new majority overlap. A step is
+ * called agreed once a majority of the voters has stored it. Before the next step, the leader must
+ * commit an entry of its own term that was appended after the previous step (Ongaro's dissertation,
+ * chapter 4, with the correction of 2015). All methods run on the Raft thread unless noted.
  */
 public final class Reconfiguration {
   /** The maximum number of entries that a new voter may lack. With more, it would delay commits. */

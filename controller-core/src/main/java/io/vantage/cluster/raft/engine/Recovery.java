@@ -47,8 +47,8 @@ public final class Recovery {
   private static final int MAX_STALLED_CHECKS = 10;
 
   /**
-   * While the apply thread is busy, this many times more checks are allowed, because one step may
-   * be slow, such as restoring a large snapshot.
+   * The factor by which {@link #MAX_STALLED_CHECKS} is multiplied while the apply thread is busy.
+   * One step may be slow, such as restoring a large snapshot.
    */
   private static final int BUSY_FACTOR = 12;
 
@@ -170,8 +170,9 @@ public final class Recovery {
 
   /**
    * Returns whether entries have been applied since the state was declared lost, which means that
-   * the apply thread was only slow. If it is equally slow on every replica, no leader is left that
-   * could send a snapshot.
+   * the apply thread was only slow. The recovery must then end without a snapshot. If the apply
+   * thread is equally slow on every replica, all of them are recovering, and no leader is left that
+   * could send one.
    */
   private boolean wasOnlySlow() {
     return fault != null

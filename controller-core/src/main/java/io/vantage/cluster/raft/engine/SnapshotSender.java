@@ -91,8 +91,8 @@ final class SnapshotSender {
   }
 
   /**
-   * Sends a snapshot. An interrupted transfer is resumed if the log still has the entries after its
-   * snapshot.
+   * Sends a snapshot. An interrupted snapshot transfer is resumed if the log still has the entries
+   * after its snapshot.
    *
    * @return for the engine, the response to the last chunk or the first failure
    */
@@ -153,7 +153,7 @@ final class SnapshotSender {
     private final MemberId to;
     private final Transfer transfer;
     private final int first;
-    private int next;
+    private int nextChunk;
     private int inFlight;
     private int window = 1;
     private long fastestNanos = Long.MAX_VALUE;
@@ -162,12 +162,12 @@ final class SnapshotSender {
       this.to = to;
       this.transfer = transfer;
       first = transfer.confirmedChunks;
-      next = first;
+      nextChunk = first;
     }
 
     void fillWindow() {
-      for (; inFlight < window && next < transfer.chunks; inFlight++) {
-        int number = next++;
+      for (; inFlight < window && nextChunk < transfer.chunks; inFlight++) {
+        int number = nextChunk++;
         long sentNanos = System.nanoTime();
         var unused =
             install
@@ -213,7 +213,8 @@ final class SnapshotSender {
         outcome.complete(response);
       } else {
         transfer.confirmedChunks = Math.max(transfer.confirmedChunks, number + 1);
-        // The engine sends no heartbeats during a transfer, and would conclude that it is cut off.
+        // The engine sends no heartbeats while it sends a snapshot, and would conclude that the
+        // leader is cut off.
         member.setHeartbeatTime(System.currentTimeMillis());
         member.setResponseTime(System.currentTimeMillis());
         member.resetFailureCount();

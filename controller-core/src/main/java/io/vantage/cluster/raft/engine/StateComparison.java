@@ -52,7 +52,7 @@ public final class StateComparison {
 
   /**
    * The delay of the first comparison. It is short, because the replica has just replayed its log,
-   * perhaps with new code.
+   * and a new release may have computed a different state from that log.
    */
   private static final Duration FIRST_COMPARISON_DELAY = Duration.ofSeconds(10);
 

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A leader exchanges lists with each follower before it sends entries, in every term and after
  * every change. So a replica that holds an entry also knows the voters at the time of that entry,
- * or later ones. That is all that Raft's safety proof requires, so the list need not be in the log
- * (ADR 39).
+ * or later ones. Raft's safety proof requires nothing more, so the list does not have to be in the
+ * log (ADR 39).
  *
  * <p>All methods run on the Raft thread unless noted.
  */
@@ -145,7 +145,8 @@ public final class Voters {
   }
 
   /**
-   * Returns whether leadership may be moved to a replica. It must be a voter that is not leaving.
+   * Returns whether leadership may be transferred to a replica. That replica must be a voter that
+   * is not leaving.
    */
   public boolean mayBecomeLeader(ReplicaId id) {
     return ids().contains(id) && !peers.membership().change().removes(id);
