@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *       |                    |--- StageSwitch 0 ---->|  checks that the new partition is available
  *       |<-- FreezeSwitch ---|                       |  commands for the switch now wait
  *       |                    |--- StageSwitch 1.. -->|  copies the state in parts
- *       |                DecideMove                  |  commits or, after a timeout, aborts the move
+ *       |                DecideMove                  |  commits the move, or aborts it at a timeout
  *       |                    |--- ActivateSwitch --->|  if aborted: UnstageSwitch
  *       |<-- ReleaseSwitch --|                       |  if aborted: UnfreezeSwitch
  *       |                 EndMove                    |  forgets the move

@@ -123,7 +123,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /**
    * Reads one part of a reply. Rules that use extensions of other controllers are marked as not
-   * {@linkplain FlowCounters#isFullyDecoded complete}. Invalid items are omitted.
+   * {@linkplain FlowCounters#isFullyDecoded fully decoded}. Invalid items are omitted.
    */
   public List<T> read(ByteBuf message, DatapathId dpid) {
     if (of(message) != number) {

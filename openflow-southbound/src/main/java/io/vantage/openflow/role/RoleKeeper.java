@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  * partition (OpenFlow 1.3, section 6.3.4). Confined to the switch's event loop.
  *
  * <pre>{@code
- * leader                   switch               other replicas
- *   |------ NO_CHANGE ------->|<------ NO_CHANGE -------|
- *   |<----- last ID seen -----|------ last ID seen ---->|
- *   |- MASTER, offset+term -->|<-- SLAVE, last ID seen -|
+ * leader                       switch               other replicas
+ *   |------- NO_CHANGE -------->|<------ NO_CHANGE -------|
+ *   |<------ last ID seen ------|------ last ID seen ---->|
+ *   |-- MASTER, offset + term ->|<-- SLAVE, last ID seen -|
  * }</pre>
  *
  * <p>Only the leader requests MASTER, and only once it has applied all updates of earlier leaders.
