@@ -28,7 +28,8 @@ public final class Strategies {
   private static final Strategy NATIVE =
       situation ->
           situation.decideEach(
-              (id, led) -> new Decision.Stay(id, "leaders stay where they were elected"));
+              (id, partitionState) ->
+                  new Decision.Stay(id, "leaders stay where they were elected"));
 
   private static final Map<String, Factory> ALL = new LinkedHashMap<>();
   private static final List<String> VARIANTS = new ArrayList<>();

@@ -84,7 +84,7 @@ final class SeerPartition {
     }
     double millisAsLeader = now - leaderSinceMillis;
     if (millisAsLeader < PERIOD_MILLIS) {
-      return new Decision.Stay(id, "the term of " + leader + " has just begun");
+      return new Decision.Stay(id, leader + " has only just become the leader");
     }
     if (leader.equals(unexplored.peekFirst())) {
       if (models.get(leader).samplesSinceFit() < MIN_EXPLORATION_SAMPLES

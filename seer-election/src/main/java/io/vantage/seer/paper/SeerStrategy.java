@@ -100,9 +100,10 @@ public final class SeerStrategy implements Strategy {
     partitions.keySet().retainAll(situation.partitions().keySet());
     searchForNovelStates(situation, now);
     return situation.decideEach(
-        (id, led) ->
-            led.leader()
-                .map(leader -> partition(id).decide(leader, now, led.targets()))
+        (id, partitionState) ->
+            partitionState
+                .leader()
+                .map(leader -> partition(id).decide(leader, now, partitionState.targets()))
                 .orElseGet(() -> new Decision.Stay(id, "no leader is known")));
   }
 
@@ -118,7 +119,9 @@ public final class SeerStrategy implements Strategy {
       searchedAt = now;
       List<ReplicaId> novel = windows.keySet().stream().filter(this::isNovel).toList();
       windows.clear();
-      situation.partitions().forEach((id, led) -> partition(id).explore(novel, led));
+      situation
+          .partitions()
+          .forEach((id, partitionState) -> partition(id).explore(novel, partitionState));
     }
   }
 

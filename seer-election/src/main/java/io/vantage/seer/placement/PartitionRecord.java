@@ -52,11 +52,11 @@ final class PartitionRecord {
   }
 
   Explanation explain(
-      List<Candidate> candidates, Optional<ReplicaId> stayed, List<MoveReview> moves) {
+      List<Candidate> candidates, Optional<ReplicaId> baselineLeader, List<MoveReview> moves) {
     return new Explanation(
         decidedAt,
         leader,
-        stayed,
+        baselineLeader,
         candidates,
         decision,
         moves,

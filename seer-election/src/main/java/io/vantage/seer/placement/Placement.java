@@ -196,8 +196,8 @@ public final class Placement {
       return target + " would be better but has sent no recent measurements";
     }
     if (!rateLimiter.allows(partition, now) || rateLimiter.isBackingOff(partition, target, now)) {
-      return ("%s would be better, but the bound of %d transfers a minute or the minimum term is"
-              + " reached, or a transfer has just failed")
+      return ("%s would be better, but the limit of %d transfers a minute is reached, the leader's"
+              + " minimum term is not over, or a transfer has just failed")
           .formatted(target, settings.transfersPerMinute());
     }
     return "";

@@ -40,20 +40,21 @@ public final class RttOnlyStrategy implements Strategy {
     return situation.decideEach(this::decide);
   }
 
-  private Decision decide(PartitionId partition, Situation.Partition led) {
-    int leader = led.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
-    demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
+  private Decision decide(PartitionId partition, Situation.Partition partitionState) {
+    int leader = partitionState.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
+    demands.put(partition, Demand.measured(metrics, partition, partitionState.switches(), leader));
     List<Candidate> all = candidates(partition, Optional.empty());
     Optional<Candidate> best =
-        all.stream().filter(each -> led.targets().contains(each.replica())).findFirst();
+        all.stream().filter(each -> partitionState.targets().contains(each.replica())).findFirst();
     double gain =
-        Candidate.scoreOf(all, led.leader()) - best.map(Candidate::score).orElse(Double.NaN);
+        Candidate.scoreOf(all, partitionState.leader())
+            - best.map(Candidate::score).orElse(Double.NaN);
     if (Double.isNaN(gain)) {
       return new Decision.Stay(partition, "there are not enough measurements yet");
     }
     ReplicaId to = best.get().replica();
     return gain > MIN_GAIN_MILLIS
-        ? new Decision.Move(partition, led.leader().get(), to, gain, to + " is nearer")
+        ? new Decision.Move(partition, partitionState.leader().get(), to, gain, to + " is nearer")
         : new Decision.Stay(partition, "no other replica is nearer by more than the margin");
   }
 

@@ -187,7 +187,7 @@ final class Savings {
   }
 
   private double requests(
-      PartitionId id, Situation.Partition led, List<Observation> recent, double now) {
+      PartitionId id, Situation.Partition partitionState, List<Observation> recent, double now) {
     double sum = 0;
     for (Observation observation : recent) {
       if (now - observation.atMillis() > staleMillis) {
@@ -195,7 +195,7 @@ final class Savings {
       }
       sum += observation.commitRates().getOrDefault(id, 0.0);
       for (var rate : observation.packetInRates().entrySet()) {
-        sum += led.switches().contains(rate.getKey()) ? rate.getValue() : 0;
+        sum += partitionState.switches().contains(rate.getKey()) ? rate.getValue() : 0;
       }
     }
     return sum;

@@ -22,7 +22,9 @@ public record Situation(
   /** Returns the leaders that are known. */
   SortedMap<PartitionId, ReplicaId> leaders() {
     SortedMap<PartitionId, ReplicaId> leaders = new TreeMap<>();
-    partitions.forEach((id, led) -> led.leader().ifPresent(leader -> leaders.put(id, leader)));
+    partitions.forEach(
+        (id, partitionState) ->
+            partitionState.leader().ifPresent(leader -> leaders.put(id, leader)));
     return leaders;
   }
 

@@ -77,9 +77,9 @@ public final class VantageStrategy implements Strategy {
     return situation.decideEach(this::decide);
   }
 
-  private Decision decide(PartitionId partition, Situation.Partition led) {
-    int leader = led.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
-    demands.put(partition, Demand.measured(metrics, partition, led.switches(), leader));
+  private Decision decide(PartitionId partition, Situation.Partition partitionState) {
+    int leader = partitionState.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
+    demands.put(partition, Demand.measured(metrics, partition, partitionState.switches(), leader));
     if (leader == ClusterMetrics.NO_REPLICA) {
       return new Decision.Stay(partition, "no leader is known");
     }
@@ -92,7 +92,9 @@ public final class VantageStrategy implements Strategy {
     }
     Decision decision =
         decider.decide(
-            partition, transferCandidates(partition, leader, led, present), lastDecisionMillis);
+            partition,
+            transferCandidates(partition, leader, partitionState, present),
+            lastDecisionMillis);
     if (decision instanceof Decision.Move move) {
       spread.moving(partition, move.to(), lastDecisionMillis);
       metrics.moving(partition, leader, metrics.indexOf(move.to()));
@@ -115,7 +117,10 @@ public final class VantageStrategy implements Strategy {
   }
 
   private TransferCandidates transferCandidates(
-      PartitionId partition, int leader, Situation.Partition led, DelayModel.Response present) {
+      PartitionId partition,
+      int leader,
+      Situation.Partition partitionState,
+      DelayModel.Response present) {
     Demand demand = demands.get(partition);
     double excess = tail.excess(partition, demand, leader, false, lastDecisionMillis);
     // The strict check requires a replica to be clearly within the bound on the tail latency. Apply
@@ -123,7 +128,7 @@ public final class VantageStrategy implements Strategy {
     boolean strict = tail.excess(partition, demand, leader, true, lastDecisionMillis) == 0;
     ReplicaId from = metrics.replicas().get(leader);
     Map<ReplicaId, TransferCandidates.Benefit> others = new HashMap<>();
-    for (ReplicaId id : led.targets()) {
+    for (ReplicaId id : partitionState.targets()) {
       int index = metrics.indexOf(id);
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
       if (index != leader && other.isKnown()) {

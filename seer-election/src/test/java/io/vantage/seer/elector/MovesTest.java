@@ -101,7 +101,7 @@ class MovesTest {
                           .get(P1)
                           .decision()
                           .reason()
-                          .contains("bound of " + bound));
+                          .contains("limit of " + bound));
       long terms = cluster.at(second).cluster().partition(P1).leadership().term() - termBefore;
       assertThat(terms).isLessThanOrEqualTo(bound);
       assertThat(cluster.status(second).trackRecord().orElseThrow().moves())

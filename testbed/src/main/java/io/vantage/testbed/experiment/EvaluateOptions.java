@@ -192,7 +192,7 @@ final class EvaluateOptions {
           if (!isDirectory) {
             throw e;
           }
-          warnings.add("skipped: " + e.getMessage());
+          warnings.add("skipped a topology: " + e.getMessage());
         }
       }
     }
