@@ -319,7 +319,7 @@ public enum Field {
       case "0" ->
           throw new IllegalArgumentException(
               "0 is no VLAN id; write none for untagged frames, or priority for priority-tagged frames");
-      default -> is(number(text, 4094));
+      default -> is(number(text, 4095));
     };
   }
 

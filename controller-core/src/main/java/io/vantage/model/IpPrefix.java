@@ -8,6 +8,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 
 /**
  * An IPv4 or IPv6 address with a prefix length. A single address has the length 32 or 128.
@@ -56,7 +57,7 @@ public record IpPrefix(InetAddress address, int length) {
   public static IpPrefix parse(String text) {
     String[] parts = text.split("/", 2);
     checkArgument(InetAddresses.isInetAddress(parts[0]), "'%s' is not an IP address", parts[0]);
-    InetAddress address = InetAddresses.forString(parts[0]);
+    InetAddress address = parseAddress(parts[0]);
     if (parts.length == 1) {
       return of(address);
     }
@@ -64,11 +65,20 @@ public record IpPrefix(InetAddress address, int length) {
       return new IpPrefix(
           address,
           InetAddresses.isInetAddress(parts[1])
-              ? prefixLengthOf(InetAddresses.forString(parts[1]), address)
+              ? prefixLengthOf(parseAddress(parts[1]), address)
               : Integer.parseInt(parts[1]));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException("'" + text + "' has no prefix length after the slash", e);
     }
+  }
+
+  /** Parses an address. Unlike Guava, it does not turn {@code ::ffff:10.0.0.1} into IPv4. */
+  private static InetAddress parseAddress(String text) {
+    InetAddress address = InetAddresses.forString(text);
+    return address instanceof Inet4Address && text.contains(":")
+        ? address(
+            ByteBuffer.allocate(16).putLong(0).putInt(0xffff).put(address.getAddress()).array())
+        : address;
   }
 
   private static int prefixLengthOf(InetAddress mask, InetAddress address) {

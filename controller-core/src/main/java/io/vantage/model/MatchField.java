@@ -63,9 +63,10 @@ public record MatchField(Field field, long high, long value, long highMask, long
     return switch (field.notation()) {
       case PORT, NUMBER, HEX -> mask == -1 && highMask == 0;
       case VLAN ->
-          mask == -1
-              ? value == 0 || value >= Field.TAGGED
-              : value == Field.TAGGED && mask == -Field.TAGGED;
+          highMask == 0
+              && (mask == -1
+                  ? value == 0 || value >= Field.TAGGED
+                  : value == Field.TAGGED && mask == -Field.TAGGED);
       case BITS, MAC -> highMask == 0;
       case IP ->
           isPrefix(highMask)

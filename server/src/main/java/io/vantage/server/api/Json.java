@@ -123,7 +123,11 @@ public final class Json {
           .inRequests(ConnectPoint.class, CONNECT_POINT_OR_TEXT, Json::connectPoint)
           .custom(Match.class, MATCH, Json::fields, Json::match)
           .inRequests(Match.class, MATCH_OR_TEXT, Json::match)
-          .custom(Action.class, ACTION, ActionText::text, action -> ActionText.parse(text(action)))
+          .custom(
+              Action.class,
+              ACTION,
+              ActionText::text,
+              action -> ActionText.parseListed(text(action)))
           .inRequests(new TypeToken<List<Action>>() {}.getType(), ACTIONS, Json::actions)
           .custom(
               Cookie.class,

@@ -169,7 +169,11 @@ public final class ApiClient {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (JsonProcessingException | IllegalArgumentException e) {
-      throw new ApiException(BAD_GATEWAY, url + " did not respond like a Vantage replica");
+      throw new ApiException(
+          BAD_GATEWAY,
+          url
+              + " did not respond like a Vantage replica: "
+              + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
     } catch (SocketTimeoutException e) {
       throw timedOut(url);
     } catch (IOException e) {

@@ -6,11 +6,11 @@ import com.google.common.base.CharMatcher;
 import io.vantage.model.Action;
 import io.vantage.model.ActionType;
 import io.vantage.model.Field;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Spelling;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -51,15 +51,39 @@ public final class ActionText {
    * Parses one action. It does not accept {@code drop}, which is valid only in {@link #parseList}.
    */
   public static Action parse(String text) {
+    return parse(text, ActionText::requireInstallable);
+  }
+
+  /**
+   * Parses whatever {@link #text} returns. Unlike {@link #parse}, it also accepts actions that
+   * users may not install, because the rules of other controllers can contain them.
+   */
+  public static Action parseListed(String text) {
+    return parse(text, UnaryOperator.identity());
+  }
+
+  private static Action parse(String text, UnaryOperator<Action> check) {
     String stripped = text.strip();
     int end = ARGUMENT_SEPARATOR.indexIn(stripped);
     String name = end < 0 ? stripped : stripped.substring(0, end);
     try {
-      return action(
-          name.toLowerCase(Locale.ROOT), end < 0 ? "" : stripped.substring(end + 1).strip());
+      String argument = end < 0 ? "" : stripped.substring(end + 1).strip();
+      return check.apply(action(name.toLowerCase(Locale.ROOT), argument));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("action '" + stripped + "': " + e.getMessage(), e);
     }
+  }
+
+  private static Action requireInstallable(Action action) {
+    if (action instanceof Action.Output output) {
+      checkArgument(
+          output.port() != PortNumbers.ANY && output.port() != 0,
+          "is not a port that packets can leave through");
+    } else if (action instanceof Action.SetField set) {
+      checkArgument(set.field().isExact(), "a mask is not allowed here");
+      checkArgument(set.field().field() != Field.IN_PORT, "in_port cannot be set");
+    }
+    return action;
   }
 
   private static Action action(String name, String argument) {
@@ -97,8 +121,6 @@ public final class ActionText {
   private static Action output(String argument) {
     int colon = argument.indexOf(':');
     int port = PortNumbers.parse(colon < 0 ? argument : argument.substring(0, colon));
-    checkArgument(
-        port != PortNumbers.ANY && port != 0, "is not a port that packets can leave through");
     return colon < 0
         ? new Action.Output(port)
         : new Action.Output(
@@ -116,10 +138,7 @@ public final class ActionText {
   }
 
   private static Action setField(String name, String value) {
-    MatchField field = MatchText.field(name, value);
-    checkArgument(!value.contains("/"), "a mask is not allowed here");
-    checkArgument(field.field() != Field.IN_PORT, "in_port cannot be set");
-    return new Action.SetField(field);
+    return new Action.SetField(MatchText.field(name, value));
   }
 
   private static String requireArgument(String argument, String form) {
@@ -127,7 +146,7 @@ public final class ActionText {
     return argument;
   }
 
-  /** Formats an action so that {@link #parse} can read it. */
+  /** Formats an action so that {@link #parseListed} can read it. */
   public static String text(Action action) {
     if (action instanceof Action.Output output) {
       String port = "output:" + PortNumbers.text(output.port());

@@ -79,7 +79,7 @@ class RuleTextTest {
         "tcp,tp_dst=1,tp_dst=2 | two conditions on one field: tcp_dst=1 and tcp_dst=2",
         "in_port=x | in_port: 'x' is not a port",
         "in_port | 'in_port' is not a condition",
-        "vlan_vid=4095 | vlan_vid: '4095' is not a number from 0 to 4094",
+        "vlan_vid=4096 | vlan_vid: '4096' is not a number from 0 to 4095",
         "vlan_vid=0 | vlan_vid: 0 is no VLAN id",
         "vlan_vid=+010 | vlan_vid: '+010' has a leading zero",
         "ip,ip_dst=10.0.0.1/ff00:: | ip_dst: the address and its mask must both be IPv4 or both IPv6",
