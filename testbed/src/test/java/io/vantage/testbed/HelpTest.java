@@ -52,6 +52,9 @@ class HelpTest {
               String footer = String.join("\n", command.getCommandSpec().usageMessage().footer());
               Matcher example = Pattern.compile("(" + name + "\\b[^<>&|)#\\n]*)").matcher(footer);
               assertThat(example.find()).as(name).isTrue();
+              assertThat(command.getUsageMessage())
+                  .as("on one line")
+                  .contains(example.group(1).formatted().strip());
               String[] words = example.group(1).replace("'", "").strip().split(" +");
               Main.commandLine(new String[] {words[1]})
                   .parseArgs(Arrays.copyOfRange(words, 1, words.length));

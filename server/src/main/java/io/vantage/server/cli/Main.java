@@ -35,6 +35,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
@@ -133,7 +134,22 @@ public final class Main implements Runnable {
         && spec.usageMessage().footer()[0].startsWith("  ")) {
       spec.usageMessage().footerHeading("%nExample:%n");
     }
+    spec.usageMessage().sectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, Main::footer);
     command.getSubcommands().values().forEach(Main::addHelp);
+  }
+
+  /**
+   * Returns the footer. Its indented lines are examples, which stay whole so that they can be
+   * pasted.
+   */
+  private static String footer(CommandLine.Help help) {
+    UsageMessageSpec usage = help.commandSpec().usageMessage();
+    StringBuilder text = new StringBuilder();
+    for (String line : usage.footer()) {
+      int width = line.startsWith("  ") ? line.length() + usage.width() : usage.width();
+      CommandLine.Help.join(help.ansi(), width, false, new String[] {line}, text);
+    }
+    return text.toString();
   }
 
   /**

@@ -165,14 +165,14 @@ class CommandLineTest {
     try (TestApi empty = new TestApi()) {
       empty.submit(new NetworkCommand.RemoveHost(TestApi.S1, new MacAddress(10), 0, 1_000));
       String url = "--url=" + empty.url();
-      assertThat(Run.execute("hosts", url).out()).doesNotContain("pass on");
+      assertThat(Run.execute("hosts", url).out()).doesNotContain("do not handle");
       Run install = Run.execute("app", "install", jar.toString(), url);
       assertThat(install.code()).as(install.err()).isZero();
 
-      assertThat(Run.execute("hosts", url).out()).contains("pass on: hub");
+      assertThat(Run.execute("hosts", url).out()).contains("do not handle: hub");
       String[] add = {"intent", "add", "web", "--hosts=10.0.0.1,10.0.0.2", url};
       assertThat(Run.execute(add).err())
-          .contains("no host has the address 10.0.0.1; there are none", "pass on: hub");
+          .contains("no host has the address 10.0.0.1; there are none", "do not handle: hub");
     }
   }
 

@@ -20,7 +20,8 @@ class NoSwitchTest {
         assertThat(forget.out()).as(forget.err()).startsWith(dpid + " is forgotten");
       }
       assertThat(Run.execute("switches", "--url", api.url()).out()).contains("vantage doctor");
-      assertThat(Run.execute("hosts", "--url", api.url()).out()).contains("when it sends a packet");
+      assertThat(Run.execute("hosts", "--url", api.url()).out())
+          .contains("when the host sends a packet");
     }
   }
 }

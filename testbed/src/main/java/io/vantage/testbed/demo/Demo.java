@@ -47,6 +47,7 @@ final class Demo {
   private static final Duration MEASUREMENT = Duration.ofSeconds(3);
   private static final Duration CLIENT_PAUSE = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration USUAL_REACTION_LIMIT = Duration.ofSeconds(5);
 
   private final ClusterProcesses cluster;
   private final WanEmulator wan;
@@ -250,11 +251,19 @@ final class Demo {
   /** Returns the median response time until a replica has lost the leadership. */
   private double measureUntilReplaced(int leader, ResponseTimer timer) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
+    long explainAt = System.nanoTime() + USUAL_REACTION_LIMIT.toNanos();
+    boolean explained = false;
     List<Double> samples = new ArrayList<>(List.of(timer.sample()));
     for (double millis = timer.sample();
         leader(nextReplica(leader)) == leader;
         millis = timer.sample()) {
       samples.add(millis);
+      if (!explained && System.nanoTime() > explainAt) {
+        explained = true;
+        transcript.say(
+            "Still waiting. On a machine without spare CPU time, SEER needs up to a minute,");
+        transcript.say("because the replicas' own queues could explain the delay.");
+      }
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "SEER did not move the leader within %d s. It says: %s"

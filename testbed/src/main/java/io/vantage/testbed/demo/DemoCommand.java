@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-      "Shows SEER and a fail-over in one minute.",
+      "Shows SEER and a fail-over in under a minute.",
       "The demo starts replicas at different sites of an emulated wide-area network. It"
           + " delays the site of one leader, and measures the response time until SEER has"
           + " moved that leader. Then it kills the new leader.",
