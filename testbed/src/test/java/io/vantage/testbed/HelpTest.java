@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Streams;
 import com.google.common.graph.Traverser;
 import io.vantage.server.cli.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 
 /** Checks the help of all commands, including those that the testbed adds. */
 class HelpTest {
@@ -33,6 +36,24 @@ class HelpTest {
 
     assertThat(help).contains("  demo ", "  flow ", "  evaluate ");
     assertThat(help.lines()).hasSizeLessThanOrEqualTo(50).allMatch(line -> line.length() <= 100);
+  }
+
+  @Test
+  void shouldShowTheHelpOfACommandUnderItsAliasToo() {
+    StringWriter out = new StringWriter();
+
+    int exitCode = Main.commandLine().setOut(new PrintWriter(out)).execute("help", "flows");
+
+    assertThat(exitCode).isZero();
+    assertThat(out.toString()).startsWith("Usage: vantage flow list");
+  }
+
+  @Test
+  void shouldNotShowNamesOfJavaFieldsAsValues() {
+    assertThat(commands().flatMap(command -> command.getCommandSpec().args().stream()))
+        .filteredOn(argument -> argument.arity().max() > 0 && !argument.hidden())
+        .extracting(ArgSpec::paramLabel)
+        .noneMatch(label -> label.startsWith("<"));
   }
 
   @Test

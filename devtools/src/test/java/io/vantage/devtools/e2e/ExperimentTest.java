@@ -49,7 +49,7 @@ class ExperimentTest {
         .allMatch(run -> run.path("simulatedMs").asDouble() > 0);
     assertThat(said.toString())
         .containsPattern("r1 +[0-9.]+ +[0-9.]+ ")
-        .containsPattern("Virtual time is [0-9.]+ % off on average");
+        .containsPattern("The simulation differs by [0-9.]+ % on average");
     assertThat(out.resolve("results.csv"))
         .content()
         .startsWith("leader,liveMs,httpMs,simulatedMs,");

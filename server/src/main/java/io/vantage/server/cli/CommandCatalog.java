@@ -67,6 +67,7 @@ final class CommandCatalog {
           Map.entry("meters", "meter list"),
           Map.entry("node", "replica run"),
           Map.entry("partitions", "partition list"),
+          Map.entry("places", "locations"),
           Map.entry("ports", "port list"),
           Map.entry("replicas", "replica list"),
           Map.entry("switches", "switch list"),

@@ -108,6 +108,11 @@ public final class Main implements Runnable {
 
   private static boolean expandAlias(
       Stack<String> words, CommandSpec command, ArgSpec argument, Map<String, Object> info) {
+    if (words.size() > 1 && words.peek().equals("help")) {
+      // 'help flow add' becomes 'flow add --help'. The last word is at the bottom of the stack.
+      words.pop();
+      words.add(0, "--help");
+    }
     if (!words.isEmpty()) {
       String first = words.pop();
       Optional<String> next = words.isEmpty() ? Optional.empty() : Optional.of(words.peek());

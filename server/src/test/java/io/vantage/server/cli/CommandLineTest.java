@@ -321,7 +321,7 @@ class CommandLineTest {
     Thread watcher =
         new Thread(() -> line.execute("switches", "--watch", "0.1", "--url", api.url()));
     watcher.start();
-    await().until(() -> out.toString().split("DPID +CONNECTED", -1).length > 3);
+    await().until(() -> out.toString().split("SWITCH +CONNECTED", -1).length > 3);
     watcher.interrupt();
     watcher.join(20_000);
 
@@ -660,7 +660,7 @@ class CommandLineTest {
         "flow add zz --actions output:2 | 2 | 'zz' is not a datapath id",
         "flow add 1 --actions jump | 2 | --actions: action 'jump': unknown",
         "flow add 1 --actions drop --match in_prot=1 | 2 | did you mean in_port?",
-        "flow add 1 --actions drop --priority 70000 | 2 | priority: must be a whole number",
+        "flow add 1 --actions drop --priority 70000 | 2 | add: --priority: must be a whole number",
         "flow add 1 --actions drop --priority high | 2 | --priority",
         "flow add 1 --actions drop --wait SOON | 2 | '--wait': expected one of [ADDED]",
         "flow add 1 --actions drop --wait ADDED --timeout 0 | 2 | --timeout must be from 1 to 120, not 0",

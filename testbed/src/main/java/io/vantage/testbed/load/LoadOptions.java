@@ -15,19 +15,25 @@ final class LoadOptions {
 
   @Option(
       names = "--target",
+      paramLabel = "HOST:PORT",
       description = "Address of the controller (default: ${DEFAULT-VALUE}).")
   String target = "127.0.0.1:6653";
 
-  @Option(names = "--switches", description = "Number of switches (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--switches",
+      paramLabel = "N",
+      description = "Number of switches (default: ${DEFAULT-VALUE}).")
   int switches = 8;
 
   @Option(
       names = "--openflow",
+      paramLabel = "VERSION",
       description = "OpenFlow version, 1.0 or 1.3 (default: ${DEFAULT-VALUE}).")
   private String version = "1.3";
 
   @Option(
       names = "--window",
+      paramLabel = "N",
       description = "Limit on unanswered packet-ins per switch (default: ${DEFAULT-VALUE}).")
   int window = 64;
 
@@ -36,38 +42,47 @@ final class LoadOptions {
 
   @Option(
       names = "--hosts",
+      paramLabel = "N",
       description = "Pairs of addresses per switch (default: ${DEFAULT-VALUE}).")
   int hosts = 1000;
 
   @Option(
       names = "--seconds",
       defaultValue = "10",
+      paramLabel = "SECONDS",
       description = "Seconds to measure (default: ${DEFAULT-VALUE}).")
   double seconds;
 
   @Option(
       names = "--warm-up",
       defaultValue = "3",
+      paramLabel = "SECONDS",
       description = "Seconds before the measurement (default: ${DEFAULT-VALUE}).")
   double warmUp;
 
   @Option(
       names = "--stalled",
+      paramLabel = "N",
       description =
           "Number of switches that stop reading after the warm-up, but keep sending"
               + " (default: ${DEFAULT-VALUE}).")
   int stalled;
 
-  @Option(names = "--pid", description = "Process ID of the controller, to measure its CPU time.")
+  @Option(
+      names = "--pid",
+      paramLabel = "PID",
+      description = "Process ID of the controller, to measure its CPU time.")
   Optional<Long> pid = Optional.empty();
 
   @Option(
       names = "--first-dpid",
+      paramLabel = "N",
       description = "Datapath ID of the first switch (default: ${DEFAULT-VALUE}).")
   long firstDatapathId = 1;
 
   @Option(
       names = "--seed",
+      paramLabel = "N",
       description = "Seed for the order of addresses (default: ${DEFAULT-VALUE}).")
   long seed = 1;
 

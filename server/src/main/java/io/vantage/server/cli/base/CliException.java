@@ -105,7 +105,8 @@ public final class CliException extends RuntimeException {
         .collect(Collectors.joining("; "));
   }
 
-  private static String option(String name, CommandSpec command) {
+  private static String option(String path, CommandSpec command) {
+    String name = path.replaceFirst("^\\[0]\\.", ""); // A command sends one item as a list.
     String field = name.replaceFirst("^vantage\\.", "").replaceFirst("[.\\[].*", "");
     String hyphenated = field.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     String expected = OPTIONS.getOrDefault(field, "--" + hyphenated);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 public final class SwitchCommands {
   private static final Columns<SwitchResponse> COLUMNS =
       new Columns<SwitchResponse>()
-          .add("DPID", SwitchResponse::id)
+          .add("SWITCH", SwitchResponse::id)
           .add("CONNECTED", SwitchResponse::connected)
           .add("OPENFLOW", SwitchResponse::openflow)
           .add("PORTS", SwitchResponse::ports)

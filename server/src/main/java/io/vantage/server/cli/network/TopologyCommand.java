@@ -29,7 +29,7 @@ public final class TopologyCommand implements Runnable {
 
   private void print(TopologyResponse topology) {
     new Columns<SwitchResponse>()
-        .add("DPID", SwitchResponse::id)
+        .add("SWITCH", SwitchResponse::id)
         .add(
             "NEIGHBOURS (LOCAL PORT)",
             sw -> attached(sw, topology.links(), Link::from, link -> link.to().dpid()))
