@@ -176,16 +176,16 @@ def modules() -> None:
         ("controller-core", 18_855),
     ]
     product = [
-        ("server", 23_094),
-        ("apps", 8_311),
-        ("seer-election", 4_431),
-        ("openflow-southbound", 7_789),
-        ("controller-core", 18_878),
+        ("server", 23_397),
+        ("apps", 8_408),
+        ("seer-election", 4_508),
+        ("openflow-southbound", 7_880),
+        ("controller-core", 19_083),
     ]
     stack(10, 44, "A replica's class path", before, "leads")
     stack(295, 44, "A replica's class path", product, "leads")
-    bottom = stack(555, 44, "Shipped beside it", [("testbed", 7_329), ("simulator", 1_848)], "box")
-    stack(555, bottom + 36, "Not shipped", [("devtools", 3_883), ("switch-fixtures", 623)], "box faint")
+    bottom = stack(555, 44, "Shipped beside it", [("testbed", 7_383), ("simulator", 1_872)], "box")
+    stack(555, bottom + 36, "Not shipped", [("devtools", 3_945), ("switch-fixtures", 627)], "box faint")
     picture.save()
 
 
