@@ -35,7 +35,8 @@ import org.eclipse.jetty.websocket.core.WebSocketConnection;
  *
  * <p>All unauthenticated connections share one connection limit, and each token name has a limit of
  * its own. When a limit is reached, a new connection evicts the least active connection under the
- * same limit.
+ * same limit. A new connection counts as unauthenticated until its first request has been read, so
+ * a flood of connections can evict it in that moment.
  */
 final class DirectConnector extends ServerConnector {
   private static final int MAX_CONNECTIONS = 512;

@@ -265,6 +265,11 @@ class OverloadTest {
       connect(LocalReplica.HTTP_PORT)
           .getOutputStream()
           .write(request.repeat(i < 850 ? 0 : 100).getBytes(UTF_8));
+      // A new connection is anonymous until its first request has been read, and 512 newer ones
+      // would evict it. So the other client gets a turn long before that many have arrived.
+      if (i % 100 == 0) {
+        awaitUpdates(1);
+      }
     }
     awaitUpdates(50);
     assertThat(status(sockets.get(0))).isZero();
