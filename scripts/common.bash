@@ -31,6 +31,17 @@ use_jdk() {
   export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 }
 
+# Removes the compiled classes if a source file has been moved or deleted since the last build, for example by
+# 'git pull'. Maven would keep the old class names in META-INF/services, and every command would then fail.
+forget_removed_sources() {
+  local list=$home/target/sources sources
+  sources=$(cd "$home" && find ./*/src -name '*.java' | sort)
+  if ! [ -f "$list" ] || [ -n "$(comm -23 "$list" - <<<"$sources")" ]; then
+    rm -rf "$home"/*/target/{classes,test-classes}
+  fi
+  echo "$sources" >"$list"
+}
+
 # Gives the files that root has built, for example through 'sudo mn', to the owner of the sources. Otherwise the owner
 # could not build again.
 restore_owner() {
