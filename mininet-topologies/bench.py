@@ -164,7 +164,7 @@ def main() -> int:
     benchmarks = {each.__name__: each for each in (rules, network)}
     parser.add_argument("benchmark", choices=benchmarks)
     parser.add_argument("--rules", type=int, default=20_000, help="rules: on all switches together (20000)")
-    parser.add_argument("--rounds", type=int, default=3, help="rules: repetitions; the first runs on cold replicas (3)")
+    parser.add_argument("--rounds", type=int, default=3, help="rules: repetitions. The first runs on cold replicas (3)")
     parser.add_argument("--topo", default="linear,100", help="network: as for mn (linear,100)")
     parser.add_argument("--json", action="store_true", help="prints lines of JSON")
     options = parser.parse_args()

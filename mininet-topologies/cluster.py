@@ -131,8 +131,8 @@ class VantageCluster(Replicas):
         if extra or unknown:
             words = [str(e) for e in extra] + [f"{k}={v}" for k, v in unknown.items()]
             raise ClusterError(
-                f"--controller vantage: unknown argument {', '.join(words)};"
-                " known: N (number of replicas), at=auto or at=SITE+SITE+..., apps=a+b, dir=DIRECTORY"
+                f"--controller vantage: unknown argument {', '.join(words)}."
+                " Known: N (number of replicas), at=auto or at=SITE+SITE+..., apps=a+b, dir=DIRECTORY"
             )
         running = _running_replicas() if replicas is None and not (at or apps or dir) else []
         self.uses_running_cluster = bool(running)
@@ -181,7 +181,7 @@ class VantageCluster(Replicas):
                 raise ClusterError(f"{' '.join(command)}: not ready after {START_DEADLINE_SECONDS} s") from None
             raise
         if code:
-            raise ClusterError(f"{' '.join(command)}: exit code {code}; its logs are in ~/.vantage/logs")
+            raise ClusterError(f"{' '.join(command)}: exit code {code}. Its logs are in ~/.vantage/logs")
         self.directory = directory
 
     def _start_wide_area(self) -> subprocess.Popen[str]:

@@ -119,14 +119,14 @@ def load_graphml(path: Path) -> SiteGraph:
     warnings: list[str] = []
     without = sum(site.latitude is None for site in sites)
     if without:
-        warnings.append(f"{path}: {without} of {len(sites)} nodes have no coordinates; their links get no delay")
+        warnings.append(f"{path}: {without} of {len(sites)} nodes have no coordinates. Their links get no delay")
     pairs, loops = _graphml_pairs(path, graph, ids)
     if loops:
         warnings.append(f"{path}: {loops} links from a node to itself dropped")
     result = SiteGraph(graph.get("id") or path.stem, sites, _measured(sites, pairs))
     parts = components(result)
     if parts > 1:
-        warnings.append(f"{path}: falls into {parts} separate parts; hosts in different parts cannot talk")
+        warnings.append(f"{path}: falls into {parts} separate parts. Hosts in different parts cannot talk")
     return SiteGraph(result.name, result.sites, result.links, tuple(warnings))
 
 

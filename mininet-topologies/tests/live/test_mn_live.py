@@ -167,7 +167,7 @@ class MnTest(LiveTest):
 
     def test_should_say_in_one_line_what_is_wrong_and_fail(self) -> None:
         cases = {
-            ("linear,2", "vantage,3,in=Chicago"): "unknown argument in=Chicago; known: N",
+            ("linear,2", "vantage,3,in=Chicago"): "unknown argument in=Chicago. Known: N",
             ("linear,2", "vantage,1,at=nowhere"): "--at nowhere: exit code 2",
             ("ring,2", "vantage,3"): "ring: n must be",
             ("zoo,/etc/passwd", "vantage,3"): "/etc/passwd: not XML",
@@ -199,7 +199,7 @@ class MnTest(LiveTest):
         run = self.mn("--topo", "linear,2", "--controller", "vantage,3,apps=fail", "--test", "pingall")
         self.assertEqual(run.end(), 1)
         self.assertIn("told to fail", run.said)
-        self.assertIn("exit code 1; its logs are in ~/.vantage/logs", run.said)
+        self.assertIn("exit code 1. Its logs are in ~/.vantage/logs", run.said)
         missing = self.mn("--topo", "linear,2", "--controller", "vantage,3", VANTAGE_LAUNCHER="/none/vantage")
         self.assertEqual(missing.end(), 1)
         self.assertIn("the launcher /none/vantage is missing", missing.said)

@@ -137,7 +137,7 @@ class App(Client):
 
     def _require_stopped(self) -> None:
         if self._topology:
-            raise RuntimeError(f"app {self.name} is running; register handlers before you start it")
+            raise RuntimeError(f"app {self.name} is running. Register handlers before you start it")
 
     # ---- calls that need the connection
 
@@ -227,7 +227,7 @@ class App(Client):
                 except (OSError, EOFError, asyncio.TimeoutError, Unavailable) as error:
                     self._replicas.avoid(url)
                     if self._connection:
-                        log.warning("lost replica %s (%s); reconnecting", connection.replica, error)
+                        log.warning("lost replica %s (%s), reconnecting", connection.replica, error)
                         delays, lost, warned = backoff(), connection.replica, False
                         break
                     problem = f"{url}: {error}" if type(error) is ConnectionError else problem
@@ -236,7 +236,7 @@ class App(Client):
                     connection.close()
             else:
                 if not warned:
-                    log.warning("waiting for Vantage at %s; %s", self._replicas.named, problem)
+                    log.warning("waiting for Vantage at %s: %s", self._replicas.named, problem)
                     warned = True
             await asyncio.sleep(next(delays))
 
@@ -353,6 +353,6 @@ class App(Client):
         if now >= self._logged.get(kind, now):
             self._logged[kind] = now + _LOG_INTERVAL_SECONDS
             if error.__traceback__:
-                log.error("%s has failed; the app goes on", who, exc_info=error)
+                log.error("%s has failed. The app goes on", who, exc_info=error)
             else:
                 log.error("%s refuses %s", who, error)

@@ -120,9 +120,9 @@ class Client:
         if priority == 0 and not match:
             if len(rule["actions"]) == 1 and "controller" in rule["actions"][0].lower():
                 return  # the table-miss rule already does this
-            raise ValueError("the table-miss rule belongs to Vantage; give a rule for all packets priority 1")
+            raise ValueError("the table-miss rule belongs to Vantage. Give a rule for all packets priority 1")
         if goto_table is not None and goto_table <= rule["table"]:
-            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}; number your tables from 10")
+            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 10")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout)
         rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
         if ephemeral:
@@ -172,10 +172,10 @@ class Client:
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
         for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):
-            log.warning("%s; in %s", warning, item)
+            log.warning("%s, in %s", warning, item)
 
     def _send(self, message: Json) -> None:
-        raise VantageError("packet-outs and ephemeral rules need a running App; send them from one of its handlers")
+        raise VantageError("packet-outs and ephemeral rules need a running App. Send them from one of its handlers")
 
 
 class SharedMap(MutableMapping[str, Any]):
@@ -236,10 +236,10 @@ class SharedMap(MutableMapping[str, Any]):
                 if error.status != 412:
                     raise
             time.sleep(random.uniform(0, next(delays)))
-        raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s; it was not changed here")
+        raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s. It was not changed here")
 
 
 def _checked(key: str) -> str:
     if not isinstance(key, str):
-        raise TypeError(f"the keys of a shared map are strings; got {key!r}")
+        raise TypeError(f"the keys of a shared map are strings, but got {key!r}")
     return key

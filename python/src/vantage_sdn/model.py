@@ -30,7 +30,7 @@ _RESERVED_PORTS = {"controller": 0xFFFFFFFD, "local": 0xFFFFFFFE}
 def switch_json(switch: int | Switch) -> str:
     number = switch.id if isinstance(switch, Switch) else switch
     if not isinstance(number, int):
-        raise TypeError(f"a switch is named by its datapath ID, such as 1 for s1; got {switch!r}")
+        raise TypeError(f"a switch is named by its datapath ID, such as 1 for s1, but got {switch!r}")
     return f"{number:016x}"
 
 
@@ -47,7 +47,7 @@ def actions_json(actions: Actions) -> list[str]:
     if isinstance(actions, (int, str)):
         actions = (actions,)
     elif actions is None:
-        raise TypeError('actions must be a port, a string such as "flood", or a list of them; got None')
+        raise TypeError('actions must be a port, a string such as "flood", or a list of them, but got None')
     return [f"output:{each}" if isinstance(each, int) else each for each in actions]
 
 

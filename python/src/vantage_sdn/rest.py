@@ -109,7 +109,7 @@ class Replicas:
                 try:
                     return self._send_to(url, method, target, content)
                 except ConnectionRefusedError:
-                    failure = Unavailable(f"no Vantage at {self.named}; start it with 'vantage run'")
+                    failure = Unavailable(f"no Vantage at {self.named}. Start it with 'vantage run'")
                     self.avoid(url)
                 except (OSError, http.client.HTTPException) as error:
                     failure = Unavailable(f"{url} did not answer {method} {path}: {error}")
@@ -160,7 +160,7 @@ class Replicas:
                 connection.token = token(url)
                 connection.connect()
             except ssl.SSLCertVerificationError as error:
-                raise VantageError(f"cannot trust {url}: {error.verify_message}; VANTAGE_CA must name ca.crt") from None
+                raise VantageError(f"cannot trust {url}: {error.verify_message}. VANTAGE_CA must name ca.crt") from None
             except OSError as error:
                 raise ConnectionRefusedError(url) from error
             connection.sock.settimeout(_RESPONSE_SECONDS)

@@ -40,7 +40,7 @@ def _simulator() -> subprocess.Popen[str]:
     beside = Path(__file__).resolve().parents[2].with_name("vantage")
     program = os.environ.get("VANTAGE") or shutil.which(str(beside)) or shutil.which("vantage")
     if not program:
-        raise VantageError("the test kit needs the command 'vantage'; put it on the PATH, or name it in $VANTAGE")
+        raise VantageError("the test kit needs the command 'vantage'. Put it on the PATH, or name it in $VANTAGE")
     process = subprocess.Popen([program, "simulate"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     atexit.register(process.communicate, timeout=_TIMEOUT_SECONDS)
     return process
@@ -55,7 +55,7 @@ def _call_simulator(command: str, seconds: float = 0, **arguments: Any) -> Any:
     if not line:
         process.kill()
         _simulator.cache_clear()
-        raise VantageError("'vantage simulate' has ended or does not answer; its errors are above")
+        raise VantageError("'vantage simulate' has ended or does not answer. Its errors are above")
     answer = json.loads(line)
     if "error" in answer:
         raise VantageError(answer["error"])

@@ -95,7 +95,7 @@ class WebSocket(asyncio.BufferedProtocol):
         elif complete or len(header) > _MAX_HEADER_BYTES:
             status = header.partition(b"\r\n")[0][:80].decode(errors="replace")
             if status[9:12] in ("401", "403"):
-                self.closed.set_exception(Refused(f"it answers {status}; an app needs an operator's VANTAGE_TOKEN"))
+                self.closed.set_exception(Refused(f"it answers {status}. An app needs an operator's VANTAGE_TOKEN"))
             else:
                 self.closed.set_exception(ConnectionError(f"it answers {status}"))
             self._transport.abort()
@@ -129,7 +129,7 @@ class WebSocket(asyncio.BufferedProtocol):
     def send(self, message: Json) -> None:
         """Sends a message, unless the connection has ended. A rule may be batched with the next message."""
         if len(self._outbox) > _MAX_UNSENT_MESSAGES:
-            raise VantageError(f"{_MAX_UNSENT_MESSAGES} messages wait to be sent to Vantage; send more slowly")
+            raise VantageError(f"{_MAX_UNSENT_MESSAGES} messages wait to be sent to Vantage. Send more slowly")
         if not self.closed.done():
             self._outbox.append(_encode(message))  # encoded here, so that the caller gets any encoding error
             if self._open and message["type"] != "add-flow" and threading.get_ident() == self._thread:

@@ -21,7 +21,7 @@ public record DatapathId(long value) implements Comparable<DatapathId> {
       return new DatapathId(Long.parseUnsignedLong(digits, digits.length() == 16 ? 16 : 10));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a datapath id; write 1, 0x1 or 0000000000000001", e);
+          "'" + text + "' is not a datapath id. Write 1, 0x1 or 0000000000000001", e);
     }
   }
 

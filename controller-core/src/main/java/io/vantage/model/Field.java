@@ -318,7 +318,7 @@ public enum Field {
       case "priority" -> MatchField.PRIORITY_TAGGED;
       case "0" ->
           throw new IllegalArgumentException(
-              "0 is no VLAN id; write none for untagged frames, or priority for priority-tagged frames");
+              "0 is no VLAN id. Write none for untagged frames, or priority for priority-tagged frames");
       default -> is(number(text, 4095));
     };
   }
@@ -335,7 +335,7 @@ public enum Field {
       throw new IllegalArgumentException(
           "'"
               + text
-              + "' has a leading zero; write a decimal number, or 0x before a hexadecimal one");
+              + "' has a leading zero. Write a decimal number, or 0x before a hexadecimal one");
     }
     try {
       long value = Long.decode(text);

@@ -90,7 +90,7 @@ public record IpPrefix(InetAddress address, int length) {
     int length = bits.bitCount();
     if (length > 0 && bits.getLowestSetBit() != width - length) {
       throw new IllegalArgumentException(
-          "mask " + mask.getHostAddress() + " has ones after a zero; only prefixes are possible");
+          "mask " + mask.getHostAddress() + " has ones after a zero. Only prefixes are possible");
     }
     return length;
   }

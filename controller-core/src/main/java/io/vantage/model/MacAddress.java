@@ -37,7 +37,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
           (to - from == 1 || to - from == 2)
               && ends == (octets == 5)
               && (ends || text.charAt(to) == ':' || text.charAt(to) == '-'),
-          "'%s' is not a MAC address; write 00:11:22:33:44:55",
+          "'%s' is not a MAC address. Write 00:11:22:33:44:55",
           text);
       value = value << 8 | HexFormat.fromHexDigits(text, from, to);
     }

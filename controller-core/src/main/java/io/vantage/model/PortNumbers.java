@@ -66,7 +66,7 @@ public final class PortNumbers {
       return named == null ? Integer.parseUnsignedInt(text) : named;
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a port; write a number or controller, flood, all, local", e);
+          "'" + text + "' is not a port. Write a number or controller, flood, all, local", e);
     }
   }
 }

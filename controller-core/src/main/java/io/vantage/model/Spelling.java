@@ -33,7 +33,7 @@ public final class Spelling {
   /** Returns the end of an error message, with a suggestion or else with all candidates. */
   public static String hint(String word, Collection<String> candidates) {
     return closest(word, candidates)
-        .map(near -> "; did you mean " + near + "?")
-        .orElseGet(() -> "; known: " + String.join(", ", candidates));
+        .map(near -> ". Did you mean " + near + "?")
+        .orElseGet(() -> ". Known: " + String.join(", ", candidates));
   }
 }

@@ -39,7 +39,7 @@ public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeade
         replica,
         drained.isEmpty()
             ? "there is no other replica"
-            : "all others are drained; undrain one of them first");
+            : "all others are drained. Undrain one of them first");
     if (drained.contains(replica)) {
       return this;
     }

@@ -116,7 +116,7 @@ public final class LocalView implements NetworkView {
    */
   public NetworkStateMachine stateMachine(PartitionId partition) {
     NetworkStateMachine machine = machines.get(partition);
-    checkArgument(machine != null, "no partition %s; there are %s", partition, machines.keySet());
+    checkArgument(machine != null, "no partition %s. There are %s", partition, machines.keySet());
     return machine;
   }
 

@@ -84,7 +84,7 @@ public final class ReplicatedNetwork implements Network {
       byte[] update = NetworkTypes.CODEC.encode(command);
       if (update.length > MAX_BYTES) {
         throw new IllegalArgumentException(
-            "%s has %d bytes; at most %d fit into one command"
+            "%s has %d bytes. At most %d fit into one command"
                 .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
       }
       CompletableFuture<Receipt> result = new CompletableFuture<>();
@@ -114,7 +114,7 @@ public final class ReplicatedNetwork implements Network {
     } else if (command instanceof NetworkCommand.ForPartition forPartition) {
       if (command instanceof NetworkCommand.ForKey entry && view.isMisaddressed(entry)) {
         throw new CommandRejectedException(
-            "entry %s belongs to partition %s, not %s; send the change again"
+            "entry %s belongs to partition %s, not %s. Send the change again"
                 .formatted(entry.key().key(), view.partitionOf(entry.key()), entry.partition()));
       }
       return cluster.partition(forPartition.partition()).propose(update);
@@ -143,7 +143,7 @@ public final class ReplicatedNetwork implements Network {
   private void requirePartition(DatapathId dpid, PartitionId partition) {
     if (!cluster.partitions().containsKey(partition)) {
       throw new CommandRejectedException(
-          "switch %s cannot belong to partition %s; there are %s"
+          "switch %s cannot belong to partition %s. There are %s"
               .formatted(dpid, partition, cluster.partitions().keySet()));
     }
   }

@@ -36,7 +36,7 @@ public record StateKey(String app, String collection, String key) implements Com
   private static void check(String partName, String text) {
     if (text.length() > MAX_LENGTH) {
       throw new IllegalArgumentException(
-          partName + " of an entry has " + text.length() + " characters; at most " + MAX_LENGTH);
+          partName + " of an entry has " + text.length() + " characters. At most " + MAX_LENGTH);
     }
   }
 

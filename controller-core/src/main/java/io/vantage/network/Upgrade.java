@@ -125,7 +125,7 @@ public final class Upgrade {
         obstacles.add(replica + " still runs an older release");
       }
     }
-    return obstacles.stream().reduce((a, b) -> a + "; " + b);
+    return obstacles.stream().reduce((a, b) -> a + ". " + b);
   }
 
   private static CompletableFuture<Void> requireEqualStates(PartitionLog log) {
@@ -133,7 +133,7 @@ public final class Upgrade {
         .thenAccept(
             hashes -> {
               if (!hashes.areEqual()) {
-                refuse("the states of partition " + log.id() + " differ; see 'vantage alarm list'");
+                refuse("the states of partition " + log.id() + " differ. See 'vantage alarm list'");
               }
             });
   }

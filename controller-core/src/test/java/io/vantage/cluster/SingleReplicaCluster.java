@@ -149,7 +149,7 @@ public final class SingleReplicaCluster implements FixedCluster {
   public PartitionLog partition(PartitionId id) {
     PartitionLog log = logs.get(id);
     if (log == null) {
-      throw new IllegalArgumentException("no partition " + id + "; there are " + logs.keySet());
+      throw new IllegalArgumentException("no partition " + id + ". There are " + logs.keySet());
     }
     return log;
   }

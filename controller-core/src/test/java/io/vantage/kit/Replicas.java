@@ -59,7 +59,7 @@ final class Replicas implements AutoCloseable {
     int members = logs.members().size();
     checkState(
         alive.size() - 1 > members / 2,
-        "%s of %s replicas would be left, which is no majority; see Fabric.cluster",
+        "%s of %s replicas would be left, which is no majority. See Fabric.cluster",
         alive.size() - 1,
         members);
     Member dead = alive.removeFirst();

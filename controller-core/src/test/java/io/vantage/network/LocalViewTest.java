@@ -83,7 +83,7 @@ class LocalViewTest {
   void shouldSayWhichPartitionsThereAre() {
     assertThatThrownBy(() -> test.view().stateMachine(PartitionId.data(7)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("no partition p7; there are [system, p1, p2]");
+        .hasMessage("no partition p7. There are [system, p1, p2]");
   }
 
   /**

@@ -229,7 +229,7 @@ class AppStateTest {
   void shouldRefuseKeysAndValuesThatAreTooLong() {
     AppMap<Integer> map = map("sizes");
     assertThatThrownBy(() -> map.put("k".repeat(257), 1).join())
-        .hasMessageContaining("key of an entry has 257 characters; at most 256");
+        .hasMessageContaining("key of an entry has 257 characters. At most 256");
     AppMap<String> texts = context.map("texts", text -> text, text -> text);
     assertThatThrownBy(() -> texts.put("a", "v".repeat(60_000)).join())
         .hasMessageContaining("fit into one command");

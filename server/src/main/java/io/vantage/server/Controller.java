@@ -80,9 +80,9 @@ public final class Controller implements AutoCloseable {
     private static void halt(Throwable failure) {
       String cause = Throwables.getRootCause(failure).toString();
       LOG.error(
-          "the disk has failed, is full or is gone; stopping this replica: {}", cause, failure);
+          "the disk has failed, is full or is gone. Stopping this replica: {}", cause, failure);
       System.err.println(
-          "the disk has failed, is full or is gone; stopping this replica: " + cause);
+          "the disk has failed, is full or is gone. Stopping this replica: " + cause);
       Runtime.getRuntime().halt(Restart.EXIT_CODE);
     }
   }

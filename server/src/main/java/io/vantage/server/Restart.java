@@ -64,7 +64,7 @@ public record Restart(int count) {
    */
   private static Optional<String> unmetCondition(Path directory) {
     if (!Files.isDirectory(directory)) {
-      return Optional.of("exists again; an empty directory is filled from the other replicas");
+      return Optional.of("exists again. An empty directory is filled from the other replicas");
     }
     try {
       // Each Raft log needs space for new files, and each snapshot needs space for the next one.

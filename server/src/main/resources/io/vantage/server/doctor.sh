@@ -109,7 +109,7 @@ switches() {
     finding datapath limited 'kernel module not loaded' "${sudo}modprobe openvswitch"
   else
     finding datapath limited 'no kernel module' \
-      "Mininet's own switches never connect; use mn $ours (scripts: docs/mininet.md)"
+      "Mininet's own switches never connect. Use mn $ours (scripts: docs/mininet.md)"
     program ethtool limited ethtool ethtool --version # for TCP on the userspace datapath
   fi
 }
@@ -119,7 +119,7 @@ rights() {
     finding rights good root
   else
     finding rights limited 'not root' \
-      'Mininet and Open vSwitch need sudo; emulated switches do not: vantage demo --embedded'
+      'Mininet and Open vSwitch need sudo. Emulated switches do not: vantage demo --embedded'
   fi
 }
 

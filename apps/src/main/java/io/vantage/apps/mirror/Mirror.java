@@ -76,7 +76,7 @@ public final class Mirror implements App {
                           + to
                           + " has a link to "
                           + peer
-                          + ", so receivers would get every packet twice; nothing is copied"));
+                          + ", so receivers would get every packet twice. Nothing is copied"));
       spec.traffic()
           .ifPresent(
               traffic ->
@@ -86,7 +86,7 @@ public final class Mirror implements App {
         findings.error(
             "the host itself is at port "
                 + to
-                + ", and would get every packet twice; nothing is copied");
+                + ", and would get every packet twice. Nothing is copied");
       }
       boolean mirrorsHost = !spec.mirroredHosts().isEmpty();
       findings.checkSwitches(

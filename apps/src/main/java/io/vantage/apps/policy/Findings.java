@@ -139,7 +139,7 @@ public final class Findings {
   public void checkHosts(TrafficSelector traffic, String consequence) {
     for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
       if (end.isHost() && end.hosts(topology).isEmpty() && reportedUnknownHosts.add(end)) {
-        warn("host " + end + " is not known; until it is, " + consequence);
+        warn("host " + end + " is not known. Until it is, " + consequence);
       }
     }
   }
@@ -213,7 +213,7 @@ public final class Findings {
                     + owner
                     + " on "
                     + describeSwitches(ids)
-                    + " forward packets before this setting is applied to them; put them into table "
+                    + " forward packets before this setting is applied to them. Put them into table "
                     + Stage.FORWARDING.ordinal()));
   }
 
@@ -248,7 +248,7 @@ public final class Findings {
                     + describeSwitches(ids)
                     + " refused rules ("
                     + reason
-                    + "); see 'vantage flow list --state FAILED'"));
+                    + "). See 'vantage flow list --state FAILED'"));
     return List.copyOf(found);
   }
 }

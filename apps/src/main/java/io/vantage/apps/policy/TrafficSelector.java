@@ -84,7 +84,7 @@ public record TrafficSelector(
     Optional<Endpoint> host = line.value("host", Endpoint::parse);
     checkArgument(
         host.map(Endpoint::isHost).orElse(true),
-        "host must be the IP or MAC address of a host; for a prefix, write ip=");
+        "host must be the IP or MAC address of a host. For a prefix, write ip=");
     Optional<Endpoint> ip = line.value("ip", text -> Endpoint.of(IpPrefix.parse(text)));
     Optional<Endpoint> src = line.value("src", Endpoint::parse);
     Optional<Endpoint> dst = line.value("dst", Endpoint::parse);

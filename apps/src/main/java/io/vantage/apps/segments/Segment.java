@@ -73,7 +73,7 @@ record Segment(
     String number = text.substring(slash + 1);
     checkArgument(
         slash >= 0 && number.matches("[1-9]\\d{0,4}") && Integer.parseInt(number) <= MAX_PORT,
-        "'%s' is not a port; use SWITCH/PORT, such as 1/3, with a port number up to %s",
+        "'%s' is not a port. Use SWITCH/PORT, such as 1/3, with a port number up to %s",
         text,
         MAX_PORT);
     return new ConnectPoint(DatapathId.parse(text.substring(0, slash)), Integer.parseInt(number));
@@ -101,7 +101,7 @@ record Segment(
                           + port
                           + " has a link to "
                           + peer
-                          + "; links carry all segments, so it is no member"));
+                          + ". Links carry all segments, so it is no member"));
     }
     SortedSet<MacAddress> unknown = new TreeSet<>(hosts);
     for (Host host : findings.topology().hosts()) {
@@ -112,7 +112,7 @@ record Segment(
     unknown.forEach(
         host ->
             findings.warn(
-                "host " + host + " is not known; it gets no frames until it has sent one"));
+                "host " + host + " is not known. It gets no frames until it has sent one"));
     findings.checkSwitches(
         sw -> !sw.canResubmit() && switches.contains(sw.id()),
         "the segment's ports and hosts there are cut off");

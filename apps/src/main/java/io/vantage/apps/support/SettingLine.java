@@ -145,7 +145,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    * is none.
    */
   public static String hint(String word, Collection<String> known) {
-    return Spelling.closest(word, known).map(near -> "; did you mean " + near + "?").orElse("");
+    return Spelling.closest(word, known).map(near -> ". Did you mean " + near + "?").orElse("");
   }
 
   /** Returns a supplier of the exception for a required key that is missing. */

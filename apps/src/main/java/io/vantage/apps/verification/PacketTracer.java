@@ -378,7 +378,7 @@ public final class PacketTracer {
         traversal.arrivals.add("the same port, without passing the switch");
       } else if (!hasForwardingApp) {
         traversal.end(
-            Outcome.UNKNOWN, "it reaches the controller, where no app forwards; start forwarding");
+            Outcome.UNKNOWN, "it reaches the controller, where no app forwards. Start forwarding");
       } else {
         forward(receiver.get().location(), frame);
       }

@@ -52,7 +52,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     boolean hasPorts = protocol.equals(MatchField.TCP) || protocol.equals(MatchField.UDP);
     checkArgument(
         hasPorts == (parts.length == 2 && name.equals(parts[0])),
-        "tcp and udp need a port, such as tcp/80; other protocols have none");
+        "tcp and udp need a port, such as tcp/80. Other protocols have none");
     int port =
         hasPorts
             ? SettingLine.number(
@@ -63,7 +63,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
   }
 
   private static Endpoint host(String text) {
-    String errorMessage = "'" + text + "' is not a host; write h1, or an IP or MAC address of one";
+    String errorMessage = "'" + text + "' is not a host. Write h1, or an IP or MAC address of one";
     Endpoint host = SettingLine.parse(text, Endpoint::parse, Endpoint::isHost, errorMessage);
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }
@@ -120,8 +120,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
     long macs = hosts.stream().map(Host::mac).distinct().count();
     String reason =
         macs == 0
-            ? "host " + endpoint + " is not known; a host is known once it has sent something"
-            : macs + " hosts have the address " + endpoint + "; name one by its MAC address";
+            ? "host " + endpoint + " is not known. A host is known once it has sent something"
+            : macs + " hosts have the address " + endpoint + ". Name one by its MAC address";
     return macs == 1 ? Optional.empty() : Optional.of(Trace.unknown(reason));
   }
 

@@ -45,7 +45,7 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
           .findFirst()
           .map(
               other ->
-                  "; but the switch may choose %s instead, since the priorities are equal"
+                  ", but the switch may choose %s instead, since the priorities are equal"
                       .formatted(RuleTables.name(other)));
     }
   }

@@ -199,7 +199,7 @@ class LimitsTest {
         "host=::1 kbps=1.5           | kbps must be a whole number from 1 to 100000000, not 1.5",
         "kbps=1                      | must have at least one of dport, dst, host, ip",
         "limit host=10.0.0.1 kbps=1  | 'limit' is not KEY=VALUE",
-        "host=10.0.0.1 kbps=1 rate=2 | unknown key 'rate'; known: burst, dport, dst, host, ip"
+        "host=10.0.0.1 kbps=1 rate=2 | unknown key 'rate'. Known: burst, dport, dst, host, ip"
       })
   void shouldRefuseSettingsThatItCannotRead(String line, String reason) {
     assertThatThrownBy(() -> new Limits.Settings(List.of(line)))

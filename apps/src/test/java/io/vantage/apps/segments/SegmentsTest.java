@@ -455,7 +455,7 @@ class SegmentsTest {
       value = {
         "ports=1/1                  | segments[1] 'ports=1/1': must have one word without '='",
         "labs                       | must have ports, trunks or hosts",
-        "labs ports=1               | ports: '1' is not a port; use SWITCH/PORT, such as 1/3",
+        "labs ports=1               | ports: '1' is not a port. Use SWITCH/PORT, such as 1/3",
         "labs ports=x/1             | ports: 'x' is not a datapath id",
         "labs hosts=7               | hosts: '7' is not a MAC address",
         "labs hosts=ff:ff:ff:ff:ff:ff | is a multicast address, not that of a host",
@@ -464,7 +464,7 @@ class SegmentsTest {
         "labs ports=1/3 vlan=10     | vlan 10 already belongs to segment sales",
         "labs ports=1/2,1/1         | port 0000000000000001/1 already belongs to segment sales",
         "sales ports=1/2            | name sales already belongs to segment sales",
-        "labs ports=1/2 vlans=4     | unknown key 'vlans'; did you mean vlan?"
+        "labs ports=1/2 vlans=4     | unknown key 'vlans'. Did you mean vlan?"
       })
   void shouldRefuseSettingsThatItCannotRead(String line, String reason) {
     fabric = new Fabric(segments);

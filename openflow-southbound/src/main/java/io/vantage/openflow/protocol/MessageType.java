@@ -110,7 +110,7 @@ public final class MessageType {
     int length = out.writerIndex() - start;
     if (length > 0xffff) {
       throw new UnsupportedOperationException(
-          "a message of " + length + " bytes; OpenFlow allows 65535");
+          "a message of " + length + " bytes. OpenFlow allows 65535");
     }
     out.setShort(start + 2, length);
   }

@@ -112,7 +112,7 @@ public final class Strategies {
       String name, List<ReplicaId> replicas, VantageSettings settings, long seed) {
     checkArgument(
         isKnown(name),
-        "no strategy is called '%s'; there are %s",
+        "no strategy is called '%s'. There are %s",
         name,
         String.join(", ", names()));
     return ALL.get(name).create(replicas, settings, seed);

@@ -89,7 +89,7 @@ final class TransferDecider {
     return share < 1
         ? new Decision.Stay(
             partition,
-            "%s; the loss so far is %.0f %% of the cost of a transfer"
+            "%s. The loss so far is %.0f %% of the cost of a transfer"
                 .formatted(justification, 100 * share))
         : new Decision.Move(
             partition, candidates.leader(), to, other.meanGainMillis(), justification);

@@ -84,7 +84,7 @@ public record Alarms(
 
   private Stream<AlarmResponse> ofPorts() {
     String flaps =
-        "the port or its link flaps, and is not used until it is stable; check the cable";
+        "the port or its link flaps, and is not used until it is stable. Check the cable";
     return Stream.concat(
         DampedPort.all(state.view(), System.currentTimeMillis()).stream()
             .map(damped -> alarm(damped.port(), AlarmKind.DAMPED, damped.sinceMillis(), flaps)),

@@ -32,14 +32,14 @@ public final class Await {
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
 
   private static final String UNCONFIRMED =
-      "the switch has not responded; a change may still happen";
+      "the switch has not responded. A change may still happen";
 
   private Await() {}
 
   /** Waits for a commit. */
   public static <T> T commit(CompletableFuture<T> pending) {
     return result(
-        pending, WRITE_TIMEOUT, "not committed by the deadline; the change may still happen");
+        pending, WRITE_TIMEOUT, "not committed by the deadline. The change may still happen");
   }
 
   /** Waits until a switch has responded to a request that bypasses the replicated log. */

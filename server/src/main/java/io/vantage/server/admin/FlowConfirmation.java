@@ -68,12 +68,12 @@ final class FlowConfirmation {
                       rule.priority(),
                       MatchText.text(rule.match()),
                       new MissingReferences(view).reason(entry),
-                      rule.hasTimeout() ? "" : "; " + removalHint(rule)));
+                      rule.hasTimeout() ? "" : ". " + removalHint(rule)));
         });
   }
 
   private static String removalHint(FlowRule rule) {
-    return "it stays listed as FAILED until you remove it: vantage flow remove %s%s --priority %d --match '%s'"
+    return "It stays listed as FAILED until you remove it: vantage flow remove %s%s --priority %d --match '%s'"
         .formatted(
             rule.dpid(),
             rule.table() == 0 ? "" : " --table " + rule.table(),
@@ -96,7 +96,7 @@ final class FlowConfirmation {
   private String timeoutMessage(Duration timeout) {
     List<FlowKey> missing = keys.stream().filter(key -> !isAdded(key)).toList();
     FlowKey first = missing.isEmpty() ? keys.get(0) : missing.get(0);
-    return "committed, but not confirmed by switch %s within %d ms; %d of %d rules are missing"
+    return "committed, but not confirmed by switch %s within %d ms. %d of %d rules are missing"
         .formatted(first.dpid(), timeout.toMillis(), missing.size(), keys.size());
   }
 

@@ -134,7 +134,7 @@ public record FlowRules(
     if (found.get(key).isEmpty()
         && found.on(key.dpid()).anyMatch(flow -> flow.rule().key().equals(key))) {
       throw ApiException.conflict(
-          ("the rule with priority %d on switch %s has parts that Vantage cannot express; delete it with"
+          ("the rule with priority %d on switch %s has parts that Vantage cannot express. Delete it with"
                   + " ovs-ofctl, or through its controller")
               .formatted(key.priority(), key.dpid()));
     } else if (found.get(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {

@@ -53,7 +53,7 @@ public record HostFinder(ReplicatedState state, AppControl apps) {
         Maps.filterValues(apps.list(), app -> app.run() && !app.isBuiltIn()).keySet();
     return installed.isEmpty() || !state.topology().hosts().isEmpty()
         ? ""
-        : "; the app 'forwarding' learns hosts only from packets that these apps do not handle: "
+        : ". The app 'forwarding' learns hosts only from packets that these apps do not handle: "
             + String.join(", ", installed);
   }
 }

@@ -110,7 +110,7 @@ public record IntentStore(ReplicatedState state) {
 
   private static ApiException changedMeanwhile(String name) {
     return ApiException.conflict(
-        "intent " + name + " was changed by another request; send it again");
+        "intent " + name + " was changed by another request. Send it again");
   }
 
   /** Returns the key under which an intent is stored. */

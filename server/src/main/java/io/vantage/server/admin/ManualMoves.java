@@ -49,7 +49,7 @@ public record ManualMoves(
         .completeOnTimeout(null, SYSTEM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
     if (!Drain.mayLead(state.cluster(), state.view()).contains(to)) {
-      throw ApiException.conflict(to + " is drained; undrain it first");
+      throw ApiException.conflict(to + " is drained. Undrain it first");
     }
     Duration limit = timeout.orElse(transferTimeout);
     TransferOutcome outcome =

@@ -70,7 +70,7 @@ public final class MissingReferences {
       missingReferences(rule).forEach(missing -> warnings.add(warning(rule.dpid(), missing)));
       if (divertsArp(rule)) {
         warnings.add(
-            "a rule of switch %s also forwards ARP, without which Vantage forgets the hosts there; add ip to its match"
+            "a rule of switch %s also forwards ARP, without which Vantage forgets the hosts there. Add ip to its match"
                 .formatted(rule.dpid()));
       }
     }

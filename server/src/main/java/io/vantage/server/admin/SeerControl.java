@@ -68,7 +68,7 @@ public final class SeerControl {
         .orElseThrow(
             () ->
                 ApiException.notFound(
-                    "SEER has no decision about %s yet; the strategy is %s"
+                    "SEER has no decision about %s yet. The strategy is %s"
                         .formatted(partition, status().strategy())));
   }
 

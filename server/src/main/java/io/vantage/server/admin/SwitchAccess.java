@@ -30,7 +30,7 @@ public record SwitchAccess(
     return lost.isEmpty() || !of(dpid).connected().isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "connected only to %s, which %s down; connect to all replicas: %s"
+            "connected only to %s, which %s down. Connect to all replicas: %s"
                 .formatted(names(lost), lost.size() == 1 ? "is" : "are", setControllerCommand()));
   }
 
@@ -42,7 +42,7 @@ public record SwitchAccess(
       return Optional.empty();
     }
     return Optional.of(
-        "%s connected to only one replica (%s to %s) and lost without it; connect to all replicas: %s"
+        "%s connected to only one replica (%s to %s) and lost without it. Connect to all replicas: %s"
             .formatted(
                 single.size() == 1 ? "1 switch is" : single.size() + " switches are",
                 single.get(0),

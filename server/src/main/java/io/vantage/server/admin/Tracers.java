@@ -62,7 +62,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     while (Segments.isChanging(state.view()) && apps.list().get(Segments.NAME).run()) {
       if (System.nanoTime() - deadline >= 0) {
         throw ApiException.timeout(
-            "the switches have not confirmed a change of segments yet; try again");
+            "the switches have not confirmed a change of segments yet. Try again");
       }
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
@@ -80,7 +80,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     return Maps.filterValues(apps.list(), app -> !app.run()).keySet().stream()
         .filter(owners::contains)
         .map(
-            app -> "app " + app + " is stopped; the rules that it has left apply, not its settings")
+            app -> "app " + app + " is stopped. The rules that it has left apply, not its settings")
         .toList();
   }
 }

@@ -74,7 +74,7 @@ public final class ApiException extends RuntimeException {
    * @param prefix the start of the message, for example {@code no switch}
    */
   public static ApiException notFound(String prefix, Object name, Collection<?> existing) {
-    return notFound(prefix + " " + name + "; " + listExisting(existing));
+    return notFound(prefix + " " + name + ". " + listExisting(existing));
   }
 
   /** Returns the item with this name, or fails with status 404. */
@@ -89,11 +89,11 @@ public final class ApiException extends RuntimeException {
   /** Returns the end of an error message that lists the existing objects. */
   public static String listExisting(Collection<?> existing) {
     if (existing.isEmpty()) {
-      return "there are none";
+      return "There are none";
     }
     String names = existing.stream().limit(MAX_LISTED).map(Object::toString).collect(joining(", "));
     String more = existing.size() > MAX_LISTED ? ", ... (" + existing.size() + ")" : "";
-    return "known: " + names + more;
+    return "Known: " + names + more;
   }
 
   /** Returns the error for a valid request that is impossible in the current state. */

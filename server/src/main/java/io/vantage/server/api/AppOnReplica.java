@@ -17,8 +17,8 @@ public record AppOnReplica(
     @Description("State on this replica. It is 'unknown' if the replica does not answer.")
         State state,
     @Description("Number of the start or stop request that led to this state.") long attempt,
-    @Description("Running version; empty for a built-in app.") String version,
-    @Description("SHA-256 of the running jar; empty for a built-in app.") String sha256,
+    @Description("Running version, or empty for a built-in app.") String version,
+    @Description("SHA-256 of the running jar, or empty for a built-in app.") String sha256,
     @Description("Why the app is not running although it should be. Otherwise empty.")
         String reason,
     @Description("Packets passed to the app.") Optional<Long> packets,
@@ -38,8 +38,8 @@ public record AppOnReplica(
       @Description("When it was thrown, for example 2026-01-31T12:00:00Z.") String when,
       @Description("What the app was handling, for example \"a packet-in\".") String during,
       @Description("Class and message of the exception.") String error,
-      @Description("Innermost stack frame in the app's package; empty if unknown.") String frame,
-      @Description("Log file on that replica with the stack trace; empty for standard error.")
+      @Description("Innermost stack frame in the app's package, or empty if unknown.") String frame,
+      @Description("Log file on that replica with the stack trace, or empty for standard error.")
           String log) {
     static LastFailure of(AppFailure failure, Optional<Path> log) {
       return new LastFailure(

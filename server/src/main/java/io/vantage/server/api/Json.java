@@ -204,7 +204,7 @@ public final class Json {
     try {
       return new PartitionId(name);
     } catch (IllegalArgumentException e) {
-      throw ApiException.notFound("no partition " + name + "; names are like p1");
+      throw ApiException.notFound("no partition " + name + ". Names are like p1");
     }
   }
 
@@ -216,7 +216,7 @@ public final class Json {
     try {
       return new ReplicaId(name);
     } catch (IllegalArgumentException e) {
-      throw ApiException.notFound("no replica " + name + "; names are like r1");
+      throw ApiException.notFound("no replica " + name + ". Names are like r1");
     }
   }
 

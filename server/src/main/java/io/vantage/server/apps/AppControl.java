@@ -241,7 +241,7 @@ public final class AppControl implements AutoCloseable {
     String name = nameOf(descriptor);
     if (BuiltInApps.names().contains(name)) {
       throw new BadAppException(
-          name + " is the name of a built-in app; return another one from name()");
+          name + " is the name of a built-in app. Return another one from name()");
     }
     return jars.replicate(descriptor.sha256(), descriptor.size())
         .thenCompose(done -> network.change(() -> installCommand(name, descriptor)))

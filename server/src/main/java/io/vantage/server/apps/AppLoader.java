@@ -91,7 +91,7 @@ final class AppLoader extends URLClassLoader {
       }
       if (app instanceof StrategyApp && Strategies.isReserved(name)) {
         throw new BadAppException(
-            name + " is the name of a built-in strategy; return another one from name()");
+            name + " is the name of a built-in strategy. Return another one from name()");
       }
       return new Loaded(app, name, jar, loader);
     } catch (Exception | Error e) {

@@ -112,7 +112,7 @@ final class InstalledStrategy implements Strategy {
   }
 
   private List<Decision> stay(Situation situation, String problem) {
-    String reason = "strategy %s %s; see 'vantage app list'".formatted(name, problem);
+    String reason = "strategy %s %s. See 'vantage app list'".formatted(name, problem);
     return situation.decideEach((partition, state) -> new Decision.Stay(partition, reason));
   }
 

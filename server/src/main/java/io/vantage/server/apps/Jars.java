@@ -222,7 +222,7 @@ public final class Jars implements AutoCloseable {
         last = e;
       }
     }
-    throw new IllegalStateException("no replica could provide the jar; last error: " + last, last);
+    throw new IllegalStateException("no replica could provide the jar. Last error: " + last, last);
   }
 
   private byte[] download(String sha256, int size, ReplicaId from) {

@@ -117,7 +117,7 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
     String after = change.apply(before);
     // Check the size first, because the app's checks may compare every line with every other line.
     int bytes = after.getBytes(UTF_8).length;
-    checkArgument(bytes <= MAX_BYTES, "settings have %s bytes; at most %s fit", bytes, MAX_BYTES);
+    checkArgument(bytes <= MAX_BYTES, "settings have %s bytes. At most %s fit", bytes, MAX_BYTES);
     List<String> harmful =
         findings(after).stream().filter(Finding::harmful).map(Finding::text).toList();
     List<String> known = harmful.isEmpty() ? List.of() : warnings();

@@ -107,7 +107,7 @@ public record BackupFile(Instant created, DesiredState state, List<byte[]> jars)
   public static BackupFile of(byte[] file) {
     String header = new String(file, 0, Math.min(file.length, HEADER.length), US_ASCII);
     checkArgument(
-        header.startsWith(MAGIC), "is not a backup; 'vantage import' reads YAML and JSON");
+        header.startsWith(MAGIC), "is not a backup. 'vantage import' reads YAML and JSON");
     int end = Math.max(0, file.length - CHECKSUM_BYTES);
     checkArgument(
         Arrays.equals(

@@ -80,7 +80,7 @@ public record Backups(
       "nothing was read or changed: a partition commits nothing, or this replica lags behind";
 
   private static final String INTERRUPTED =
-      "not committed by the deadline; a part may have changed, so send it again";
+      "not committed by the deadline. A part may have changed, so send it again";
 
   /**
    * Creates a backup of the current state.
@@ -114,7 +114,7 @@ public record Backups(
   DesiredState read(boolean stale) {
     if (stale && !cluster.isOperational()) {
       throw ApiException.unavailable(
-          "this replica has not caught up since its start, or has a fault, so its copy may be incomplete; GET /health says why, and another replica may be ready");
+          "this replica has not caught up since its start, or has a fault, so its copy may be incomplete. GET /health says why, and another replica may be ready");
     }
     for (int attempt = 0; attempt < (stale ? 1 : MAX_ATTEMPTS); attempt++) {
       Uninterruptibles.sleepUninterruptibly(BACKOFF_STEP.multipliedBy(attempt));
@@ -127,7 +127,7 @@ public record Backups(
         return withoutInternals(state.get());
       }
     }
-    throw ApiException.unavailable("a switch is between two partitions on this replica; try again");
+    throw ApiException.unavailable("a switch is between two partitions on this replica. Try again");
   }
 
   /**

@@ -167,7 +167,7 @@ final class Import {
         (key, node) -> {
           checkArgument(!isInternalKey.test(new Key(key).name()), "is internal to the cluster");
           checkArgument(
-              !key.startsWith(Apps.KEY_PREFIX), "belongs to an app; change it under apps");
+              !key.startsWith(Apps.KEY_PREFIX), "belongs to an app. Change it under apps");
           String value = requireMaxSize(textReader.apply(node));
           if (key.equals(SeerSettings.STRATEGY_KEY)
               && !value.equals(current.state().configuration().get(key))) {
@@ -241,7 +241,7 @@ final class Import {
         section,
         (id, node) -> {
           DatapathId dpid = DatapathId.parse(id);
-          checkArgument(known.contains(dpid), "no switch %s; it must have connected once", dpid);
+          checkArgument(known.contains(dpid), "no switch %s. It must have connected once", dpid);
           walk.fields(
               "switches." + id,
               node,
@@ -283,7 +283,7 @@ final class Import {
     checkField(request.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
     FlowRule rule = request.toRule(dpid);
     checkArgument(
-        !rule.hasTimeout(), "a rule with a timeout cannot be kept; use 'vantage flow add'");
+        !rule.hasTimeout(), "a rule with a timeout cannot be kept. Use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");
   }
 
@@ -293,7 +293,7 @@ final class Import {
     checkField(
         !current.isApp().test(itemOwner),
         "owner",
-        "%s makes its own; choose another name",
+        "%s makes its own. Choose another name",
         itemOwner);
     V other = all.putIfAbsent(key, item);
     if (other != null) {
@@ -313,7 +313,7 @@ final class Import {
 
   private static String requireMaxSize(String value) {
     int bytes = value.getBytes(UTF_8).length;
-    checkArgument(bytes <= MAX_ITEM_BYTES, "has %s bytes; at most %s fit", bytes, MAX_ITEM_BYTES);
+    checkArgument(bytes <= MAX_ITEM_BYTES, "has %s bytes. At most %s fit", bytes, MAX_ITEM_BYTES);
     return value;
   }
 }

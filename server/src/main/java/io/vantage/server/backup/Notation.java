@@ -125,7 +125,7 @@ enum Notation {
       return document == null ? MissingNode.getInstance() : document;
     } catch (JsonProcessingException e) {
       if (Throwables.getRootCause(e) instanceof CharConversionException) {
-        throw invalid(1, "it is not text in UTF-8; a backup is for 'vantage restore'");
+        throw invalid(1, "it is not text in UTF-8. A backup is for 'vantage restore'");
       } else if (e.getCause() instanceof MarkedYAMLException yaml) {
         throw invalid(yaml.getProblemMark().getLine() + 1, yaml.getProblem());
       }
@@ -165,7 +165,7 @@ enum Notation {
       public JsonToken nextToken() throws IOException {
         JsonToken next = plain.nextToken();
         if (plain instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-          throw new JsonParseException(plain, "aliases are not supported; write the value out");
+          throw new JsonParseException(plain, "aliases are not supported. Write the value out");
         } else if (next != null && next.isNumeric() && OCTAL.matcher(plain.getText()).matches()) {
           throw new JsonParseException(
               plain, "put " + plain.getText() + " in quotes, or omit its leading zeros");

@@ -205,7 +205,7 @@ public final class Main implements Runnable {
               + messageOf(invalid);
     } else if (e instanceof UnmatchedArgumentException unmatched
         && !unmatched.getSuggestions().isEmpty()) {
-      message += "; did you mean " + unmatched.getSuggestions().get(0) + "?";
+      message += ". Did you mean " + unmatched.getSuggestions().get(0) + "?";
     }
     String name = command.getCommandSpec().qualifiedName();
     command.getErr().println(name + ": " + message + " (see '" + name + " --help')");

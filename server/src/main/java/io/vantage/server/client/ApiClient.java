@@ -178,7 +178,7 @@ public final class ApiClient {
       throw timedOut(url);
     } catch (IOException e) {
       boolean reads = connection.getRequestMethod().equals("GET");
-      String doubt = reads ? "" : "; the change may have been made, or part of it";
+      String doubt = reads ? "" : ". The change may have been made, or part of it";
       throw ApiException.unavailable(url + " closed the connection: " + e.getMessage() + doubt);
     }
   }
@@ -225,7 +225,7 @@ public final class ApiClient {
     String where =
         failures.size() == 1
             ? failures.get(0)
-            : "any of %d addresses from %s; start one with 'vantage run' or 'vantage cluster start'"
+            : "any of %d addresses from %s. Start one with 'vantage run' or 'vantage cluster start'"
                 .formatted(failures.size(), failures.get(0));
     throw ApiException.unavailable("no replica answers at " + where);
   }

@@ -118,18 +118,18 @@ public final class ClientCredentials {
   static ApiException untrusted(String url, IOException cause) {
     String reason =
         String.valueOf(cause.getMessage()).contains("PKIX")
-            ? "its authority is unknown, or its certificate has expired; VANTAGE_CA must name the cluster's ca.crt"
-            : "its certificate is not for this host; 'vantage certificate issue' adds one";
+            ? "its authority is unknown, or its certificate has expired. VANTAGE_CA must name the cluster's ca.crt"
+            : "its certificate is not for this host. 'vantage certificate issue' adds one";
     return ApiException.forbidden("cannot trust " + url + ": " + reason);
   }
 
   /** Returns the error for a request whose token a replica has rejected. */
   static ApiException refusedBy(String url) {
-    String advice = url.startsWith("https") ? "set" : "use sudo, or set";
+    String advice = url.startsWith("https") ? "Set" : "Use sudo, or set";
     return ApiException.unauthorized(
         variable("VANTAGE_TOKEN").isPresent()
             ? url + " refuses the token in VANTAGE_TOKEN: it is empty, unknown, revoked or expired"
-            : "this user has no valid token for %s; %s VANTAGE_TOKEN (see 'vantage token --help')"
+            : "this user has no valid token for %s. %s VANTAGE_TOKEN (see 'vantage token --help')"
                 .formatted(url, advice));
   }
 }

@@ -166,7 +166,7 @@ record ConfigValues(Config config, String prefix, List<ConfigProblem> problems) 
       }
       reject(key, rule);
     } catch (ConfigException | IllegalArgumentException e) {
-      reject(key, config.root().containsKey(key) ? rule : "is missing; it " + rule);
+      reject(key, config.root().containsKey(key) ? rule : "is missing. It " + rule);
     }
     return placeholder;
   }

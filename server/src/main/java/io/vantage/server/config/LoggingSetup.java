@@ -89,7 +89,7 @@ public final class LoggingSetup extends ContextAwareBase implements Configurator
           path ->
               LoggerFactory.getLogger(LoggingSetup.class)
                   .error(
-                      "cannot write to {}{}; logging to standard error",
+                      "cannot write to {}{}. Logging to standard error",
                       path,
                       path.toString().contains("%") ? ", which must not contain %" : ""));
     } else if (onScreen) {

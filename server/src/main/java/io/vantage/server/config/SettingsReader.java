@@ -319,7 +319,7 @@ public final class SettingsReader {
     Set<String> known = BuiltInApps.names();
     String all = String.join(", ", known);
     for (String app : apps) {
-      values.require(known.contains(app), "apps", "unknown app " + app + "; known: " + all);
+      values.require(known.contains(app), "apps", "unknown app " + app + ". Known: " + all);
     }
     return apps;
   }
@@ -356,7 +356,7 @@ public final class SettingsReader {
       for (Object each : (List<?>) names) {
         String name = String.valueOf(each);
         if (!members.contains(name)) {
-          values.reject("sites", "must contain only members; " + name + " is not a member");
+          values.reject("sites", "must contain only members, but " + name + " is not a member");
         } else if (!seen.add(name)) {
           values.reject("sites", "must contain " + name + " only once");
         } else {

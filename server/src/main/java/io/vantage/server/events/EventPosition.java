@@ -68,11 +68,11 @@ public record EventPosition(long index, int number) {
         Optional<PartitionId> partition =
             known.stream().filter(each -> each.name().equals(name)).findFirst();
         checkArgument(
-            partition.isPresent(), "no partition '%s', %s", name, ApiException.listExisting(known));
+            partition.isPresent(), "no partition '%s'. %s", name, ApiException.listExisting(known));
         EventPosition position = parse(part.substring(colon + 1));
         checkArgument(seen.put(partition.get(), position) == null, "%s appears twice", name);
       } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(ID_RULE + "; " + e.getMessage(), e);
+        throw new IllegalArgumentException(ID_RULE + ": " + e.getMessage(), e);
       }
     }
     return seen;

@@ -105,7 +105,7 @@ final class EventStream implements WriteListener {
     } catch (IOException e) {
       close(); // the connection is gone
     } catch (RuntimeException e) {
-      LOG.error("could not write an event; disconnecting the subscriber", e);
+      LOG.error("could not write an event. Disconnecting the subscriber", e);
       close();
     }
     return false;

@@ -92,7 +92,7 @@ public final class Subscribers implements AutoCloseable {
       if (partition.isPresent() && !known.contains(partition.get())) {
         throw ApiException.badRequest(
             "partition",
-            "no partition '%s'; %s".formatted(partition.get(), ApiException.listExisting(known)));
+            "no partition '%s'. %s".formatted(partition.get(), ApiException.listExisting(known)));
       }
       EventCursor.Filter filter =
           new EventCursor.Filter(

@@ -109,7 +109,7 @@ public final class Authenticator {
       Token token = authenticate(context);
       if (token.kind() == TokenKind.LINK) {
         throw ApiException.unauthorized(
-            "this token is part of a login link; open the link in a browser");
+            "this token is part of a login link. Open the link in a browser");
       } else if (!token.role().includes(minimumRole)) {
         throw ApiException.forbidden(
             "this needs the role %s, but the token %s has the role %s"
@@ -128,7 +128,7 @@ public final class Authenticator {
     String header = Strings.nullToEmpty(context.header(AUTHORIZATION));
     if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       throw ApiException.unauthorized(
-          "this needs the header 'Authorization: Bearer TOKEN'; 'vantage token' prints a token");
+          "this needs the header 'Authorization: Bearer TOKEN'. 'vantage token' prints a token");
     }
     Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
     if (found.filter(token -> token.kind() == TokenKind.FILE).isEmpty()

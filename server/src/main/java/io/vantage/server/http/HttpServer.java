@@ -141,7 +141,7 @@ public final class HttpServer implements AutoCloseable {
       return ApiException.badRequest(many.errors);
     }
     LOG.error("{} {} failed", context.method(), context.path(), failure);
-    return new ApiException(500, "internal error; see this replica's log");
+    return new ApiException(500, "internal error. See this replica's log");
   }
 
   /**
@@ -152,14 +152,14 @@ public final class HttpServer implements AutoCloseable {
       HttpResponseException e, Context context, InternalRouter router) {
     if (e.getStatus() == 404) {
       return ApiException.notFound(
-          "no such resource: %s %s; %s"
+          "no such resource: %s %s. %s"
               .formatted(context.method(), context.path(), suggestPath(context.path(), router)));
     }
     String methods = e.getDetails().get("availableMethods");
     String detail =
         methods == null
             ? String.valueOf(e.getMessage())
-            : "%s is not possible at %s; possible: %s"
+            : "%s is not possible at %s. Possible: %s"
                 .formatted(context.method(), context.path(), methods);
     return new ApiException(e.getStatus(), detail);
   }
@@ -175,12 +175,12 @@ public final class HttpServer implements AutoCloseable {
         .filter(each -> each.method.isHttpMethod() && !each.path.contains("/devices"))
         .forEach(each -> known.put(withoutPrefix(each.path), each.path));
     return Spelling.closest(withoutPrefix(path), known.keySet())
-        .map(similar -> "did you mean " + known.get(similar) + "?")
+        .map(similar -> "Did you mean " + known.get(similar) + "?")
         .orElseGet(
             () ->
                 known.values().stream()
                     .filter(each -> !each.contains("{"))
-                    .collect(Collectors.joining(", ", "known: ", "")));
+                    .collect(Collectors.joining(", ", "Known: ", "")));
   }
 
   private static String withoutPrefix(String path) {

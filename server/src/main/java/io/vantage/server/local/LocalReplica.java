@@ -132,7 +132,7 @@ public record LocalReplica(int number, Path directory) {
     Optional<ProcessHandle> notSignalled = process().filter(running -> !signal.test(running));
     if (notSignalled.isPresent() && process().isPresent()) {
       throw new IllegalStateException(
-          id() + " (process " + notSignalled.get().pid() + ") belongs to another user; use sudo");
+          id() + " (process " + notSignalled.get().pid() + ") belongs to another user. Use sudo");
     }
     while (process().isPresent() && System.nanoTime() - deadline < 0) {
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);

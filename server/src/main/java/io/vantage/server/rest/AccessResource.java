@@ -69,7 +69,7 @@ record AccessResource(
             .toList();
     Await.commit(tokens().revoke(revoked));
     String remains =
-        "only logins were revoked; to revoke the token, replace admin.token on every replica";
+        "only logins were revoked. To revoke the token, replace admin.token on every replica";
     return new RevocationResponse(
         revoked.size(), name.equals(Tokens.ADMIN) ? List.of(remains) : List.of());
   }

@@ -114,7 +114,7 @@ record AppResource(AppControl apps, AppLogs logs) implements AppApi {
         warnings.add(
             "app " + app + " is not running, so the settings are not checked until it starts");
       } else if (!findLocal(app).run()) {
-        warnings.add("app " + app + " is stopped; the settings take effect when it starts");
+        warnings.add("app " + app + " is stopped. The settings take effect when it starts");
       }
       return new CommitResponse(commit, warnings);
     } catch (IllegalArgumentException e) {
@@ -130,7 +130,7 @@ record AppResource(AppControl apps, AppLogs logs) implements AppApi {
 
   private DesiredApp findLocal(String app) {
     if (apps.remote.names().contains(app)) {
-      throw ApiException.conflict("app " + app + " runs in another process; control it there");
+      throw ApiException.conflict("app " + app + " runs in another process. Control it there");
     }
     return ApiException.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
   }
@@ -143,6 +143,6 @@ record AppResource(AppControl apps, AppLogs logs) implements AppApi {
 
   private static <T> T await(CompletableFuture<T> change) {
     return Await.result(
-        change, CHANGE_TIMEOUT, "not done by the deadline; the change may still happen");
+        change, CHANGE_TIMEOUT, "not done by the deadline. The change may still happen");
   }
 }

@@ -63,7 +63,7 @@ record ConfigurationResource(ReplicatedState state, SeerControl seer, Predicate<
     if (isInternal.test(key)) {
       throw ApiException.conflict(key + " is internal to the cluster");
     } else if (key.startsWith(Apps.KEY_PREFIX)) {
-      throw ApiException.conflict(key + " belongs to an app; change it through the apps API");
+      throw ApiException.conflict(key + " belongs to an app. Change it through the apps API");
     }
   }
 

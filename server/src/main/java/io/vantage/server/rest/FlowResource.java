@@ -57,11 +57,11 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
   public FlowChangeResponse removeFlows(
       Optional<String> owner, Optional<OneOrMany<FlowKeyRequest>> rules) {
     checkField(
-        owner.isEmpty() || rules.isEmpty(), "owner", "already selects the rules; send no body");
+        owner.isEmpty() || rules.isEmpty(), "owner", "already selects the rules. Send no body");
     checkField(
         owner.isPresent() || rules.isPresent(),
         "body",
-        "is missing; send the rules, or name their owner");
+        "is missing. Send the rules, or name their owner");
     return owner.isPresent()
         ? remove(Optional.empty(), flows.keysOf(owner.get()))
         : remove(Optional.empty(), rules.get());
@@ -75,14 +75,14 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
       Optional<Match> match,
       Optional<OneOrMany<FlowKeyRequest>> rules) {
     if (priority.isPresent()) {
-      checkField(rules.isEmpty(), "priority", "identifies the rule already; send no body");
+      checkField(rules.isEmpty(), "priority", "identifies the rule already. Send no body");
       FlowKey key = new FlowKey(dpid, table.orElse(0), priority.get(), match.orElse(Match.ANY));
       return remove(Optional.of(dpid), List.of(key));
     }
     checkField(
         table.isEmpty() && match.isEmpty() && rules.isPresent(),
         "priority",
-        "is missing; it identifies the rule");
+        "is missing. It identifies the rule");
     return remove(Optional.of(dpid), rules.get());
   }
 

@@ -67,7 +67,7 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
         .set(health.local().ready() ? 1 : 0);
     new Metric(registry, "leads", "1 if this replica leads the partition, else 0.")
         .each("partition", logs, log -> log.leadership().isLedBy(local) ? 1 : 0);
-    new Metric(registry, "term", "Raft term of the partition; increases with every election.")
+    new Metric(registry, "term", "Raft term of the partition. It increases with every election.")
         .each("partition", logs, log -> log.leadership().term());
     new Metric(
             registry, "applied_index", "Index of the latest commit that this replica has applied.")

@@ -56,7 +56,7 @@ final class PacketMessages {
         throw new InvalidFieldException(
             "app",
             "must consist of lower-case letters, digits, - and _, begin with a letter, and be"
-                + " neither core nor rest; got "
+                + " neither core nor rest, but got "
                 + app);
       }
     }

@@ -59,11 +59,11 @@ record TopologyResource(
                   .toList();
       String name = mac + vlan.map(id -> " on VLAN " + id).orElse("");
       throw ApiException.notFound(
-          "no host " + name + "; " + ApiException.listExisting(others) + hosts.hint());
+          "no host " + name + ". " + ApiException.listExisting(others) + hosts.hint());
     } else if (found.size() > 1) {
       List<String> vlans = found.stream().map(host -> "VLAN " + host.vlan()).toList();
       throw ApiException.badRequest(
-          "vlan", "is required for this host; " + ApiException.listExisting(vlans));
+          "vlan", "is required for this host. " + ApiException.listExisting(vlans));
     }
     return HostResponse.of(found.get(0));
   }
@@ -106,7 +106,7 @@ record TopologyResource(
       Host host =
           hosts.find(
               HostName.parse(text),
-              known -> ApiException.notFound(parameter + ": no host " + text + "; " + known));
+              known -> ApiException.notFound(parameter + ": no host " + text + ". " + known));
       ConnectPoint at = host.location();
       return new PathEndpoint(
           Optional.of(host.mac()), at.dpid(), Optional.of(new PortNumber(at.port())));

@@ -159,7 +159,7 @@ public final class Authority {
     X509Certificate old = Pem.certificates(file).get(0);
     if (!hasSubject(old, subject)) {
       throw new IOException(
-          "%s is the certificate of %s; choose another name"
+          "%s is the certificate of %s. Choose another name"
               .formatted(file, old.getSubjectX500Principal()));
     }
     return Optional.of(old);

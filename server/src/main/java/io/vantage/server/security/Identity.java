@@ -82,7 +82,7 @@ public final class Identity {
     token = new Reloading<>(List.of(files.tokenFile()), files::token);
     for (Path secret : List.of(files.key(name), files.tokenFile())) {
       if (Files.getPosixFilePermissions(secret).contains(PosixFilePermission.OTHERS_READ)) {
-        LOG.warn("every user may read {}; protect it with 'chmod o-r {}'", secret, secret);
+        LOG.warn("every user may read {}. Protect it with 'chmod o-r {}'", secret, secret);
       }
     }
     copyForSudoUser();
@@ -224,7 +224,7 @@ public final class Identity {
       listeners.forEach(listener -> listener.accept(keys()));
     } else if (Credentials.expiresSoon(own)) {
       dailyWarnings.warn(
-          "this replica's certificate expires at {}; see 'vantage certificate list --help'",
+          "this replica's certificate expires at {}. See 'vantage certificate list --help'",
           own.getNotAfter().toInstant());
     }
     if (token.refresh()) {

@@ -61,7 +61,7 @@ public final class Pem {
     Matcher found = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!found.find()) {
       throw new IOException(
-          file + " has no unencrypted PKCS #8 key; 'openssl pkey -in FILE' converts other keys");
+          file + " has no unencrypted PKCS #8 key. 'openssl pkey -in FILE' converts other keys");
     }
     String algorithm = certificate.getPublicKey().getAlgorithm();
     try {

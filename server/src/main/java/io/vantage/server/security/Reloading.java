@@ -72,7 +72,7 @@ public final class Reloading<T> implements Supplier<T> {
     } catch (IOException e) {
       if (!failure.equals(e.getMessage())) {
         failure = String.valueOf(e.getMessage());
-        LOG.warn("{}; continuing with what was read before", failure);
+        LOG.warn("{}. Continuing with what was read before", failure);
       }
       return false;
     }

@@ -108,10 +108,10 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
   public CompletableFuture<Created> issue(String name, Role role, Optional<Duration> lifetime) {
     List<Token> all = list();
     if (all.stream().anyMatch(token -> token.name().equals(name))) {
-      return refused("there is a token named " + name + "; revoke it first");
+      return refused("there is a token named " + name + ". Revoke it first");
     } else if (all.stream().filter(token -> token.kind() == TokenKind.ISSUED).count()
         >= MAX_ISSUED) {
-      return refused("there are " + MAX_ISSUED + " tokens; revoke one first");
+      return refused("there are " + MAX_ISSUED + " tokens. Revoke one first");
     }
     return create(name, role, TokenKind.ISSUED, lifetime.map(now()::plus), Optional.empty());
   }
@@ -130,7 +130,7 @@ public record Tokens(Network network, Supplier<String> administrator, Clock cloc
    */
   public CompletableFuture<Created> link(Token maker) {
     if (maker.maker().isPresent()) {
-      return refused("a login cannot create another one; use a token");
+      return refused("a login cannot create another one. Use a token");
     }
     Instant latestExpiry = now().plus(LOGIN_LIFETIME);
     List<Token> oldest =

@@ -135,7 +135,7 @@ final class QosTables {
     JsonNode port = ports.get(number);
     if (!referencedRows(port, "qos", "QoS").allMatch(QosTables::isOwnedByVantage)) {
       throw new RefusedException(
-          "others have set up the queues of this port; to give those up, type on its machine: sudo"
+          "others have set up the queues of this port. To give those up, type on its machine: sudo"
               + " ovs-vsctl clear port "
               + port.path("name").asText()
               + " qos");

@@ -177,7 +177,7 @@ public final class Queues {
         ("queues need the database of Open vSwitch, which no replica reaches (%s). On the machine of"
                 + " the switch, type: sudo ovs-appctl -t ovsdb-server ovsdb-server/add-remote ptcp:%d:%s"
                 + " (whoever can reach that port then controls Open vSwitch)")
-            .formatted(String.join("; ", failures), OVSDB_PORT, InetAddresses.toUriString(origin)));
+            .formatted(String.join(". ", failures), OVSDB_PORT, InetAddresses.toUriString(origin)));
   }
 
   private static QueuesFound serve(QueueRequest request, QosTables tables) {

@@ -168,7 +168,7 @@ public final class SwitchRequests {
 
   private static SwitchResponse refusal(SwitchError error) {
     return error.kind() == SwitchError.Kind.IS_SLAVE
-        ? new NotServed(false, "is changing its master; try again")
+        ? new NotServed(false, "is changing its master. Try again")
         : new NotServed(true, "refuses: " + error.text());
   }
 }

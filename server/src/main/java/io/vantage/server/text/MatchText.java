@@ -54,7 +54,7 @@ public final class MatchText {
         int equals = each.indexOf('=');
         if (equals < 1) {
           throw new IllegalArgumentException(
-              "'" + condition + "' is not a condition; must be FIELD=VALUE, separated by commas");
+              "'" + condition + "' is not a condition. Must be FIELD=VALUE, separated by commas");
         }
         conditions.add(Map.entry(each.substring(0, equals), each.substring(equals + 1)));
       }

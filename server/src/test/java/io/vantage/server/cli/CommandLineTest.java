@@ -172,7 +172,7 @@ class CommandLineTest {
       assertThat(Run.execute("hosts", url).out()).contains("do not handle: hub");
       String[] add = {"intent", "add", "web", "--hosts=10.0.0.1,10.0.0.2", url};
       assertThat(Run.execute(add).err())
-          .contains("no host has the address 10.0.0.1; there are none", "do not handle: hub");
+          .contains("no host has the address 10.0.0.1. There are none", "do not handle: hub");
     }
   }
 
@@ -292,7 +292,7 @@ class CommandLineTest {
     Run cleared = run("app", "stop", "acl", "--clear");
 
     assertThat(stopped.out())
-        .contains("acl stopped on r1", "rules remain on the switches; --clear deletes");
+        .contains("acl stopped on r1", "rules remain on the switches. --clear deletes");
     assertThat(cleared.code()).as(cleared.err()).isZero();
     assertThat(cleared.out()).isEqualTo("acl stopped on r1\n");
     assertThat(api.network.view().flow(rule.key()))
@@ -673,7 +673,7 @@ class CommandLineTest {
         "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: must be the MAC or IP"
             + " address of a host, got x1",
         "intent add web --hosts 127.0.0.1,10.0.0.99 | 2 | --hosts: no host has the address"
-            + " 10.0.0.99; known: 127.0.0.1",
+            + " 10.0.0.99. Known: 127.0.0.1",
         "intent add web --from 1/1 --to 2/2 --match in_port=3 | 2 | --match: must not contain"
             + " in_port, which follows from the ingress ports",
         "intent add web --from 1/1 --to 2/2 --bandwidth -1 | 2 | --bandwidth: must be a whole",
@@ -682,22 +682,22 @@ class CommandLineTest {
             + " DPID/PORT-DPID/PORT, for example 1/2-2/1, got 1/2",
         "intent add web --from 1/1 --to 2/2 --avoid-link 1/2-2 | 2 | --avoid-link: must be"
             + " DPID/PORT",
-        "intent show web | 3 | no intent web; there are none",
+        "intent show web | 3 | no intent web. There are none",
         "intent remove web | 3 | no intent web",
         "flow remove 1 --priority 4711 | 3 | has no rule with table 0, priority 4711",
-        "flow add 77 --actions drop | 3 | no switch 000000000000004d, decimal 77; known: 0000000000000001",
+        "flow add 77 --actions drop | 3 | no switch 000000000000004d, decimal 77. Known: 0000000000000001",
         "counters --csv --json | 2 | either --csv or --json",
         "counters 2 | 4 | not connected here",
         "ports 77 | 3 | no switch 000000000000004d",
-        "seer explain p9 | 3 | no partition p9; known: system, p1, p2",
+        "seer explain p9 | 3 | no partition p9. Known: system, p1, p2",
         "seer explain system | 3 | its leader decides about the others",
         "seer strategy vantge | 2 | did you mean vantage?",
         "seer --url=x strategy off | 2 | --url must follow strategy",
-        "leader transfer 1 r1 | 3 | no partition 1; names are like p1",
-        "leader transfer p9 r1 | 3 | no partition p9; known: system, p1, p2",
-        "switch move 1 p9 | 3 | no partition p9; known: system, p1, p2",
+        "leader transfer 1 r1 | 3 | no partition 1. Names are like p1",
+        "leader transfer p9 r1 | 3 | no partition p9. Known: system, p1, p2",
+        "switch move 1 p9 | 3 | no partition p9. Known: system, p1, p2",
         "switch move 99 p1 | 3 | no switch 0000000000000063",
-        "leader transfer p1 r9 | 3 | no replica r9; known: r1",
+        "leader transfer p1 r9 | 3 | no replica r9. Known: r1",
         "switches --min-index p1 | 2 | --min-index: must be PARTITION:INDEX",
       })
   void shouldEndWithOneLineAndItsExitCode(String line, int code, String message) {
@@ -730,7 +730,7 @@ class CommandLineTest {
     Run run = Run.execute("node", "--config", file.toString());
 
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
-    assertThat(run.err()).contains(file + ":2: vantage.http.prot: unknown key; did you mean port?");
+    assertThat(run.err()).contains(file + ":2: vantage.http.prot: unknown key. Did you mean port?");
   }
 
   @Test
@@ -795,7 +795,7 @@ class CommandLineTest {
 
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err())
-        .contains("belong to nobody", "type 'sudo -u nobody vantage cluster " + words);
+        .contains("belong to nobody", "Type 'sudo -u nobody vantage cluster " + words);
     assertThat(replica.directory()).isDirectoryNotContaining("glob:**/{pid,data}");
   }
 

@@ -80,11 +80,11 @@ class SettingsReaderTest {
     assertThat(problems)
         .extracting(ConfigProblem::toString)
         .containsExactly(
-            file + ":4: vantage.members[0].prt: unknown key; did you mean port?",
+            file + ":4: vantage.members[0].prt: unknown key. Did you mean port?",
             file
-                + ":4: vantage.members[0].port: is missing; it must be a whole number from 1 to"
+                + ":4: vantage.members[0].port: is missing. It must be a whole number from 1 to"
                 + " 65535",
-            file + ":6: vantage.openflow.prot: unknown key; did you mean port?",
+            file + ":6: vantage.openflow.prot: unknown key. Did you mean port?",
             file + ":7: vantage.http.port: must be a whole number from 0 to 65535, got 99999",
             file
                 + ":8: vantage.logging.level: must be one of error, warn, info, debug, trace, got"

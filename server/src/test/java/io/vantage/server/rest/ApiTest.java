@@ -291,7 +291,7 @@ class ApiTest {
     assertThat(answer.join().status()).isEqualTo(409);
     assertThat(answer.join().body().path("detail").asText())
         .contains(
-            "the switch has no port 99 and no group 5 (OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP); it stays")
+            "the switch has no port 99 and no group 5 (OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP). It stays")
         .contains("vantage flow remove 0000000000000001 --priority 200 --match 'in_port=1,");
   }
 

@@ -224,10 +224,10 @@ class AppApiTest {
                     .equals(System.getProperty("vantage.test.settings")));
     assertThat(api.get(path).path("priority").asInt()).isEqualTo(20);
 
-    wrongSettings("{\"prio\":1}", "prio: unknown setting; known: mode, priority");
+    wrongSettings("{\"prio\":1}", "prio: unknown setting. Known: mode, priority");
     wrongSettings("{\"priority\":[]}", "priority: must be a whole number, not []");
     wrongSettings("{\"priority\":0}", "priority must be at least 1");
-    wrongSettings("{\"prority\":1}", "prority: unknown setting; did you mean priority?");
+    wrongSettings("{\"prority\":1}", "prority: unknown setting. Did you mean priority?");
     wrongSettings("{\"priority\":\"high\"}", "priority: ");
     wrongSettings("{\"priority\":1.5}", "priority: must be a whole number, not 1.5");
     wrongSettings("{\"priority\":99999999999}", "priority: 99999999999 is out of range");
@@ -275,7 +275,7 @@ class AppApiTest {
   @Test
   void shouldLetTheSettingsOfAStoppedAppBeCorrected() {
     assertThat(warnings("acl", "{\"rules\":[\"deny\"]}"))
-        .containsExactly("app acl is stopped; the settings take effect when it starts");
+        .containsExactly("app acl is stopped. The settings take effect when it starts");
     assertThat(api.get("/api/v1/apps/acl/settings"))
         .hasToString("{\"rules\":[\"deny\"],\"switches\":\"edge\"}");
     assertThat(api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\":[\"dney\"]}").status())

@@ -39,7 +39,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | []                                            | 400 | body           | must list 1 to
           POST   | switches/1/flows | {}                                            | 400 | actions        | is missing
           POST   | switches/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | did you mean priority?
-          POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field; known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
+          POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field. Known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
           POST   | switches/1/flows | {"actions":[],"priority":65536}               | 400 | priority       | whole number from 0 to 65535, got 65536
           POST   | switches/1/flows | {"actions":[],"priority":"high"}              | 400 | priority       | whole number
           POST   | switches/1/flows | {"actions":[],"priority":1.5}                 | 400 | priority       | whole number
@@ -49,7 +49,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | {"actions":[],"owner":3}                      | 400 | owner          | must be a string
           POST   | switches/1/flows | {"actions":[],"gotoTable":0}                  | 400 | gotoTable      | from 1 to 254
           POST   | switches/1/flows | {"actions":[],"table":3,"gotoTable":2}        | 400 | gotoTable      | must be greater than table 3
-          POST   | switches/1/flows | {"actions":["fly"]}                           | 400 | actions        | unknown; known: output
+          POST   | switches/1/flows | {"actions":["fly"]}                           | 400 | actions        | unknown. Known: output
           POST   | switches/1/flows | {"actions":["output:x"]}                      | 400 | actions        | is not a port
           POST   | switches/1/flows | {"actions":7}                                 | 400 | actions        | list of strings
           POST   | switches/1/flows | {"actions":[],"match":[]}                     | 400 | match          | object of fields or a string
@@ -64,7 +64,7 @@ class BadRequestsTest {
           POST   | switches/1/flows?timeoutMs=50 | {"actions":[]}                   | 400 | timeoutMs      | only with wait=ADDED
           POST   | switches/1/flows?minIndex=p1:1 | {"actions":[]}                  | 400 | minIndex       | unknown query parameter
           DELETE | switches/1/flows?priority=9&timeoutMs=50 |                       | 400 | timeoutMs      | unknown query parameter
-          DELETE | switches/1?minIndex=p1:1 |                                       | 400 | minIndex       | unknown query parameter; this operation has none
+          DELETE | switches/1?minIndex=p1:1 |                                       | 400 | minIndex       | unknown query parameter. This operation has none
           PUT    | switches/1/groups/1?timeoutMs=50 | {"type":"all","buckets":[]}   | 400 | timeoutMs      | unknown query parameter
           DELETE | switches/1/meters/1?minIndex=p1:1 |                              | 400 | minIndex       | unknown query parameter
           POST   | partitions/p1/leader?timeoutMs=50 | {"replica":"r1"}            | 400 | timeoutMs      | unknown query parameter
@@ -158,31 +158,31 @@ class BadRequestsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          GET    | switches/77           |                    | no switch 000000000000004d, decimal 77; known: 0000000000000001, 0000000000000002
+          GET    | switches/77           |                    | no switch 000000000000004d, decimal 77. Known: 0000000000000001, 0000000000000002
           POST   | switches/77/flows     | {"actions":[]}     | no switch 000000000000004d
           GET    | switches/77/groups    |                    | no switch 000000000000004d
-          GET    | partitions/p9        |                    | no partition p9; known: system, p1, p2
+          GET    | partitions/p9        |                    | no partition p9. Known: system, p1, p2
           GET    | switches?minIndex=p9:1 |                   | no partition p9
           POST   | partitions/p9/leader | {"replica":"r1"}   | no partition p9
-          POST   | partitions/p1/leader | {"replica":"r9"}   | no replica r9; known: r1
+          POST   | partitions/p1/leader | {"replica":"r9"}   | no replica r9. Known: r1
           DELETE | switches/1/flows      | {"priority":4711}  | no rule with table 0, priority 4711 and match ''
-          DELETE | switches/1/groups/5   |                    | has no group 5; there are none
-          DELETE | switches/1/meters/5   |                    | has no meter 5; there are none
-          GET    | hosts/00:00:00:00:00:99 |                 | no host 00:00:00:00:00:99; known: 00:00:00:00:00:0a
-          GET    | flows?dpid=77      |                    | no switch 000000000000004d, decimal 77; known:
+          DELETE | switches/1/groups/5   |                    | has no group 5. There are none
+          DELETE | switches/1/meters/5   |                    | has no meter 5. There are none
+          GET    | hosts/00:00:00:00:00:99 |                 | no host 00:00:00:00:00:99. Known: 00:00:00:00:00:0a
+          GET    | flows?dpid=77      |                    | no switch 000000000000004d, decimal 77. Known:
           GET    | alarms?dpid=77     |                    | no switch 000000000000004d
           GET    | switches/77/links     |                    | no switch 000000000000004d
-          GET    | switches/1/groups/5   |                    | has no group 5; there are none
-          GET    | switches/1/meters/5   |                    | has no meter 5; there are none
-          GET    | configuration/none   |                    | no configuration key none; there are none
+          GET    | switches/1/groups/5   |                    | has no group 5. There are none
+          GET    | switches/1/meters/5   |                    | has no meter 5. There are none
+          GET    | configuration/none   |                    | no configuration key none. There are none
           DELETE | configuration/none   |                    | no configuration key none
           GET    | paths?from=s77&to=1  |                    | no switch 000000000000004d
           GET    | paths?from=1&to=10.1.1.1 |                | to: no host 10.1.1.1
           DELETE | flows                | {"dpid":"1","priority":4711} | no rule with table 0, priority 4711
-          GET    | nothing              |                    | no such resource: GET /api/v1/nothing; known: /, /api/v1/alarms, /api/v1/apps
-          GET    | seer/partitions/p9   |                    | no partition p9; known: system, p1, p2
+          GET    | nothing              |                    | no such resource: GET /api/v1/nothing. Known: /, /api/v1/alarms, /api/v1/apps
+          GET    | seer/partitions/p9   |                    | no partition p9. Known: system, p1, p2
           GET    | seer/partitions/system |                  | its leader decides about the others
-          GET    | flow                 |                    | no such resource: GET /api/v1/flow; did you mean /api/v1/flows?
+          GET    | flow                 |                    | no such resource: GET /api/v1/flow. Did you mean /api/v1/flows?
           """)
   void shouldTellWhatExistsInstead(String method, String path, String body, String detail) {
     Answer answer = api.send(method, "/api/v1/" + path, body == null ? "" : body);
@@ -197,7 +197,7 @@ class BadRequestsTest {
     Answer answer = api.send("GET", "/switches", "");
 
     assertThat(answer.body().path("title").asText()).isEqualTo("Not Found");
-    assertThat(answer.body().path("detail").asText()).endsWith("did you mean /api/v1/switches?");
+    assertThat(answer.body().path("detail").asText()).endsWith("Did you mean /api/v1/switches?");
   }
 
   @Test
@@ -206,7 +206,7 @@ class BadRequestsTest {
 
     assertThat(answer.status()).isEqualTo(405);
     assertThat(answer.body().path("detail").asText())
-        .isEqualTo("PUT is not possible at /api/v1/switches; possible: GET, HEAD");
+        .isEqualTo("PUT is not possible at /api/v1/switches. Possible: GET, HEAD");
   }
 
   @Test

@@ -127,7 +127,7 @@ class EventLimitsTest {
         "?types=flow-chanegd                | types | did you mean flow-changed?",
         "?types=                            | types | must be one of switch-changed, port-changed",
         "?types=flow-changed,zzzzzzzzzzzzz  | types | must be one of switch-changed, port-changed",
-        "?partition=p9                      | partition | no partition 'p9'; known: system, p1, p2",
+        "?partition=p9                      | partition | no partition 'p9'. Known: system, p1, p2",
         "?partition=p1&partition=p2         | partition | must be given once",
         "?dpid=zz                         | dpid | is not a datapath id",
         "?from=p1                           | from | must be PARTITION:INDEX.NUMBER",

@@ -144,7 +144,7 @@ class ListsTest {
 
   @Test
   void shouldSayWhyThereIsNoPath() {
-    assertThat(detail("from=1&to=10.0.0.99")).contains("to: no host 10.0.0.99; known: 127.0.0.1");
+    assertThat(detail("from=1&to=10.0.0.99")).contains("to: no host 10.0.0.99. Known: 127.0.0.1");
     assertThat(detail("from=1&to=::1")).contains("to: no host ::1");
     assertThat(detail("from=9&to=1")).contains("no switch 0000000000000009");
 

@@ -71,7 +71,7 @@ class ManyFlowsTest {
     assertThat(answer.status()).isEqualTo(504);
     assertThat(answer.body().path("detail").asText())
         .isEqualTo(
-            "committed, but not confirmed by switch 0000000000000002 within 500 ms; 1 of 2 rules"
+            "committed, but not confirmed by switch 0000000000000002 within 500 ms. 1 of 2 rules"
                 + " are missing");
   }
 

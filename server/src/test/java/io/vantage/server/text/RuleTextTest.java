@@ -74,7 +74,7 @@ class RuleTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "in_prot=1 | unknown field in_prot; did you mean in_port?",
+        "in_prot=1 | unknown field in_prot. Did you mean in_port?",
         "tcp,tp_port=1 | unknown field tp_port",
         "tcp,tp_dst=1,tp_dst=2 | two conditions on one field: tcp_dst=1 and tcp_dst=2",
         "in_port=x | in_port: 'x' is not a port",
@@ -141,7 +141,7 @@ class RuleTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "outptu:2 | unknown; did you mean output?",
+        "outptu:2 | unknown. Did you mean output?",
         "output | must be output:PORT",
         "output:any | not a port that packets can leave through",
         "output:1,drop | must stand alone",

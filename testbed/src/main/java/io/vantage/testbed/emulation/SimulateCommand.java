@@ -145,7 +145,7 @@ public final class SimulateCommand extends LocalCommand {
       int hosts = network.hosts().size();
       checkArgument(
           number != null && number >= 1 && number <= hosts,
-          "there is no host '%s'; the hosts are h1 to h%s",
+          "there is no host '%s'. The hosts are h1 to h%s",
           name,
           hosts);
       return network.hosts().get(number - 1);

@@ -39,7 +39,7 @@ final class EvaluateOptions {
       defaultValue = "internet2",
       description =
           "Network: internet2, fattree,4, ring,6, torus,3,3, linear,3, tree,3,2, a GraphML file, or"
-              + " a directory of such files; may be repeated (default: ${DEFAULT-VALUE}).")
+              + " a directory of such files. It may be repeated (default: ${DEFAULT-VALUE}).")
   private List<String> topologies;
 
   @Option(
@@ -196,7 +196,7 @@ final class EvaluateOptions {
         }
       }
     }
-    checkArgument(!cells.isEmpty(), "nothing to evaluate: %s", String.join("; ", warnings));
+    checkArgument(!cells.isEmpty(), "nothing to evaluate: %s", String.join(". ", warnings));
     return cells;
   }
 
@@ -214,7 +214,7 @@ final class EvaluateOptions {
           jars.put(name, Path.of(file)) == null
               && !BASELINES.contains(name)
               && !name.matches("r\\d+"),
-          "%s: the name %s is in use in this comparison; return another one from name()",
+          "%s: the name %s is in use in this comparison. Return another one from name()",
           file,
           name);
     }

@@ -173,13 +173,13 @@ public final class ClusterProcesses implements AutoCloseable {
         () -> {
           if (replica.process().isEmpty()) {
             throw new IllegalStateException(
-                "replica " + replica.id() + " has ended; see " + replica.outputFile());
+                "replica " + replica.id() + " has ended. See " + replica.outputFile());
           }
           HealthResponse health = api(number, HealthApi.class).getHealth();
           // Throw instead of returning false, so that the message of a timeout says why the replica
           // is not ready.
           if (!health.ready()) {
-            throw ApiException.unavailable(String.join("; ", health.reasons()));
+            throw ApiException.unavailable(String.join(". ", health.reasons()));
           }
           return true;
         });
@@ -313,7 +313,7 @@ public final class ClusterProcesses implements AutoCloseable {
     int cores = Runtime.getRuntime().availableProcessors();
     return load < OVERLOAD_PER_CORE * cores
         ? ""
-        : "; this machine is overloaded (load %.0f on %d cores): end other programs and try again"
+        : ". This machine is overloaded (load %.0f on %d cores): end other programs and try again"
             .formatted(load, cores);
   }
 

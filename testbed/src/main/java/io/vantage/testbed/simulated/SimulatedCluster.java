@@ -205,7 +205,7 @@ public final class SimulatedCluster {
       scratch.close();
       throw new CliException(
           ExitCode.USAGE,
-          "simulated replicas need %d MB, but %s has only %d; choose another directory with"
+          "simulated replicas need %d MB, but %s has only %d. Choose another directory with"
                   .formatted(needed, scratch.path().getParent(), free)
               + " VANTAGE_OPTS=-Djava.io.tmpdir=DIR");
     }

@@ -98,7 +98,7 @@ final class GraphMlTopology {
       throw invalidFile("has no nodes");
     }
     if (nodes.size() > MAX_NODES) {
-      throw invalidFile("has " + nodes.size() + " nodes; at most " + MAX_NODES + " are possible");
+      throw invalidFile("has " + nodes.size() + " nodes. At most " + MAX_NODES + " are possible");
     }
   }
 
@@ -117,7 +117,7 @@ final class GraphMlTopology {
     }
     if (withoutCoordinates > 0) {
       builder.warn(
-          "%s: %s of %s nodes have no coordinates; their links get no delay"
+          "%s: %s of %s nodes have no coordinates. Their links get no delay"
               .formatted(file, withoutCoordinates, nodes.size()));
     }
     addEdges(builder, numbers);

@@ -138,7 +138,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
     checkField(change.mbps().isEmpty(), "mbps", "applies only to a path");
     if (change.extraMs().isPresent() && !wan.isReplica(end)) {
       throw ApiException.badRequest(
-          "extraMs", "applies to replicas only; for a switch, name a path");
+          "extraMs", "applies to replicas only. For a switch, name a path");
     }
     change.extraMs().ifPresent(millis -> wan.delay(end, millis));
     change.cut().ifPresent(isCut -> wan.cut(end, isCut));
@@ -152,7 +152,7 @@ public final class WanEmulator implements WanApi, AutoCloseable {
     if (from == to || !(wan.isReplica(from) || wan.isReplica(to))) {
       throw ApiException.badRequest(
           "path",
-          "there is no path between %s and %s; one must be a replica"
+          "there is no path between %s and %s. One must be a replica"
               .formatted(names.get(from), names.get(to)));
     }
     Wan.Disturbance before = wan.disturbance(from, to);

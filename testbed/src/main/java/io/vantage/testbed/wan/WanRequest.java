@@ -63,7 +63,7 @@ final class WanRequest {
     } catch (ApiException e) {
       throw e.status() == ApiException.UNAVAILABLE
           ? ApiException.unavailable(
-              "no emulated network answers at " + url + "; start one with 'vantage wan run'")
+              "no emulated network answers at " + url + ". Start one with 'vantage wan run'")
           : e;
     }
   }

@@ -180,7 +180,7 @@ class ClusterCommandsTest {
 
     assertThat(alone).isEqualTo(new Said(0, alone.text()));
     assertThat(alone.text())
-        .contains("r3 started; it becomes ready once a majority of the 3 replicas is running");
+        .contains("r3 started. It becomes ready once a majority of the 3 replicas is running");
     assertThat(second.text()).contains("r1 ready after");
     assertThat(rest.text()).contains("r2 ready after").doesNotContain("r1 ready");
     assertThat(type("ann", "apps").text())

@@ -31,11 +31,11 @@ public final class Document {
           403, "The role of the token does not allow this.",
           404, "No such object. The field 'detail' lists the existing ones.",
           409, "Not possible in the current state. The field 'detail' says why.",
-          412, "The object does not match If-Match; nothing was changed.",
+          412, "The object does not match If-Match. Nothing was changed.",
           413, "The body is too large.",
           415, "The Content-Type of the body is not supported.",
-          503, "Temporarily unavailable; retry later.",
-          504, "Not done by the deadline; the change may still happen.");
+          503, "Temporarily unavailable. Retry later.",
+          504, "Not done by the deadline. The change may still happen.");
 
   private final ObjectNode json = Types.parse("{\"openapi\": \"3.1.0\"}");
   private final Map<String, JsonNode> components = new TreeMap<>();

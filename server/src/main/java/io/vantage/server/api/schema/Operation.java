@@ -269,7 +269,7 @@ public final class Operation {
             .filter(each -> each.in == In.QUERY)
             .map(Parameter::name)
             .collect(Collectors.toCollection(TreeSet::new));
-    String none = "; this operation has none";
+    String none = ". This operation has none";
     for (String name : Sets.difference(request.queryNames(), known)) {
       String hint = known.isEmpty() ? none : Spelling.hint(name, known);
       root.field(name).reject("unknown query parameter" + hint);

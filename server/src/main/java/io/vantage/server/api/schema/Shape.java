@@ -119,7 +119,7 @@ record Shape(ObjectNode schema, Reader reader) {
           }
           String suggestion =
               Spelling.closest(value.asText(), values.keySet())
-                  .map(name -> "; did you mean " + name + "?")
+                  .map(name -> ". Did you mean " + name + "?")
                   .orElse("");
           return at.reject(rule + ", got " + describe(value) + suggestion);
         };

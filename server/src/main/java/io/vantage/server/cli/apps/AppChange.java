@@ -104,8 +104,8 @@ final class AppChange extends ApiOptions {
       }
     }
     if (failed) {
-      throw new CliException(ExitCode.FAILED, error + String.join("; ", missing));
+      throw new CliException(ExitCode.FAILED, error + String.join(". ", missing));
     }
-    return Optional.of(String.join("; ", missing)).filter(not(String::isEmpty));
+    return Optional.of(String.join(". ", missing)).filter(not(String::isEmpty));
   }
 }

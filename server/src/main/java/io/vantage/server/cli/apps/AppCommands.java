@@ -107,7 +107,7 @@ public final class AppCommands {
           .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
     } else if (!change.json
         && !flows.listFlows(Optional.empty(), owned, Optional.empty(), false).isEmpty()) {
-      change.out().println("its flow rules remain on the switches; --clear deletes them");
+      change.out().println("its flow rules remain on the switches. --clear deletes them");
     }
   }
 
@@ -174,7 +174,7 @@ public final class AppCommands {
       if (value.strip().matches("(?s)[\\[{\"].*")) { // Anything else is a string without quotes.
         int at = (int) Math.max(0, Math.min(value.length(), e.getLocation().getCharOffset()));
         throw CliException.usage(
-            "%s: invalid JSON after '%s'; write a list as '%1$s=[\"a\", \"b\"]', with both kinds of quotes",
+            "%s: invalid JSON after '%s'. Write a list as '%1$s=[\"a\", \"b\"]', with both kinds of quotes",
             key, value.substring(Math.max(0, at - QUOTED_CHARS), at));
       }
     }

@@ -47,7 +47,7 @@ final class AppDevCommand extends LocalCommand {
   public Integer call() throws IOException, InterruptedException {
     if (!Files.exists(directory.resolve("pom.xml"))) {
       throw CliException.usage(
-          "%s has no pom.xml; 'vantage app new NAME' creates a project",
+          "%s has no pom.xml. 'vantage app new NAME' creates a project",
           directory.toAbsolutePath().normalize());
     }
     MavenProject project = new MavenProject(directory);
@@ -90,7 +90,7 @@ final class AppDevCommand extends LocalCommand {
     } catch (ApiException e) {
       if (!lastError.equals(e.getMessage())) {
         lastError = e.getMessage();
-        err().println(lastError + "; trying again");
+        err().println(lastError + ", trying again");
       }
       return false;
     }
@@ -129,6 +129,6 @@ final class AppDevCommand extends LocalCommand {
 
   private void printOutcome(String outcome) {
     err().println(outcome);
-    err().println("watching for changes; Ctrl-C ends");
+    err().println("watching for changes. Ctrl-C ends");
   }
 }

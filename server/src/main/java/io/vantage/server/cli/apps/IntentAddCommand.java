@@ -163,7 +163,7 @@ final class IntentAddCommand implements Runnable {
       throw api.wrongUsage("specify --hosts, or both --from and --to");
     } else if (vlan.isPresent()) {
       throw api.wrongUsage(
-          "--vlan: needs --hosts; between ports, use --match vlan_vid=" + vlan.get());
+          "--vlan: needs --hosts. Between ports, use --match vlan_vid=" + vlan.get());
     }
     return from.size() == 1 && to.size() == 1
         ? IntentRequest.Type.POINT_TO_POINT

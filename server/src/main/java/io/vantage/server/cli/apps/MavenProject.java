@@ -92,7 +92,7 @@ record MavenProject(Path directory) {
       return maven.start();
     } catch (IOException e) {
       throw new IOException(
-          "needs Maven and a JDK; on Debian or Ubuntu: sudo apt-get install maven default-jdk", e);
+          "needs Maven and a JDK. On Debian or Ubuntu: sudo apt-get install maven default-jdk", e);
     }
   }
 

@@ -88,7 +88,7 @@ public final class PolicyCommands {
     }
     if (tests.isEmpty()) {
       throw CliException.usage(
-          "%s has no test; write lines such as 'h1 to h5 tcp/80: denied'", file);
+          "%s has no test. Write lines such as 'h1 to h5 tcp/80: denied'", file);
     }
     return tests;
   }

@@ -69,11 +69,11 @@ final class Upload extends ApiOptions {
     }
     List<String> lines = new ArrayList<>(Lists.transform(difference.changes(), Upload::describe));
     if (total > lines.size()) {
-      lines.add("... and " + (total - lines.size()) + " more; --limit lists them");
+      lines.add("... and " + (total - lines.size()) + " more. --limit lists them");
     }
     String summary =
         difference.dryRun()
-            ? "would add %d, change %d and remove %d; nothing was changed"
+            ? "would add %d, change %d and remove %d. Nothing was changed"
             : "added %d, changed %d and removed %d";
     lines.add(summary.formatted(difference.added(), difference.changed(), difference.removed()));
     return String.join("\n", lines);

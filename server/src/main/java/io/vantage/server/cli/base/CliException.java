@@ -102,7 +102,7 @@ public final class CliException extends RuntimeException {
                 (each.field().equals("body") ? "" : naming.apply(each.field()) + ": ")
                     + each.rule())
         .distinct()
-        .collect(Collectors.joining("; "));
+        .collect(Collectors.joining(". "));
   }
 
   private static String option(String path, CommandSpec command) {

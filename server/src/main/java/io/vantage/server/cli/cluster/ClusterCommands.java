@@ -69,7 +69,7 @@ public final class ClusterCommands {
       boolean compared = hashes > 1 || each.replicas().size() == 1;
       consistent &= compared && each.equal();
       lines.add(
-          "%s at log index %d: %s; %s"
+          "%s at log index %d: %s (%s)"
               .formatted(
                   each.partition(),
                   each.index(),
@@ -164,7 +164,7 @@ public final class ClusterCommands {
       ClusterStartCommand.awaitReady(List.of(replica), timeoutSeconds, out);
     } else {
       out.printf(
-          "%s started; it becomes ready once a majority of the %d replicas is running"
+          "%s started. It becomes ready once a majority of the %d replicas is running"
               + " ('vantage cluster start'"
               + " starts the others)%n",
           id, cluster.replicas().size());
@@ -194,7 +194,7 @@ public final class ClusterCommands {
       Optional<ProcessHandle> owner = cluster.owner();
       if (owner.isPresent() && !directory.isGiven()) {
         throw CliException.failed(
-            "the cluster in %s belongs to Mininet (process %d) and stops with it; to stop it now,"
+            "the cluster in %s belongs to Mininet (process %d) and stops with it. To stop it now,"
                 + " type 'vantage cluster stop --dir %1$s'",
             cluster.directory(), owner.get().pid());
       }

@@ -94,7 +94,7 @@ final class ClusterStartCommand extends LocalCommand {
       paramLabel = "PID",
       hidden = true,
       description =
-          "Process that stops the replicas when it ends; 'vantage cluster stop' then"
+          "Process that stops the replicas when it ends. 'vantage cluster stop' then"
               + " needs --dir.")
   private Optional<Long> ownerPid = Optional.empty();
 
@@ -154,7 +154,7 @@ final class ClusterStartCommand extends LocalCommand {
     if (needsWanEmulator && !isWanEmulatorRunning()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "the emulated network for --over-wan is not running; start it with 'vantage wan run'");
+          "the emulated network for --over-wan is not running. Start it with 'vantage wan run'");
     }
     for (LocalReplica replica : resume ? cluster.stopped() : setUp(cluster, plan)) {
       replica.start(ReplicaProcess.command(replica));
@@ -194,7 +194,7 @@ final class ClusterStartCommand extends LocalCommand {
         cluster.running().stream().map(LocalReplica::id).collect(Collectors.joining(", "));
     if (!running.isEmpty()) {
       throw CliException.failed(
-          "a cluster is already running in %s: %s; stop it with 'vantage cluster stop'",
+          "a cluster is already running in %s: %s. Stop it with 'vantage cluster stop'",
           cluster.directory(), running);
     }
     for (int i = 1; i <= plan.replicas(); i++) {
@@ -206,14 +206,14 @@ final class ClusterStartCommand extends LocalCommand {
     Optional<String> sizeText = cluster.sizeText();
     if (sizeText.isPresent() && !plan.sizeText().equals(sizeText.get())) {
       throw CliException.failed(
-          "%s holds data of a cluster that began with %s; start it %s, or delete its data with --clean",
+          "%s holds data of a cluster that began with %s. Start it %s, or delete its data with --clean",
           cluster.directory(),
           sizeText.get(),
           cluster.hasMembershipChanged() ? "without options" : "with the same numbers");
     } else if (sizeText.isPresent()) {
       out()
           .printf(
-              "continuing with the data of the last start in %s; --clean starts empty%n",
+              "continuing with the data of the last start in %s. --clean starts empty%n",
               cluster.directory());
     }
     return cluster.setUp(plan);
@@ -250,7 +250,7 @@ final class ClusterStartCommand extends LocalCommand {
       } else if ((System.nanoTime() - start) / 1e9 > seconds) {
         throw new CliException(
             ExitCode.TIMEOUT,
-            "not ready after %d s: %s".formatted(seconds, String.join("; ", missing)));
+            "not ready after %d s: %s".formatted(seconds, String.join(". ", missing)));
       }
       Thread.sleep(POLL_MILLIS);
     }

@@ -30,7 +30,7 @@ final class DirectoryOption {
       names = "--dir",
       paramLabel = "DIR",
       description =
-          "Directory of the cluster (default: the running cluster; 'vantage cluster"
+          "Directory of the cluster (default: the running cluster. 'vantage cluster"
               + " --help' has the details).")
   private Path directory;
 
@@ -87,10 +87,10 @@ final class DirectoryOption {
         owner.equals(System.getProperty("user.name")) || owner.equals(System.getenv("SUDO_USER"));
     if (!Files.isWritable(cluster.directory())) {
       throw CliException.failed(
-          "the cluster in %s belongs to %s; type 'sudo %s'", cluster.directory(), owner, typed);
+          "the cluster in %s belongs to %s. Type 'sudo %s'", cluster.directory(), owner, typed);
     } else if (!isGiven() && !isOurs) {
       throw CliException.failed(
-          "the cluster in %s belongs to %s; to change it anyway, type '%s --dir %1$s'",
+          "the cluster in %s belongs to %s. To change it anyway, type '%s --dir %1$s'",
           cluster.directory(), owner, typed);
     }
   }
@@ -108,7 +108,7 @@ final class DirectoryOption {
         String owner = LocalCluster.owner(replica.configFile()).orElse("root");
         if (!owner.equals("root")) {
           throw CliException.failed(
-              "the replicas in %s belong to %s, who could not change what root writes there; type"
+              "the replicas in %s belong to %s, who could not change what root writes there. Type"
                   + " 'sudo -u %2$s %s'",
               cluster.directory(), owner, LocalCommand.commandLineText(spec));
         }
@@ -129,7 +129,7 @@ final class DirectoryOption {
           ExitCode.NOT_FOUND,
           all.isEmpty()
               ? "no cluster in " + cluster.directory()
-              : "no replica %s in %s; known: %s"
+              : "no replica %s in %s. Known: %s"
                   .formatted(id, cluster.directory(), String.join(", ", all.keySet())));
     }
     LocalReplica replica = all.get(id);

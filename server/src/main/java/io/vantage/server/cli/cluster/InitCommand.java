@@ -99,7 +99,7 @@ public final class InitCommand extends LocalCommand {
     for (Path file : planned) {
       if (Files.exists(file)) {
         throw CliException.usage(
-            "%s already exists; edit it (for --remote-api, set http.bind = 0.0.0.0), or choose another --dir for a new cluster",
+            "%s already exists. Edit it (for --remote-api, set http.bind = 0.0.0.0), or choose another --dir for a new cluster",
             file);
       }
     }
@@ -168,7 +168,7 @@ public final class InitCommand extends LocalCommand {
         Replica member = member(argument);
         checkArgument(
             !isLocalOnly(member.host()),
-            "other machines cannot reach this address; 'vantage cluster start' runs all replicas on one"
+            "other machines cannot reach this address. 'vantage cluster start' runs all replicas on one"
                 + " machine");
         checkArgument(seen.add(member.id().name()), "two replicas are named %s", member.id());
         checkArgument(
@@ -224,7 +224,7 @@ public final class InitCommand extends LocalCommand {
   private String configurationText(Replica member, List<Replica> members) {
     return """
         # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/vantage.conf
-        # `replica` and the names of its files differ between replicas; all else must be the same on all of them.
+        # `replica` and the names of its files differ between replicas. All else must be the same on all of them.
         # Put ca.crt, admin.token, and this replica's certificate and key next to this file.
         vantage {
           replica = %s

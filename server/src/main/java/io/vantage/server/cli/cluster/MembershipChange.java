@@ -144,7 +144,7 @@ final class MembershipChange extends ApiOptions {
     while (ApiClient.health(replica.url()).isEmpty()) {
       if (replica.process().isEmpty() || System.nanoTime() - deadline > 0) {
         cluster.discard(replica);
-        throw CliException.failed("%s did not start; see %s", replica.id(), replica.outputFile());
+        throw CliException.failed("%s did not start. See %s", replica.id(), replica.outputFile());
       }
       Thread.sleep(ClusterStartCommand.POLL_MILLIS);
     }
@@ -167,7 +167,7 @@ final class MembershipChange extends ApiOptions {
             now ->
                 Optional.of(pendingSteps(now))
                     .filter(steps -> !steps.isEmpty() || !reflectsChange.test(now)),
-            steps -> steps + "the cluster goes on with that until 'vantage replica cancel'");
+            steps -> steps + "The cluster goes on with that until 'vantage replica cancel'");
     Optional<LocalCluster> local = localCluster();
     if (local.isPresent()) {
       discard(local.get(), membership.removed());
@@ -177,8 +177,8 @@ final class MembershipChange extends ApiOptions {
   }
 
   private static String pendingSteps(MembershipResponse membership) {
-    return membership.joining().map(id -> id + " is joining; ").orElse("")
-        + membership.leaving().map(id -> id + " is leaving; ").orElse("");
+    return membership.joining().map(id -> id + " is joining. ").orElse("")
+        + membership.leaving().map(id -> id + " is leaving. ").orElse("");
   }
 
   private void discard(LocalCluster cluster, List<ReplicaId> ids) throws IOException {

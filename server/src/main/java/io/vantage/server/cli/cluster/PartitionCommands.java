@@ -61,6 +61,6 @@ public final class PartitionCommands {
         "partition "
             + id
             + " is ready"
-            + added.leader().map(leader -> "; " + leader + " leads it").orElse(""));
+            + added.leader().map(leader -> ", and " + leader + " leads it").orElse(""));
   }
 }

@@ -58,7 +58,7 @@ public final class PortUserFinder {
               .or(() -> serviceAt(address))
               .map(PortUserFinder::stopAdvice)
               .orElse(unknownProcessAdvice(port));
-      String choice = option.isEmpty() ? "" : "; or choose another port with " + option;
+      String choice = option.isEmpty() ? "" : ", or choose another port with " + option;
       throw CliException.failed(
           "%s:%d cannot be used (%s). %s%s", address, port, e.getMessage(), advice, choice);
     }
@@ -73,7 +73,7 @@ public final class PortUserFinder {
       any.getLocalPort();
     } catch (IOException e) {
       throw CliException.failed(
-          "%s is not an address of this machine (%s); 'ip address' lists its addresses",
+          "%s is not an address of this machine (%s). 'ip address' lists its addresses",
           address, e.getMessage());
     }
   }

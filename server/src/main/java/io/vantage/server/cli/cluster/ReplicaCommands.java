@@ -118,7 +118,7 @@ public final class ReplicaCommands {
     if (!othersAreMajority || !reasons.isEmpty()) {
       reasons.addAll(unready);
     }
-    return reasons.stream().reduce((a, b) -> a + "; " + b);
+    return reasons.stream().reduce((a, b) -> a + ". " + b);
   }
 
   @Command(

@@ -43,7 +43,7 @@ public final class RunCommand extends LocalCommand {
       split = ",",
       paramLabel = "APP",
       description =
-          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents); 'vantage app list' lists"
+          "Comma-separated list of apps to run, or '' for none (default: forwarding,intents). 'vantage app list' lists"
               + " all available ones.")
   private List<String> apps = LocalCluster.DEFAULT_APPS;
 
@@ -58,7 +58,7 @@ public final class RunCommand extends LocalCommand {
       paramLabel = "ADDRESS",
       description =
           "Address for switches (default: 127.0.0.1, for this machine only). Any other"
-              + " address, such as 0.0.0.0, needs --insecure; for TLS, see 'vantage cluster"
+              + " address, such as 0.0.0.0, needs --insecure. For TLS, see 'vantage cluster"
               + " init'.")
   private String bind = LOOPBACK;
 
@@ -87,7 +87,7 @@ public final class RunCommand extends LocalCommand {
   public Integer call() throws IOException, InterruptedException {
     if (!insecure && !ReplicaSettings.isLoopback(bind)) {
       throw CliException.usage(
-          "anything that reaches --bind %s could act as a switch; add --insecure to accept that, or see 'vantage cluster init' for TLS",
+          "anything that reaches --bind %s could act as a switch. Add --insecure to accept that, or see 'vantage cluster init' for TLS",
           bind);
     }
     PortUserFinder.requireFree(bind, port, "--port");
@@ -121,7 +121,7 @@ public final class RunCommand extends LocalCommand {
       try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE)) {
         if (file.tryLock() == null) {
           throw CliException.failed(
-              "another 'vantage run' uses %s; choose another port with --port", run);
+              "another 'vantage run' uses %s. Choose another port with --port", run);
         }
       }
     }
@@ -161,7 +161,7 @@ public final class RunCommand extends LocalCommand {
         .printf(
             """
 
-            ready after %.1f s; press Ctrl-C to stop. Switches connect to %s:%d%s.
+            ready after %.1f s. Press Ctrl-C to stop. Switches connect to %s:%d%s.
             Next, in another terminal:
             %s
             Map of the network: %s

@@ -126,7 +126,7 @@ public record RunningReplica(
   /** Returns the error for a command that would stop this replica but did not start it. */
   CliException notManagedError() {
     return CliException.failed(
-        "%s (data in %s) was not started by 'vantage cluster'; stop it %s",
+        "%s (data in %s) was not started by 'vantage cluster'. Stop it %s",
         id(),
         data,
         PortUserFinder.serviceStopCommand(process)
@@ -157,11 +157,11 @@ public record RunningReplica(
       names.computeIfAbsent(location, directory -> new ArrayList<>()).add(each.id());
     }
     return CliException.failed(
-        "another cluster is running on this machine and would lose its switches: %s; stop it with"
+        "another cluster is running on this machine and would lose its switches: %s. Stop it with"
             + " %s",
         names.entrySet().stream()
             .map(each -> String.join(", ", each.getValue()) + " in " + each.getKey())
-            .collect(Collectors.joining("; ")),
+            .collect(Collectors.joining(", and ")),
         stopAdvice);
   }
 }

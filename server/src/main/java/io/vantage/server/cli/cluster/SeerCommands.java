@@ -206,9 +206,9 @@ public final class SeerCommands implements Runnable {
     if (record.moves() == 0) {
       return moves;
     } else if (record.savedPercent().isEmpty()) {
-      return moves + "; what they save is not known yet";
+      return moves + ". What they save is not known yet";
     }
-    return "%s; predicted response time %s ± %s %% %s than without them"
+    return "%s. Predicted response time %s ± %s %% %s than without them"
         .formatted(
             moves,
             Columns.decimal(record.savedPercent().map(Math::abs), 1),

@@ -66,12 +66,12 @@ final class UpgradeCommands {
           + ", the highest of this release"
           + (upgrade.held() ? ", and will be held there after an upgrade" : "");
     } else if (upgrade.obstacle().isPresent()) {
-      return text + "; level " + upgrade.supported() + " has to wait: " + upgrade.obstacle().get();
+      return text + ". Level " + upgrade.supported() + " has to wait: " + upgrade.obstacle().get();
     } else if (upgrade.held()) {
       return text + ", and held there until 'vantage cluster upgrade finish'";
     }
     return text
-        + "; it goes to level "
+        + ". It goes to level "
         + upgrade.supported()
         + " within an hour, or with 'vantage cluster upgrade finish'";
   }

@@ -82,7 +82,7 @@ final class SupportArchive {
     try {
       files.put(name, content.call());
     } catch (AccessDeniedException e) {
-      addMissing(e.getFile() + ": no permission; try sudo");
+      addMissing(e.getFile() + ": no permission. Try sudo");
     } catch (Exception e) {
       addMissing(name + ": " + e.getMessage());
     }
@@ -230,7 +230,7 @@ final class SupportArchive {
         }
       }
     } catch (AccessDeniedException e) {
-      addMissing(directory + ": no permission; try sudo");
+      addMissing(directory + ": no permission. Try sudo");
     } catch (NoSuchFileException e) {
       return;
     } catch (IOException e) {

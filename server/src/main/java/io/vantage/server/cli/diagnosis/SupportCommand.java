@@ -59,13 +59,13 @@ public final class SupportCommand extends LocalCommand {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "URL of a replica's API; may be repeated (default: all that answer locally).")
+      description = "URL of a replica's API. It may be repeated (default: all that answer locally).")
   private List<String> urls = new ArrayList<>();
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Also packs this configuration file and its logs; may be repeated.")
+      description = "Also packs this configuration file and its logs. It may be repeated.")
   private List<Path> configs = new ArrayList<>();
 
   @Option(names = "--json", description = "Prints the result as JSON.")
@@ -78,9 +78,9 @@ public final class SupportCommand extends LocalCommand {
     String name = "vantage-support-" + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(now);
     Path target = file.orElse(Path.of(name + ".zip"));
     if (Files.exists(target)) {
-      throw CliException.usage("%s already exists; choose another --out", target);
+      throw CliException.usage("%s already exists. Choose another --out", target);
     } else if (!Files.isWritable(target.toAbsolutePath().getParent())) {
-      throw CliException.usage("cannot create %s; choose another --out", target.toAbsolutePath());
+      throw CliException.usage("cannot create %s. Choose another --out", target.toAbsolutePath());
     }
     SupportArchive archive = collect();
     create(target);
@@ -93,7 +93,7 @@ public final class SupportCommand extends LocalCommand {
                       "file", target.toString(), "files", count, "missing", archive.missing())));
     } else {
       archive.missing().forEach(what -> err().println("not included: " + what));
-      out().printf("%s: %d files; look through them before you send it%n", target, count);
+      out().printf("%s: %d files. Look through them before you send it%n", target, count);
     }
     return ExitCode.OK;
   }

@@ -70,10 +70,10 @@ final class EventText {
           e.leader().map(ReplicaId::name).orElse("no leader") + " in term " + e.term());
     } else if (event instanceof Event.Gap e) {
       return Optional.of(
-          "events are missing (%s) before index %d; read the state of the network again"
+          "events are missing (%s) before index %d. Read the state of the network again"
               .formatted(e.reason(), e.from()));
     } else if (event instanceof Event.Overrun e) {
-      return Optional.of(e.behind() + " events behind; reconnecting");
+      return Optional.of(e.behind() + " events behind, reconnecting");
     }
     return Optional.empty();
   }

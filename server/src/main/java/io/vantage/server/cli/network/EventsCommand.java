@@ -129,7 +129,7 @@ public final class EventsCommand extends LocalCommand {
           || (e.status() != ApiException.UNAVAILABLE && e.status() != ApiException.TIMEOUT)) {
         throw e;
       }
-      note(e.getMessage() + "; retrying");
+      note(e.getMessage() + ", retrying");
     } catch (IOException e) {
       note("lost the connection: " + e.getMessage());
     }

@@ -91,7 +91,7 @@ public final class CertificateCommands {
         throw CliException.usage("--days must be from 1 to 3650, got %d", days);
       } else if (!files().canIssue()) {
         throw CliException.usage(
-            "there is no %s; name the directory of 'vantage cluster init' with --dir",
+            "there is no %s. Name the directory of 'vantage cluster init' with --dir",
             files().key(Credentials.AUTHORITY));
       }
       return new Authority(files());

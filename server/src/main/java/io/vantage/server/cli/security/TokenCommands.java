@@ -78,7 +78,7 @@ public final class TokenCommands implements Runnable {
   private static int seconds(String time) {
     if (!time.matches("[1-9][0-9]{0,3}[smhd]")) {
       throw CliException.usage(
-          "--valid must be 1 to 9999 with s, m, h or d, for example 30d; got %s", time);
+          "--valid must be 1 to 9999 with s, m, h or d, for example 30d, but got %s", time);
     }
     return (int) Duration.parse((time.endsWith("d") ? "P" : "PT") + time).toSeconds();
   }

@@ -192,9 +192,9 @@ class DocumentTest {
     assertThat(errors("GET", Map.of("id", "10", "colour", "bleu", "x", "1"), "{}"))
         .isEqualTo(
             """
-            x: unknown query parameter; known: colour
+            x: unknown query parameter. Known: colour
             id: must be a whole number from 1 to 9, got 10
-            colour: must be one of dark-red, blue, got "bleu"; did you mean blue?""");
+            colour: must be one of dark-red, blue, got "bleu". Did you mean blue?""");
   }
 
   @Test
@@ -207,7 +207,7 @@ class DocumentTest {
     assertThat(errors("PUT", id, "{\"color\":1,\"number\":\"1\",\"names\":[\"a\",5]}"))
         .isEqualTo(
             """
-            color: unknown field; did you mean colour?
+            color: unknown field. Did you mean colour?
             colour: is missing: Its colour.
             number: must be a whole number from 1 to 9, got "1"
             names[1]: must be a string, got a number""");

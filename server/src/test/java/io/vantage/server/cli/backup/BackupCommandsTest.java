@@ -174,7 +174,7 @@ class BackupCommandsTest {
         """;
 
     assertThat(succeed(api, "import", edited, "--dry-run"))
-        .isEqualTo(changes + "would add 2, change 1 and remove 1; nothing was changed\n");
+        .isEqualTo(changes + "would add 2, change 1 and remove 1. Nothing was changed\n");
     assertThat(state(api)).isEqualTo(before);
     assertThat(succeed(api, "import", edited))
         .isEqualTo(changes + "added 2, changed 1 and removed 1\n");
@@ -193,10 +193,10 @@ class BackupCommandsTest {
       """
           format: 1         | format: 2        | line 1, format: must be 1
           c: "no"           | cluster.secret: x | line 4, configuration.cluster.secret: is internal
-          acl:              | acll:            | line 6, apps.acll: unknown app; did you mean acl?
+          acl:              | acll:            | line 6, apps.acll: unknown app. Did you mean acl?
           deny dst          | denny dst        | line 10, apps.acl.settings.rules[0]
           b: 00:00:00:00:00:0b | b: 10.0.0.1   | line 15, intents.web.b: must be a MAC address
-          intents:          | intent:          | line 11, intent: unknown section; did you mean intents?
+          intents:          | intent:          | line 11, intent: unknown section. Did you mean intents?
           rate: 1000        | rate: 0          | line 19, switches.1.meters.3.rate: must be a whole number from 1
           priority: 200     | priority: 70000  | line 24, switches.1.flows[1].priority: must be a whole number from 0 to 65535
           priority: 200     | priority: 0200   | line 24: cannot be read as YAML: put 0200 in quotes
@@ -230,7 +230,7 @@ class BackupCommandsTest {
 
   @Test
   void shouldSayThatABackupCannotBeImported() throws IOException {
-    assertThat(run(api, "import", backup()).err).contains("a backup is for 'vantage restore'");
+    assertThat(run(api, "import", backup()).err).contains("A backup is for 'vantage restore'");
   }
 
   @Test

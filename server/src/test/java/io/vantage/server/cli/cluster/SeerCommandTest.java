@@ -16,9 +16,9 @@ class SeerCommandTest {
     String record = "'trackRecord':{'moves':2,'failedMoves':0,'sinceMsAgo':9,'savedPercent':%s}";
 
     assertThat(print(record.formatted("null")))
-        .contains("2 moves in 0 min, 0 failed; what they save is not known yet");
+        .contains("2 moves in 0 min, 0 failed. What they save is not known yet");
     assertThat(print(record.formatted("-3,'savedPercentError':1.5")))
-        .contains("0 failed; predicted response time 3.0 ± 1.5 % higher than without them");
+        .contains("0 failed. Predicted response time 3.0 ± 1.5 % higher than without them");
   }
 
   @Test

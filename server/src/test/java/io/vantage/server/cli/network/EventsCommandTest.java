@@ -162,9 +162,9 @@ class EventsCommandTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "--types flow-chanegd | --types: unknown type flow-chanegd; did you mean flow-changed?",
+        "--types flow-chanegd | --types: unknown type flow-chanegd. Did you mean flow-changed?",
         "--types flow-chanegd | did you mean flow-changed?",
-        "--partition p9 | partition: no partition 'p9'; known: system, p1, p2",
+        "--partition p9 | partition: no partition 'p9'. Known: system, p1, p2",
         "--switch zz | --switch: 'zz' is not a datapath id",
         "--from p1 | from: must be PARTITION:INDEX.NUMBER",
         "--count 0 | --count must be at least 1",
