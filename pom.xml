@@ -251,16 +251,6 @@
         <version>${commonmark.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.commonmark</groupId>
-        <artifactId>commonmark-ext-gfm-tables</artifactId>
-        <version>${commonmark.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.commonmark</groupId>
-        <artifactId>commonmark-ext-heading-anchor</artifactId>
-        <version>${commonmark.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>

@@ -70,7 +70,7 @@ def wirefilter_options(direction: str, params: Mapping[str, Any]) -> list[str]:
 
 
 class Wire:
-    """Two tap devices with wirefilter between them. Its processes end when it is closed, or with this process."""
+    """Two tap interfaces with wirefilter between them. Its processes end when it is closed, or with this process."""
 
     _numbers = itertools.count(1)
 
@@ -96,7 +96,7 @@ class Wire:
             time.sleep(0.002)
 
     def close(self) -> None:
-        """Ends the processes, which removes the tap devices."""
+        """Ends the processes, which removes the tap interfaces."""
         for process in reversed(self._processes):
             process.terminate()
             process.communicate()

@@ -11,8 +11,8 @@ and answers each with one line on stdout. Progress goes to stderr. The first lin
 command accepts "deadline" (seconds, default 60). Everything is removed at the end of input and at "quit",
 SIGTERM, SIGINT and SIGHUP. After SIGKILL, the next start removes it.
 
-{"cmd": "pingall", "timeout": 1, "attempts": 1, "parallel": 64}     every ordered pair of hosts, one packet;
-    a pair that fails is tried up to `attempts` times (results of the first attempts are reported, too)
+{"cmd": "pingall", "timeout": 1, "attempts": 1, "parallel": 64}     every ordered pair of hosts, one packet.
+    A pair that fails is tried up to `attempts` times (results of the first attempts are reported, too)
     -> sent, received, lossPercent (pairs), firstTryReceived, lost [[a, b], ...20]
 {"cmd": "ping", "from": "h1", "to": "h3", "count": 5, "interval": 0.2, "timeout": 1}
     -> sent, received, lossPercent
@@ -20,8 +20,8 @@ SIGTERM, SIGINT and SIGHUP. After SIGKILL, the next start removes it.
     -> name, pairs (their number)
 {"cmd": "pingStop", "name": "p"}
     -> sent, received, lossPercent, longestGapMs, longestSilenceMs, senderBehindMs, pairs [the same each]
-    gap: time between sending two answered pings with none answered in between; silence: time between the arrival
-    of two replies; without loss, both are about equal to the interval. senderBehindMs: how late this process was.
+    gap: time between sending two answered pings with none answered in between. silence: time between the arrival
+    of two replies. Without loss, both are about equal to the interval. senderBehindMs: how late this process was.
 {"cmd": "arp", "from": "h1", "address": "10.0.0.3", "sender": "10.0.0.1", "timeout": 1}     one request, by default
     with the host's original address -> macs (of all answers), ms (until the first, or null),
     heardBy (other hosts that the request reached within `timeout`)

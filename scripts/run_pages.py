@@ -1,190 +1,187 @@
 #!/usr/bin/python3
-"""Runs the commands that the documentation shows. docs/README.md explains how their blocks are marked.
+"""Types the commands of documentation pages, and compares what they print with what the pages show.
 
-    sudo scripts/run_pages.py [PAGE ...]      all pages if none is named; exit code 1 if a command fails
+docs/development/documentation.md explains how the blocks of a page are marked. This needs root, Open vSwitch and
+Mininet. The exit code is 1 if a command fails or prints something else.
 
-Needs root, Open vSwitch and Mininet. Most pages share one network, and are ordered so that it starts only once.
+Example:
+  sudo scripts/run_pages.py docs/guides/flow-rules.md
 """
 
 from __future__ import annotations
 
+import argparse
 import contextlib
 import os
 import re
+import shlex
 import signal
 import subprocess
 import sys
 import tempfile
 import threading
 import time
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 HOME = Path(__file__).resolve().parent.parent
-NETWORK = "sudo mn --custom mininet-topologies/vantage.py --topo ring,4 --mac --controller vantage,3"
-"""The shared network, which runs while a page is tested unless the page starts its own. The quick start uses it too."""
 
 INSTALLING = "install.md"
-"""This page is only run in a container with the packages, never in a checkout."""
+"""This page would change the machine, so only test_packages_live.py runs it, in a container."""
 
-BLOCK = re.compile(r"^```(\w*) ?(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-COMMAND_AND_WORDS = re.compile(r"(\./)?vantage .*")
-"""Matches a line of an unmarked block. Three spaces separate the command from its explanation."""
+BLOCK = re.compile(r"^```(\w*) *(.*)\n((?s:.*?))^```$", re.MULTILINE)
+COMMAND = re.compile(r"^(\$|mininet>) ((?:.*\\\n)*.*)\n((?:(?!\$ |mininet> ).*\n)*)", re.MULTILINE)
+"""Matches a prompt, a command that may continue after a backslash, and the output up to the next prompt."""
 
-PROMPT = "mininet> "
-READY = re.compile(f"^(ready|{PROMPT})", re.MULTILINE)
-DEADLINE_SECONDS = 300
-MARK = "--- end of block"
+MININET_PROMPT = "mininet> "
+READY = re.compile(f"^(ready|{MININET_PROMPT})", re.MULTILINE)
+END_MARK = "--- exit code"
+
+START_SECONDS = 300
+"""The time that a command may take, or a program until it is ready."""
+
+RETRY_SECONDS = 60
+"""How long a command is repeated until it prints the right output. The network needs time to follow a change."""
+
+TIME_OR_COMMIT = r"(?:[\d-]+T)?\d\d:\d\d:\d\d(?:\.\d+Z?|Z)|\d[\d./]* ?(?:ms|s|min)\b|\bp\d+:\d+"
+"""Matches the parts of an output that may always differ."""
+
+PARTITION = r"\b(?:system|p\d+)\b"
+VALUE = (
+    r"(?:[\da-f]{2}:){5}[\da-f]{2}|\b[\da-f]{16}\b"  # a MAC address, a hash
+    rf"|{PARTITION}(?:, {PARTITION})*|\d+(?:[.,]\d+)*|(?<!\S)-(?!\S)"  # partitions, a number, an empty cell
+)
+"""Matches the parts that may differ in a block with the marker 'varies'."""
 
 
 class PageError(Exception):
-    """A command on a page has failed. The message contains its location and its output."""
+    """A command has failed or printed something else. The message contains its location and its output."""
 
 
 @dataclass(frozen=True)
-class Block:
-    """A block of commands on a page, and how it is run: terminal, beside, mininet, alone, checked, or empty."""
+class Command:
+    """A command of a page, and the output that the page shows for it."""
 
     place: str
-    how: str
     text: str
+    markers: frozenset[str] = frozenset()
+    shown: str = ""
+    span: tuple[int, int] = (0, 0)
+    """The position of the shown output in the text of the page."""
+
+    def is_shown(self, output: str, *, more_may_follow: bool = False) -> bool:
+        """Returns whether the page shows this output. Blank lines and the width of columns do not count."""
+        variable = VALUE if "varies" in self.markers else TIME_OR_COMMIT
+        pattern = "".join(_line_pattern(line, variable) for line in _lines(self.shown))
+        compare = re.match if more_may_follow else re.fullmatch
+        return bool(compare(pattern, "".join(line + "\n" for line in _lines(output))))
+
+    def error(self, problem: str, output: str) -> PageError:
+        """Returns an error that shows the expected and the real output."""
+        return PageError(f"{self.place}: {self.text}\n{problem}. The page shows:\n{self.shown}It printed:\n{output}")
 
 
-def report(started: float, what: str) -> None:
-    """Prints how long a step took."""
-    print(f"{time.monotonic() - started:6.1f} s  {what}", file=sys.stderr, flush=True)
+def _lines(text: str) -> list[str]:
+    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]
 
 
-def blocks(page: Path) -> list[Block]:
-    """Returns the blocks of a page that are marked as commands, or that contain only vantage commands."""
+def _line_pattern(line: str, variable: str) -> str:
+    """Returns a regular expression for a shown line, in which '...' and the variable parts may differ."""
+    if line == "...":
+        return r"(?:.*\n)*?"
+    pattern = ""
+    for index, part in enumerate(re.split(rf"(\.\.\.|{variable})", line)):
+        if index % 2 == 0:
+            pattern += re.escape(part)
+        else:
+            pattern += ".*" if part == "..." else f"(?:{variable})"
+    return pattern + "\n"
+
+
+def commands(page: Path) -> Iterator[Command]:
+    """Yields the commands of a page. A block that is marked as a file becomes a command that writes this file."""
     text = page.read_text(encoding="utf-8")
-    found = []
+
+    def place(position: int) -> str:
+        return f"{page}:{text.count(chr(10), 0, position) + 1}"
+
     for block in BLOCK.finditer(text):
-        place = f"{page}:{text.count(chr(10), 0, block.start()) + 1}"
-        lines = block[3].splitlines()
-        if block[1] == "sh":
-            found.append(Block(place, block[2], block[3].strip()))
-        elif not block[1] and all(map(COMMAND_AND_WORDS.fullmatch, lines)):
-            found.append(Block(place, "", "\n".join(line.partition("   ")[0] for line in lines)))
-    return found
-
-
-def needs_own_cluster(page: Path) -> bool:
-    """Returns whether this page starts its own replicas instead of using the shared network."""
-    return any(b.how == "alone" or (b.how == "terminal" and b.text != NETWORK) for b in blocks(page))
-
-
-def sort_key(page: Path) -> int:
-    """Sorts pages that end with the shared network first, then those that use it, begin with it, or do not need it."""
-    if not needs_own_cluster(page):
-        return 1
-    terminals = [b.text for b in blocks(page) if b.how == "terminal"]
-    if terminals[:1] == [NETWORK]:
-        return 2
-    return 0 if terminals[-1:] == [NETWORK] else 3
-
-
-def without_sudo(text: str) -> str:
-    """Removes sudo from commands, because this script runs as root and sudo may not be installed."""
-    return re.sub(r"^(until )?sudo ", r"\1", text, flags=re.MULTILINE)
-
-
-def with_retries(text: str) -> str:
-    """Retries leader transfers as a user would, because a transfer fails while the new leader lags behind."""
-    return re.sub(r"^(.*vantage leader transfer .*)$", r"until \1\ndo sleep 1; done", text, flags=re.MULTILINE)
+        language, markers, content = block[1], frozenset(block[2].split()), block[3]
+        if file := re.search(r"file=(\S+)", block[2]):
+            yield Command(place(block.start()), f"printf %s {shlex.quote(content)} >{file[1]}")
+        elif language == "console":
+            for found in COMMAND.finditer(text, *block.span(3)):
+                typed = re.sub(r"^(until )?sudo ", r"\1", found[2])  # We are root, and sudo may be missing.
+                how = markers | {"mininet"} if found[1] != "$" else markers
+                yield Command(place(found.start()), typed, how, found[3], found.span(3))
 
 
 def environment(folder: Path) -> dict[str, str]:
     """Returns the environment of a new user, so that the data of the real user's replicas is not touched."""
     own = {"PATH": f"{folder}:{os.environ['PATH']}", "HOME": str(folder), "PYTHONPATH": str(folder / "python" / "src")}
-    return {**os.environ, **own}
+    return {**os.environ, **own, "PYTHONUNBUFFERED": "1"}
 
 
 class Terminal:
-    """A terminal in which a program keeps running, optionally with a second terminal."""
+    """A terminal with a program that keeps running, such as Mininet."""
 
-    def __init__(self, folder: Path, name: str = "terminal") -> None:
-        self.folder = folder
-        self.output = folder / f"{name}.log"
-        self.text = ""
-        self.process: subprocess.Popen[bytes] | None = None
-        self.second: Terminal | None = None
+    def __init__(self, command: Command, folder: Path) -> None:
+        handle, name = tempfile.mkstemp(".log", dir=folder)
+        self.log = Path(name)
+        self.command = command
+        self.process = subprocess.Popen(
+            ["bash", "-c", "exec " + command.text],
+            cwd=folder,
+            env=environment(folder),
+            stdin=subprocess.PIPE,
+            stdout=handle,
+            stderr=subprocess.STDOUT,
+            start_new_session=True,
+        )
+        os.close(handle)
 
-    def beside(self, block: Block) -> Terminal:
-        """Starts one more program in a terminal of its own, and returns that."""
-        self.second = self.second or Terminal(self.folder, "second")
-        self.second.open(block)
-        return self.second
+    def output(self) -> str:
+        """Returns everything that the program has printed so far."""
+        return self.log.read_text(errors="replace")
 
-    def open(self, block: Block) -> None:
-        """Starts the program, unless it is already running, and waits until it reports that it is ready."""
-        if block.text == self.text:
-            return
-        self.close()
-        output = self.output
-        with output.open("wb") as log:
-            self.process = subprocess.Popen(
-                ["bash", "-c", "exec " + without_sudo(block.text)],
-                cwd=self.folder,
-                env=environment(self.folder),
-                stdin=subprocess.PIPE,
-                stdout=log,
-                stderr=subprocess.STDOUT,
-                start_new_session=True,
-            )
-        self.text = block.text
-        started = time.monotonic()
-        end = started + DEADLINE_SECONDS
-        while not READY.search(output.read_text(errors="replace")):
-            if self.process.poll() is not None or time.monotonic() > end:
-                self.close()
-                raise PageError(f"{block.place}: {block.text}\nis not ready:\n{output.read_text(errors='replace')}")
+    def wait_until(self, condition: Callable[[], object], problem: str) -> None:
+        """Waits for a condition, and raises PageError if the program ends or takes too long."""
+        deadline = time.monotonic() + START_SECONDS
+        while not condition():
+            if self.process.poll() is not None or time.monotonic() > deadline:
+                raise self.command.error(problem, self.output())
             time.sleep(0.05)
-        report(started, f"until ready: {block.text}")
-
-    def type(self, block: Block) -> None:
-        """Types lines at Mininet's prompt. Each is repeated until its output contains the text after its #."""
-        for line in block.text.splitlines():
-            command, _, expected = map(str.strip, line.partition("#"))
-            end = time.monotonic() + DEADLINE_SECONDS / 2
-            while expected not in (answer := self._answer(command)) or "Unknown command" in answer:
-                if time.monotonic() > end or "Unknown command" in answer:
-                    raise PageError(f"{block.place}: {line}\n{answer}")
-
-    def _answer(self, command: str) -> str:
-        """Returns the output up to the next prompt, or up to the timeout."""
-        assert self.process and self.process.stdin
-        output = self.output
-        before = len(output.read_text(errors="replace"))
-        self.process.stdin.write(f"{command}\n".encode())
-        self.process.stdin.flush()
-        end = time.monotonic() + DEADLINE_SECONDS
-        while PROMPT not in (answer := output.read_text(errors="replace")[before:]) and time.monotonic() < end:
-            time.sleep(0.05)
-        return answer
 
     def is_mininet(self) -> bool:
         """Returns whether the program has shown Mininet's prompt."""
-        return PROMPT in self.output.read_text(errors="replace")
+        return MININET_PROMPT in self.output()
+
+    def type(self, text: str) -> tuple[int, str]:
+        """Types a line at Mininet's prompt. Returns an exit code, and the output up to the next prompt."""
+        assert self.process.stdin
+        before = len(self.output())
+        self.process.stdin.write(f"{text}\n".encode())
+        self.process.stdin.flush()
+        self.wait_until(lambda: MININET_PROMPT in self.output()[before:], f"It does not finish '{text}'")
+        answer = self.output()[before:].partition(MININET_PROMPT)[0]
+        return int("Unknown command" in answer), answer
 
     def close(self) -> None:
-        """Stops the programs, and waits until they have cleaned up."""
-        if self.second:
-            self.second.close()
-        if self.process and self.process.poll() is None:
+        """Stops the program, and waits until it has cleaned up."""
+        if self.process.poll() is None:
             if self.is_mininet():  # Plain Mininet would leave its network behind after a signal.
                 self.process.communicate(b"exit\n", timeout=60)
             else:
                 os.killpg(self.process.pid, signal.SIGTERM)
                 self.process.communicate(timeout=60)
-        self.process, self.text = None, ""
 
 
 class Shell:
-    """The shell that runs a page. The working directory and variables are kept between blocks."""
+    """The shell that runs the ordinary commands of a page. It keeps its directory and its variables."""
 
     def __init__(self, folder: Path) -> None:
-        self.folder = folder
+        self.script = folder / "command.sh"
         self.process = subprocess.Popen(
             ["bash"],
             cwd=folder,
@@ -196,30 +193,22 @@ class Shell:
             errors="replace",
             start_new_session=True,
         )
-        self._type("set -eE -o pipefail; trap 'echo \"failed: $BASH_COMMAND\"' ERR")
 
-    def _type(self, line: str) -> None:
-        assert self.process.stdin is not None
-        self.process.stdin.write(line + "\n")
+    def type(self, text: str) -> tuple[int, str]:
+        """Runs a command, and returns its exit code and its output."""
+        assert self.process.stdin and self.process.stdout
+        self.script.write_text(text + "\n", encoding="utf-8")
+        self.process.stdin.write(f"source {self.script} </dev/null; printf '\\n{END_MARK} %s\\n' $?\n")
         self.process.stdin.flush()
-
-    def run(self, block: Block) -> None:
-        """Runs a block. The first command that fails ends the shell."""
-        file = self.folder / "block.sh"
-        file.write_text(with_retries(without_sudo(block.text)) + "\n", encoding="utf-8")
-        self._type(f"source {file} </dev/null; echo '{MARK}'")
-        watchdog = threading.Timer(DEADLINE_SECONDS, lambda: os.killpg(self.process.pid, signal.SIGKILL))
+        watchdog = threading.Timer(START_SECONDS, os.killpg, (self.process.pid, signal.SIGKILL))
         watchdog.start()
-        output = []
-        assert self.process.stdout is not None
-        try:
-            for line in self.process.stdout:
-                if line.rstrip().endswith(MARK):
-                    return
-                output.append(line)
-        finally:
-            watchdog.cancel()
-        raise PageError(f"{block.place}: exit code {self.process.wait()}\n{''.join(output)}")
+        output = ""
+        while (line := self.process.stdout.readline()) and not line.startswith(END_MARK):
+            output += line
+        watchdog.cancel()
+        if not line:
+            raise PageError(f"{text}\nhas not finished, or has ended the shell:\n{output}")
+        return int(line.split()[-1]), output
 
     def close(self) -> None:
         """Stops the shell and its background processes."""
@@ -228,71 +217,127 @@ class Shell:
         self.process.communicate()
 
 
-def run_page(page: Path, folder: Path, terminal: Terminal) -> None:
-    """Runs a page, and raises PageError at the first command that fails."""
-    shell = Shell(folder)
-    prompt = terminal
-    started = time.monotonic()
-    try:
-        for block in blocks(page):
-            if block.how == "terminal":
-                terminal.open(block)
-                prompt = terminal
-            elif block.how == "beside":
-                second = terminal.beside(block)
-                prompt = second if second.is_mininet() else prompt
-            elif block.how == "alone":
-                terminal.close()
-                shell.run(block)
-            elif block.how != "checked":
-                if not terminal.text:
-                    terminal.open(Block("scripts/run_pages.py", "terminal", NETWORK))
-                (prompt.type if block.how == "mininet" else shell.run)(block)
-            if page.name == INSTALLING and block.how != "checked":  # The page says that it takes five minutes.
-                report(started, f"after: {block.text.splitlines()[0]}")
-    finally:
-        shell.close()
-        if terminal.second:
-            terminal.second.close()
+class Reader:
+    """Follows one page, as a user with several terminals would."""
+
+    def __init__(self, folder: Path, update: bool) -> None:
+        self.folder = folder
+        self.update = update
+        self.shell = Shell(folder)
+        self.terminals: list[Terminal] = []
+        self.corrections: dict[tuple[int, int], str] = {}
+        """In update mode, the real output for each position where the page shows something else."""
+
+    def follow(self, command: Command) -> None:
+        """Runs a command where its block says, and raises PageError if it does not do what the page shows."""
+        if "mininet" in command.markers:
+            self._run(command, next(filter(Terminal.is_mininet, reversed(self.terminals))))
+        elif "terminal" in command.markers:
+            self._start(command, keep=0)
+        elif "beside" in command.markers:
+            self._start(command, keep=1)
+        else:
+            if "alone" in command.markers:
+                self._close_terminals(keep=0)
+            self._run(command, self.shell)
+
+    def _start(self, command: Command, keep: int) -> None:
+        self._close_terminals(keep)
+        terminal = Terminal(command, self.folder)
+        self.terminals.append(terminal)
+        terminal.wait_until(lambda: READY.search(terminal.output()), "It does not become ready")
+
+        def is_shown() -> bool:
+            return command.is_shown(terminal.output(), more_may_follow=True)
+
+        if self.update and not is_shown():
+            time.sleep(5)
+            self._correct(command, terminal.output().partition(MININET_PROMPT)[0], is_shown())
+        else:
+            terminal.wait_until(is_shown, "It prints something else")
+
+    def _run(self, command: Command, where: Shell | Terminal) -> None:
+        if not command.shown.strip():
+            code, output = where.type(command.text)
+            if code != 0:
+                raise command.error(f"Its exit code is {code}", output)
+        elif self.update:
+            time.sleep(1.5)  # Instead of repeating the command, give the network time to settle.
+            output = where.type(command.text)[1]
+            self._correct(command, output, command.is_shown(output))
+        else:
+            deadline = time.monotonic() + RETRY_SECONDS
+            first = output = where.type(command.text)[1]
+            while not command.is_shown(output):
+                if time.monotonic() > deadline:
+                    raise command.error("It prints something else", f"{first}\nAt the last try:\n{output}")
+                time.sleep(0.5)
+                output = where.type(command.text)[1]
+
+    def _correct(self, command: Command, output: str, is_shown: bool) -> None:
+        if not is_shown:
+            self.corrections[command.span] = "".join(line.rstrip() + "\n" for line in output.strip("\n").splitlines())
+
+    def _close_terminals(self, keep: int) -> None:
+        while len(self.terminals) > keep:
+            self.terminals.pop().close()
+
+    def close(self, failed: bool) -> None:
+        """Stops everything. A page that has failed has not stopped the replicas that it started."""
+        self.shell.close()
+        self._close_terminals(keep=0)
+        if failed:
+            stop = ["sh", "-c", "vantage cluster stop"]
+            subprocess.run(stop, env=environment(self.folder), capture_output=True, check=False, timeout=START_SECONDS)
 
 
-def run(pages: list[Path]) -> list[str]:
-    """Runs pages, and returns their failures. It also cleans up after SIGTERM."""
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    failures = []
-    if (HOME / "pom.xml").exists() and any(page.name == INSTALLING for page in pages):
-        print(f"{INSTALLING} would change this machine; test_packages_live.py types it in a container", file=sys.stderr)
-        pages = [page for page in pages if page.name != INSTALLING]
-    with tempfile.TemporaryDirectory(prefix="pages-") as name:
+def run(page: Path, update: bool = False) -> None:
+    """Runs a page in a temporary copy of the project's top folder. Raises PageError at the first wrong command."""
+    with tempfile.TemporaryDirectory(prefix="page-") as name:
         folder = Path(name)
-        for entry in HOME.iterdir():  # Files that the pages create are removed afterwards.
+        for entry in HOME.iterdir():
             (folder / entry.name).symlink_to(entry)
-        terminal = Terminal(folder)
+        reader = Reader(folder, update)
+        failed = True
         try:
-            for page in sorted(filter(blocks, pages), key=lambda page: (sort_key(page), page)):
-                started = time.monotonic()
-                try:
-                    run_page(page, folder, terminal)
-                except BaseException as error:
-                    if needs_own_cluster(page):  # The page failed before it stopped its replicas.
-                        terminal.close()
-                        stop = ["sh", "-c", "vantage cluster stop"]
-                        subprocess.run(stop, env=environment(folder), check=False, timeout=DEADLINE_SECONDS)
-                    if not isinstance(error, PageError):
-                        raise
-                    failures.append(str(error))
-                report(started, str(page))
+            for command in commands(page):
+                reader.follow(command)
+            failed = False
         finally:
-            terminal.close()
-    return failures
+            reader.close(failed)
+            _rewrite(page, reader.corrections)
+
+
+def _rewrite(page: Path, corrections: dict[tuple[int, int], str]) -> None:
+    for (start, end), output in sorted(corrections.items(), reverse=True):
+        text = page.read_text(encoding="utf-8")
+        page.write_text(text[:start] + output + text[end:], encoding="utf-8")
+
+
+def all_pages() -> list[Path]:
+    """Returns the pages that have commands and can run in a checkout."""
+    return [page for page in sorted(HOME.glob("docs/**/*.md")) if page.name != INSTALLING and any(commands(page))]
 
 
 def main() -> int:
-    """Runs the pages, and returns the exit code, which is 0 if every command succeeded."""
-    pages = [Path(name) for name in sys.argv[1:]] or sorted(HOME.glob("docs/**/*.md"))
-    failures = run(pages)
-    print("\n".join(failures) or "every command works")
-    return 1 if failures else 0
+    """Runs the pages, and returns the exit code."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE", help="the pages to run (default: all)")
+    parser.add_argument("--update", action="store_true", help="write the real output into the page where it differs")
+    options = parser.parse_args()
+    if (HOME / "pom.xml").exists() and any(page.name == INSTALLING for page in options.pages):
+        parser.error(f"{INSTALLING} would change this machine. test_packages_live.py runs it in a container.")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the page is cleaned up
+    exit_code = 0
+    for page in options.pages or all_pages():
+        started = time.monotonic()
+        try:
+            run(page, options.update)
+            print(f"ok      {page} ({time.monotonic() - started:.0f} s)", flush=True)
+        except PageError as error:
+            print(f"FAILED  {error}", flush=True)
+            exit_code = 1
+    return exit_code
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-# Three replicas on three nodes; see docs/kubernetes.md.
+# Three replicas on three nodes; see docs/operations/deploy.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -18,9 +18,11 @@ STYLE = """
   .main { stroke: #0b5cad; stroke-width: 2.5; fill: none; }
   .wait { fill: #f2c14e; fill-opacity: .35; stroke: none; }
   .faint { stroke-dasharray: 4 4; }
+  .paper { fill: #ffffff; }
   .tip { fill: #7c8896; }
   .maintip { fill: #0b5cad; }
   @media (prefers-color-scheme: dark) {
+    .paper { fill: #131416; }
     text { fill: #dfe5ec; }
     .small { fill: #9aa7b6; }
     .box { fill: #1e242c; }
@@ -40,6 +42,7 @@ class Picture:
         self.parts = [
             f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}"'
             f' role="img">\n<title>{title}</title>\n<style>{STYLE}</style>\n'
+            '<rect class="paper" width="100%" height="100%"/>\n'
             '<defs><marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="8" markerHeight="8"'
             ' markerUnits="userSpaceOnUse" orient="auto-start-reverse"><path class="tip" d="M0 0L8 4L0 8z"/></marker>\n'
             '<marker id="maintip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="11" markerHeight="11"'
@@ -56,6 +59,11 @@ class Picture:
     def line(self, x1: float, y1: float, x2: float, y2: float, kind: str = "line", tip: str = "") -> None:
         marker = f' marker-end="url(#{tip})"' if tip else ""
         self.parts.append(f'<path class="{kind}" d="M{x1} {y1}L{x2} {y2}"{marker}/>\n')
+
+    def bracket(self, x1: float, x2: float, y: float, via: float) -> None:
+        """Draws a round trip between two points at height y, along the height `via`."""
+        tips = 'marker-start="url(#maintip)" marker-end="url(#maintip)"'
+        self.parts.append(f'<path class="main" d="M{x1} {y}V{via}H{x2}V{y}" {tips}/>\n')
 
     def save(self) -> None:
         Path(__file__).with_name(self.name).write_text("".join(self.parts) + "</svg>\n", encoding="utf-8")
@@ -85,7 +93,7 @@ def partitions() -> None:
         picture.text(left + 70, 267, f"switches of p{s + 1}", "middle")
         if s < 2:
             picture.line(left + 140, 262, left + 240, 262)
-    picture.text(20, 316, "Thick: the master. Dashed: connected as well, and quiet.", "small")
+    picture.text(20, 316, "A thick line connects switches to their master. Dashed lines are standby connections.", "small")
     picture.save()
 
 
@@ -125,7 +133,7 @@ def seer() -> None:
     boxes = [
         ("Measure", "delays, load, requests", "every replica"),
         ("Report", "ten times a second", "every replica"),
-        ("Predict", "a commit per leader", "the elector"),
+        ("Predict", "a time for each leader", "the elector"),
         ("Move", "if it is worth it", "the elector"),
     ]
     for i, (what, how, who) in enumerate(boxes):
@@ -138,7 +146,30 @@ def seer() -> None:
         if i < 3:
             picture.line(left + 159, 78, left + 177, 78, "main", "maintip")
     picture.parts.append('<path class="main" d="M623 118V165H89V120" marker-end="url(#maintip)"/>\n')
-    picture.text(356, 188, "what commits took after the move corrects the prediction", "middle small")
+    picture.text(356, 188, "measured response times correct the next prediction", "middle small")
+    picture.save()
+
+
+def leader_placement() -> None:
+    """Draws the same request under a distant and under a near leader."""
+    picture = Picture("leader-placement.svg", 720, 340, "The place of the leader decides the response time")
+    cities = {"Seattle": 70, "Chicago": 290, "New York": 480}
+    switch = 660
+    for top, leader, to_leader, to_majority in ((0, "Seattle", 60, 40), (175, "New York", 2, 20)):
+        total = f"{to_leader} + {to_majority} = {to_leader + to_majority} ms"
+        picture.text(10, top + 18, f"Leader in {leader}: {total}", "bold")
+        for city, x in cities.items():
+            on = " on" if city == leader else ""
+            picture.box(x - 55, top + 60, 110, 44, "leads" if on else "box")
+            picture.text(x, top + 79, city, "middle" + on)
+            picture.text(x, top + 96, "leader" if on else "follower", "middle small" + on)
+        picture.box(switch - 40, top + 60, 80, 44)
+        picture.text(switch, top + 87, "switch", "middle")
+        at, follower = cities[leader], cities["Chicago"]
+        picture.bracket(switch, at, top + 58, top + 42)
+        picture.text((switch + at) / 2, top + 36, f"to the leader and back: {to_leader} ms", "middle small")
+        picture.bracket(at, follower, top + 106, top + 124)
+        picture.text((at + follower) / 2, top + 142, f"to a majority and back: {to_majority} ms", "middle small")
     picture.save()
 
 
@@ -197,7 +228,7 @@ if __name__ == "__main__":
         ["caller", "leader", "other replicas", "switch"],
         [
             (0, 1, "rule", "main"),
-            (1, 2, "agree?", "main"),
+            (1, 2, "store this rule", "main"),
             (2, 1, "a majority has it on disk", "main"),
             (1, 0, "committed", "main"),
             (1, 3, "rule, then barrier", "main"),
@@ -215,10 +246,11 @@ if __name__ == "__main__":
             (0, 1, "3 stand for election", "main"),
             (1, 2, "vote for me, term 8", "main"),
             (2, 1, "yes", "main"),
-            (1, 3, "4 r2 is your master, 8", "main"),
-            (0, 1, "5 what has waited", "main"),
+            (1, 3, "4 r2 is master in term 8", "main"),
+            (0, 1, "5 the waiting changes", "main"),
         ],
         waits=(0, 7),
     )
     seer()
+    leader_placement()
     modules()

@@ -15,7 +15,7 @@ def blocks(page):
 
 
 def test_pages_show_the_examples():
-    for page in ("README.md", "docs/python.md", "docs/from-ryu.md", "python/README.md"):
+    for page in ("README.md", "docs/start/from-ryu.md", "python/README.md"):
         whole = [block for block in blocks(page) if "app.run()" in block]
         assert whole and set(whole) <= EXAMPLES, page
 
@@ -24,14 +24,11 @@ def test_the_learning_switch_has_at_most_15_lines():
     assert len((PYTHON / "examples/learning_switch.py").read_text().splitlines()) <= 15
 
 
-def test_the_other_code_runs(monkeypatch):
-    rules, state, handler, test = (block for block in blocks("docs/python.md") if block not in EXAMPLES)
+def test_the_other_code_runs():
+    rules, state = blocks("docs/guides/python-apps.md")  # scripts/run_pages.py runs the blocks that are files.
     app = App("page")
-    exec(handler, {"app": app})
     with Network("linear,2", app, built_in=["forwarding"]) as net:
         net.until(lambda: net.ping("h1", "h2"))
         exec(rules + state, {"app": app})
         assert app.map("visits") == {"10.0.0.1": 1}
         net.until(lambda: [flow.priority for flow in net.flows(1) if flow.owner == "page"] == [100])
-    monkeypatch.chdir(PYTHON / "examples")
-    exec(test + "test_blocks_one_pair()", {})

@@ -1,4 +1,4 @@
-"""Replicas on separate machines, run as docs/several-machines.md describes. Needs root."""
+"""Replicas on separate machines, run as docs/operations/deploy.md describes. Needs root."""
 
 from __future__ import annotations
 

@@ -17,7 +17,7 @@ import pytest
 from harness import LAUNCHER, MODULE
 
 HOME = MODULE.parent
-PAGE = (HOME / "docs" / "install.md").read_text(encoding="utf-8")
+PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
 MARK = "--- exit code"
 STUDENT = "runuser -u student --"
@@ -83,7 +83,7 @@ class PackagesTest(unittest.TestCase):
         self.sh(f"! command -v mvn && ! test -e {shlex.quote(LAUNCHER)} && useradd --create-home student")
 
     def type_page(self, start: str, end: str | None = None) -> None:
-        """Types docs/install.md from one heading to another, and prints how long that took."""
+        """Types docs/start/install.md from one heading to another, and prints how long that took."""
         part = PAGE[PAGE.index(start) : PAGE.index(end) if end else None]
         lines_before = "\n" * PAGE.count("\n", 0, PAGE.index(start))
         (self.packages / "install.md").write_text(lines_before + part, encoding="utf-8")

@@ -1,36 +1,67 @@
-"""Runs the commands in the documentation. Needs root and the launcher."""
+"""Runs the commands in the documentation, and compares their output. Needs root and the launcher."""
 
 from __future__ import annotations
 
 import sys
-import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import MODULE, LiveTest
+from harness import MODULE, eventually, remains
 
 sys.path.insert(0, str(MODULE.parent / "scripts"))
 
+import openvswitch
 import run_pages
 
 
+@pytest.fixture
+def empty_machine() -> Iterator[None]:
+    openvswitch.ensure_open_vswitch()
+    yield
+    eventually(lambda: not remains(), "the page leaves nothing running")
+
+
 @pytest.mark.slow
-class PagesTest(LiveTest):
-    """Every block of commands, on three replicas and Open vSwitch."""
+@pytest.mark.usefixtures("empty_machine")
+@pytest.mark.parametrize("page", run_pages.all_pages(), ids=lambda page: f"{page.parent.name}/{page.stem}")
+def test_should_print_what_the_page_shows(page: Path) -> None:
+    run_pages.run(page)
 
-    def test_should_do_what_every_page_says(self) -> None:
-        failures = run_pages.run(sorted(MODULE.parent.glob("docs/**/*.md")))
-        self.assertEqual(failures, [], "\n\n".join(failures))
 
-    def test_should_tell_which_command_of_a_page_fails(self) -> None:
-        with tempfile.TemporaryDirectory() as directory:
-            page = Path(directory, "page.md")
-            page.write_text(
-                "# A page\n```sh alone\ncd docs\n```\n\n"
-                "```sh alone\ntest -f README.md\ntest -f REAME.md\ntrue\n```\n```sh checked\nfalse\n```\n",
-                encoding="utf-8",
-            )
-            (failure,) = run_pages.run([page])
-        self.assertIn("page.md:6", failure)
-        self.assertIn("failed: test -f REAME.md", failure)
-        self.assertNotIn("README", failure)
+def page_with(folder: Path, blocks: str) -> Path:
+    page = folder / "page.md"
+    page.write_text("# A page\n" + blocks, encoding="utf-8")
+    return page
+
+
+def test_should_name_the_command_that_fails(tmp_path: Path) -> None:
+    page = page_with(tmp_path, "```sh\nfalse\n```\n```console\n$ cd docs\n$ test -f index.md\n$ test -f none.md\n```\n")
+    with pytest.raises(run_pages.PageError, match="page.md:8: test -f none.md\nIts exit code is 1"):
+        run_pages.run(page)
+
+
+def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(run_pages, "RETRY_SECONDS", 0)
+    page = page_with(tmp_path, "```text file=ping\n0 received\n```\n```console\n$ cat ping\n1 received\n```\n")
+    with pytest.raises(run_pages.PageError, match="It prints something else"):
+        run_pages.run(page)
+
+    run_pages.run(page, update=True)
+
+    assert page.read_text(encoding="utf-8").endswith("$ cat ping\n0 received\n```\n")
+
+
+@pytest.mark.parametrize(
+    ("shown", "markers", "output", "same"),
+    [
+        ("added (p1:5) in 2.5 ms", "", "added  (p2:77) in 10 ms\n\n", True),
+        ("1 received", "", "0 received", False),
+        ("r1 has 1 rule", "varies", "r3 has 20 rule", True),
+        ("r1 leads", "varies", "r1 follows", False),
+        ("first\n...\nlast ...", "", "first\na\nb\nlast one", True),
+        ("first", "", "first\nsecond", False),
+    ],
+)
+def test_should_let_only_the_marked_parts_differ(shown: str, markers: str, output: str, same: bool) -> None:
+    assert run_pages.Command("page.md:1", "true", frozenset(markers.split()), shown).is_shown(output) == same

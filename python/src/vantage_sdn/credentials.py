@@ -19,7 +19,7 @@ _TIMEOUT_SECONDS = 4.0
 def address(url: str) -> tuple[str, int]:
     parts = urlsplit(url if "//" in url else "http://" + url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
-        raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181; got {url!r}")
+        raise ValueError(f"the URL of a replica must be like http://127.0.0.1:8181, but got {url!r}")
     # Use only the IPv4 address of localhost, because another program may listen on the IPv6 address.
     is_local = parts.hostname == "localhost"
     return "127.0.0.1" if is_local else parts.hostname, parts.port or 8181

@@ -143,7 +143,7 @@ class Replicas:
             self._reached = True
             threading.Thread(target=self.discover, name="vantage-members", daemon=True).start()
         if response.status == 401:
-            raise VantageError(f"{url} needs a valid token in VANTAGE_TOKEN; see 'vantage token --help'", 401)
+            raise VantageError(f"{url} needs a valid token in VANTAGE_TOKEN. See 'vantage token --help'", 401)
         if response.status >= 400:
             kind = {404: NotFound, 503: Unavailable, 504: Unavailable}.get(response.status, VantageError)
             raise kind(answer.get("detail", response.reason), response.status)

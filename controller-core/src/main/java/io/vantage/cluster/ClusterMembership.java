@@ -63,20 +63,20 @@ public record ClusterMembership(
       for (Replica member : members) {
         require(
             !member.id().equals(added.id()) && !member.address().equals(added.address()),
-            "%s is already a member, at %s",
+            "%s is already in the cluster, at %s",
             member.id(),
             member.address());
       }
     }
     requested
         .leaving()
-        .ifPresent(id -> require(ids().contains(id), "%s is not among the members %s", id, ids()));
+        .ifPresent(id -> require(ids().contains(id), "%s is not among the replicas %s", id, ids()));
     ClusterMembership withChange =
         new ClusterMembership(
             Stream.concat(members.stream(), requested.joining().stream()).toList(),
             requested,
             removed);
-    require(!withChange.staying().isEmpty(), "%s is the last member", members.get(0).id());
+    require(!withChange.staying().isEmpty(), "%s is the last replica", members.get(0).id());
     return withChange;
   }
 

@@ -38,7 +38,7 @@ public record ClusterSettings(
     for (Replica member : members) {
       checkArgument(ids.add(member.id()), "replica %s is listed twice", member.id());
     }
-    checkArgument(ids.contains(local), "replica %s is not among the members %s", local, ids);
+    checkArgument(ids.contains(local), "replica %s is not among the replicas %s", local, ids);
     checkArgument(
         dataPartitions >= 0 && dataPartitions <= PartitionCount.MAX,
         "data partitions must be 0..%s, not %s",

@@ -2,6 +2,7 @@ package io.vantage.model;
 
 import com.google.common.collect.ImmutableMap;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -194,6 +195,16 @@ public enum Field {
   /** Returns the width in bits. For IP addresses, it is the width in IPv4. */
   public int width() {
     return width;
+  }
+
+  /** Returns the other names of the field, which Open vSwitch and Ryu use. */
+  public List<String> aliases() {
+    return List.of(names).subList(1, names.length);
+  }
+
+  /** Returns whether a match can select some bits of the field, with a mask or a prefix. */
+  public boolean isMaskable() {
+    return notation == Notation.BITS || notation == Notation.MAC || notation == Notation.IP;
   }
 
   Notation notation() {

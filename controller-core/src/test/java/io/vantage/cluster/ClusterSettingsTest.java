@@ -32,7 +32,7 @@ class ClusterSettingsTest {
   @Test
   void shouldNameWhatIsWrong() {
     assertThatThrownBy(() -> TestSettings.lan(new ReplicaId("r9"), MEMBERS, Path.of("x")))
-        .hasMessageContaining("replica r9 is not among the members");
+        .hasMessageContaining("replica r9 is not among the replicas");
     assertThatThrownBy(
             () -> TestSettings.lan(R1, List.of(MEMBERS.get(0), MEMBERS.get(0)), Path.of("x")))
         .hasMessageContaining("r1 is listed twice");

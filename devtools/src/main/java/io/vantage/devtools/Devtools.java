@@ -3,7 +3,7 @@ package io.vantage.devtools;
 import io.vantage.devtools.bench.BenchFailoverCommand;
 import io.vantage.devtools.bench.BenchScaleCommand;
 import io.vantage.devtools.bench.BenchTasksCommand;
-import io.vantage.devtools.docs.DocsCommand;
+import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
 import io.vantage.devtools.mutations.MutateCommand;
 import picocli.CommandLine;
@@ -19,7 +19,7 @@ import picocli.CommandLine.ScopeType;
     subcommands = {
       FaultTestCommand.class,
       MutateCommand.class,
-      DocsCommand.class,
+      ReferenceCommand.class,
       BenchFailoverCommand.class,
       BenchScaleCommand.class,
       BenchTasksCommand.class

@@ -109,7 +109,7 @@ switches() {
     finding datapath limited 'kernel module not loaded' "${sudo}modprobe openvswitch"
   else
     finding datapath limited 'no kernel module' \
-      "Mininet's own switches never connect. Use mn $ours (scripts: docs/mininet.md)"
+      "Mininet's own switches never connect. Use mn $ours (scripts: docs/guides/mininet.md)"
     program ethtool limited ethtool ethtool --version # for TCP on the userspace datapath
   fi
 }

@@ -101,7 +101,7 @@ record Segment(
                           + port
                           + " has a link to "
                           + peer
-                          + ". Links carry all segments, so it is no member"));
+                          + ". Links carry all segments, so it belongs to none of them"));
     }
     SortedSet<MacAddress> unknown = new TreeSet<>(hosts);
     for (Host host : findings.topology().hosts()) {

@@ -46,6 +46,13 @@ final class PortMonitor {
   void start() {
     context.configure(StatisticsSettings.DEFAULT, changed -> settings = changed);
     context.onEvent((partition, index, event) -> onEvent(event));
+    // Record the current states, or the first change of each port would not be counted.
+    context
+        .network()
+        .topology()
+        .ports()
+        .values()
+        .forEach(port -> flaps.observe(port, BEFORE_ANY_WINDOW));
     PortPoller.start(context, () -> settings.pollSeconds(), this::check);
     context.every(CLEANUP_INTERVAL, this::clearAlarmsOfRemovedSwitches);
   }

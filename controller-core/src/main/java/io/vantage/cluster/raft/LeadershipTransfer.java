@@ -62,7 +62,8 @@ final class LeadershipTransfer {
   /** Starts a transfer from any replica. Thread-safe. */
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
     if (messaging.peers.membership().find(target).isEmpty()) {
-      return completedFuture(new Aborted(id, Reason.UNKNOWN_TARGET, target + " is not a member"));
+      return completedFuture(
+          new Aborted(id, Reason.UNKNOWN_TARGET, target + " is not in the cluster"));
     }
     CompletableFuture<TransferOutcome> outcome = new CompletableFuture<>();
     transferWithRetries(target, limit, System.nanoTime() + limit.toNanos(), outcome);
@@ -202,7 +203,7 @@ final class LeadershipTransfer {
       } else if (target.equals(local)) {
         finish(new AlreadyThere(id, local, term));
       } else if (member == null) {
-        abort(Reason.UNKNOWN_TARGET, target + " is not a member");
+        abort(Reason.UNKNOWN_TARGET, target + " is not in the cluster");
       } else if (!replica.voters.mayBecomeLeader(target)) {
         abort(Reason.TARGET_REFUSED, target + " is joining or leaving the cluster");
       } else {

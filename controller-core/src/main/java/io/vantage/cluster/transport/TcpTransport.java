@@ -161,7 +161,7 @@ public final class TcpTransport implements Transport {
       TcpPeer peer = peers.get(to);
       if (peer == null) {
         return CompletableFuture.failedFuture(
-            new IllegalArgumentException(to + " is not a member"));
+            new IllegalArgumentException(to + " is not in the cluster"));
       }
       return peer.request(subject, payload, timeout);
     }

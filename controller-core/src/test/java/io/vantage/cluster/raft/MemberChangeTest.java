@@ -192,7 +192,7 @@ class MemberChangeTest {
     assertRefused(MemberChange.remove(id(1)), "another change is in progress (r2 joins)");
     change(1, MemberChange.NONE);
     assertThat(cluster.at(1).ids()).containsExactly(id(1));
-    assertRefused(MemberChange.remove(id(1)), "r1 is the last member");
+    assertRefused(MemberChange.remove(id(1)), "r1 is the last replica");
   }
 
   @Test
@@ -253,7 +253,7 @@ class MemberChangeTest {
 
     assertThat(joined).noneMatch(CompletableFuture::isDone);
     assertThat(cluster.log(id(2), P1).leadership().term()).isZero();
-    assertThat(cluster.at(2).exclusionReason().orElseThrow()).contains("not a member yet");
+    assertThat(cluster.at(2).exclusionReason().orElseThrow()).contains("not in the cluster yet");
   }
 
   @Test

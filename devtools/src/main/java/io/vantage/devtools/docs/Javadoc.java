@@ -7,8 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
@@ -19,7 +17,6 @@ import java.util.stream.Stream;
  * strategies, and the test kit.
  */
 final class Javadoc {
-  private static final String FOLDER = "reference/javadoc/";
   private static final List<String> MODULES = List.of("controller-core", "seer-election");
   private static final List<String> PACKAGES =
       Stream.of(
@@ -37,31 +34,16 @@ final class Javadoc {
               + "|FixedCluster|HealthyPartitionLog))"
               + "\\.java");
 
-  private static final Pattern MAIN = Pattern.compile("[^/]+/src/main/java/(.*)/[^/]+\\.java");
-
   private Javadoc() {}
-
-  /**
-   * Returns the page of the documentation website that documents a file of the project, if there is
-   * one.
-   */
-  static Optional<String> pageOf(Path file) {
-    Matcher main = MAIN.matcher(file.toString());
-    boolean shown =
-        main.matches() ? PACKAGES.contains(main.group(1).replace('/', '.')) : isInTestKit(file);
-    return shown
-        ? Optional.of(file.toString().replaceFirst(".*?/java/(.*)\\.java", FOLDER + "$1.html"))
-        : Optional.empty();
-  }
 
   private static boolean isInTestKit(Path file) {
     return KIT.matcher(file.toString()).matches();
   }
 
-  /** Writes the Javadoc into the website, and returns its error messages. */
-  static List<String> write(Path projectRoot, Path website) throws IOException {
+  /** Writes the Javadoc into a folder, and returns its error messages. */
+  static List<String> write(Path projectRoot, Path folder) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-quiet", "-Xdoclint:reference"));
-    arguments.addAll(List.of("-encoding", "UTF-8", "-d", website.resolve(FOLDER).toString()));
+    arguments.addAll(List.of("-encoding", "UTF-8", "-d", folder.toString()));
     arguments.addAll(List.of("-doctitle", "Vantage for apps", "-windowtitle", "Vantage"));
     arguments.add(
         MODULES.stream()

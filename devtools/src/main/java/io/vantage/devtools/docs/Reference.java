@@ -1,140 +1,122 @@
 package io.vantage.devtools.docs;
 
-import com.google.common.html.HtmlEscapers;
-import com.google.common.io.BaseEncoding;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.io.Resources;
+import io.vantage.model.ActionType;
+import io.vantage.model.Field;
 import io.vantage.server.api.DocumentationApi;
 import io.vantage.server.api.MetricsApi;
-import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.cli.cluster.SingleReplica;
 import io.vantage.server.client.ApiClient;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** Generates the reference pages from the code, so that they are always up to date. */
+/**
+ * Generates Markdown from the code. Sphinx inserts each text into a page in {@code docs/reference}.
+ */
 final class Reference {
-  static final String CHAPTER = "Reference";
-  private static final String FOLDER = "reference/";
-  private static final String DOCUMENT = "/api/v1/openapi.json";
-
+  /** Matches the name, description, type and first label of a metric in Prometheus's format. */
   private static final Pattern METRIC =
       Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\S+ (\\S+)\n(?:\\S*\\{(\\w+)=)?");
 
-  private static final String JAVA =
-      "# Java API\n\n<iframe title=\"Java API\" src=\"javadoc/index.html\"></iframe>\n";
-
   private Reference() {}
 
-  /**
-   * Generates all reference pages. It briefly runs a replica to read its REST API and its metrics.
-   */
-  static List<Page> pages(CommandLine vantage) throws IOException {
+  /** Returns the texts by page. It runs a replica briefly, to read its REST API and its metrics. */
+  static Map<String, String> pages(CommandLine vantage) throws IOException {
+    String settings = Resources.toString(Resources.getResource("reference.conf"), UTF_8);
     return SingleReplica.runWith(
         replica -> {
           ApiClient client =
               new ApiClient(
                   List.of("http://127.0.0.1:" + replica.httpPort()), Duration.ofSeconds(30));
-          DocumentationApi docs = client.of(DocumentationApi.class);
-          return List.of(
-              page("commands", commands(vantage)),
-              page("configuration", configuration()),
-              page("rest", rest(text(docs.getDocs()), docs.getOpenApi().toString())),
-              page("java", JAVA),
-              page("metrics", metrics(text(client.of(MetricsApi.class).getMetrics()))));
+          return Map.of(
+              "commands", commands(vantage.setUsageHelpAutoWidth(false)),
+              "settings", "```text\n" + settings + "```\n",
+              "match-fields", fields(),
+              "actions", actions(),
+              "rest", RestReference.markdown(client.of(DocumentationApi.class).getOpenApi()),
+              "metrics", metrics(client.of(MetricsApi.class).getMetrics().bytes()));
         });
   }
 
-  private static Page page(String name, String markdown) {
-    return Page.of(FOLDER + name + ".md", markdown);
+  private static String commands(CommandLine command) {
+    String name = command.getCommandSpec().qualifiedName();
+    String heading = name.split(" ").length > 2 ? "###" : "##";
+    String help = command.getUsageMessage(Ansi.OFF).strip();
+    return "\n%s %s\n```text\n%s\n```\n".formatted(heading, name, help)
+        + command.getSubcommands().values().stream()
+            .distinct()
+            .filter(each -> !each.getCommandSpec().usageMessage().hidden())
+            .map(Reference::commands)
+            .collect(joining());
   }
 
-  /** Generates the page with the help of all commands. */
-  private static String commands(CommandLine vantage) {
-    vantage.setUsageHelpAutoWidth(false);
-    StringBuilder text =
-        new StringBuilder(
-            "# Commands\n\nThe output of `vantage COMMAND --help` for all commands.\n");
-    describe(vantage, text);
-    return text.toString();
+  private static String fields() {
+    return table(
+        List.of("field", "other names", "bits", "mask", "needs", "OpenFlow 1.0"),
+        Stream.of(Field.values())
+            .map(
+                field ->
+                    List.of(
+                        code(field.toString()),
+                        field.aliases().stream().map(Reference::code).collect(joining(", ")),
+                        Integer.toString(field.width()),
+                        field.isMaskable() ? "yes" : "",
+                        prerequisite(field.protocol()),
+                        field.openFlow10Layout().bytes() > 0 ? "yes" : "")));
   }
 
-  private static void describe(CommandLine command, StringBuilder into) {
-    into.append("\n## ").append(command.getCommandSpec().qualifiedName()).append("\n```text\n");
-    into.append(command.getUsageMessage(Ansi.OFF).strip()).append("\n```\n");
-    command.getSubcommands().values().stream()
-        .distinct()
-        .filter(each -> !each.getCommandSpec().usageMessage().hidden())
-        .forEach(each -> describe(each, into));
+  private static String prerequisite(Field.Protocol protocol) {
+    return protocol.number() == 0 ? "" : code(protocol.name().toLowerCase(Locale.ROOT));
   }
 
-  /** Generates the page with all settings and their defaults. */
-  private static String configuration() {
-    return """
-    # Configuration
-
-    Every key of a replica's configuration file, with its default and meaning. A file needs only the values that differ.
-    Unknown keys are rejected with their position. `vantage replica run --check --config FILE` only checks a file.
-    ```hocon
-    """
-        + read(() -> Reference.class.getResourceAsStream("/reference.conf"))
-        + "```\n";
+  private static String actions() {
+    return table(
+        List.of("action", "effect"),
+        ActionType.ALL.stream()
+            .map(
+                type -> List.of(code(type.name() + (type.bits() > 0 ? ":N" : "")), type.effect())));
   }
 
-  /** Renders a response of {@code /metrics} as a table. */
-  static String metrics(String answer) {
-    return """
-    # Metrics
-
-    Every replica serves its metrics at `/metrics`, in the text format of Prometheus.
-
-    | name | type | label | description |
-    |---|---|---|---|
-    """
-        + METRIC
-            .matcher(answer)
+  private static String metrics(byte[] response) {
+    return table(
+        List.of("name", "type", "label", "description"),
+        METRIC
+            .matcher(new String(response, UTF_8))
             .results()
             .map(
-                each ->
-                    "| `%s` | %s | %s | %s |\n"
-                        .formatted(
-                            each.group(1),
-                            each.group(3),
-                            each.group(4) == null ? "" : each.group(4),
-                            each.group(2)))
-            .collect(Collectors.joining());
+                metric ->
+                    List.of(
+                        code(metric.group(1)),
+                        metric.group(3),
+                        Objects.toString(metric.group(4), ""),
+                        metric.group(2))));
   }
 
-  /**
-   * Embeds the REST reference that a replica serves. The OpenAPI document is inlined, because a
-   * page opened from a file is not allowed to fetch it.
-   */
-  private static String rest(String page, String document) {
-    String data = BaseEncoding.base64().encode(document.getBytes(StandardCharsets.UTF_8));
-    String whole = page.replace(DOCUMENT, "data:application/json;base64," + data);
-    return "# REST API in full\n\n<iframe title=\"REST API\" srcdoc=\"%s\"></iframe>\n"
-        .formatted(HtmlEscapers.htmlEscaper().escape(whole).replace("\n", "&#10;"));
+  static String code(String text) {
+    return "`" + text + "`";
   }
 
-  private static String text(RawResponse response) {
-    return new String(response.bytes(), StandardCharsets.UTF_8);
+  /** Returns a Markdown table, or nothing if there are no rows. */
+  static String table(List<String> columns, Stream<List<String>> rows) {
+    String body = rows.map(Reference::row).collect(joining());
+    String rule = "|---".repeat(columns.size()) + "|\n";
+    return body.isEmpty() ? "" : "\n" + row(columns) + rule + body + "\n";
   }
 
-  private interface Source {
-    InputStream open() throws IOException;
-  }
-
-  private static String read(Source source) {
-    try (InputStream in = source.open()) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static String row(List<String> cells) {
+    return cells.stream()
+        .map(cell -> cell.replace("|", "\\|"))
+        .collect(joining(" | ", "| ", " |\n"));
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Builds the documentation website from the Markdown pages and the code, and checks its links and
- * commands.
+ * Generates the parts of the documentation that come from the code: the reference pages, the
+ * Javadoc and the man pages. {@code scripts/docs} builds the site from them with Sphinx.
  */
 package io.vantage.devtools.docs;

@@ -178,7 +178,10 @@ final class ApiClients {
         .thenCompose(receipt -> read(key, value, receipt));
   }
 
-  /** Checks that a read which waits for a change sees it on any replica (docs/guarantees.md). */
+  /**
+   * Checks that a read which waits for a change sees it on any replica
+   * (docs/concepts/guarantees.md).
+   */
   private CompletableFuture<Void> read(StateKey key, long value, Receipt receipt) {
     List<SimulatedReplica> ready =
         world.cluster.running().stream().filter(SimulatedReplica::isReady).toList();

@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "Runs fault-injection tests in deterministic simulation.",
       "Whole clusters with apps, SEER and switches go through crashes, wiped disks,"
           + " network cuts, frozen processes, faulty switches and leader transfers. The"
-          + " seed determines everything that happens. docs/simulation.md lists the checks."
+          + " seed determines everything that happens. docs/development/simulation.md lists the checks."
     },
     footer = {
       "",

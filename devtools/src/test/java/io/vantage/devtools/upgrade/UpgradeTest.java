@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a rolling upgrade of real processes from this build to the {@link NextRelease}, as
- * docs/upgrade.md describes it. It prints the pauses that clients see.
+ * docs/operations/upgrade.md describes it. It prints the pauses that clients see.
  */
 @Tag("slow")
 class UpgradeTest {

@@ -56,7 +56,7 @@ public final class ClusterHealth {
     Health health = own.get();
     List<String> warnings = new ArrayList<>(switches.warning().stream().toList());
     if (cluster.membership().isChanging()) {
-      warnings.add("members are changing: " + cluster.membership().change());
+      warnings.add("the membership is changing: " + cluster.membership().change());
     }
     return new HealthResponse(health.ready(), cluster.local(), health.reasons(), warnings);
   }

@@ -177,7 +177,7 @@ final class InstalledStrategy implements Strategy {
   private void requireMember(ReplicaId replica) {
     checkArgument(
         replica != null && members.contains(replica),
-        "replica %s is not one of the members %s",
+        "replica %s is not one of the replicas %s",
         replica,
         members);
   }

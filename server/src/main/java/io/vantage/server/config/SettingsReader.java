@@ -147,7 +147,8 @@ public final class SettingsReader {
     List<String> names = members.stream().map(member -> member.id().name()).toList();
     String replica = values.name("replica");
     if (membersAreValid && !names.contains(replica)) {
-      values.reject("replica", "must be one of the members: " + String.join(", ", names));
+      values.reject(
+          "replica", "must be one of the replicas in 'members': " + String.join(", ", names));
     }
     boolean joins = values.choice("join", FLAGS);
     int partitions =
@@ -202,8 +203,8 @@ public final class SettingsReader {
         continue;
       }
       String address = host + ":" + port;
-      each.require(seen.add(id), "id", "is used by two members");
-      each.require(seen.add(address), "port", address + " is used by two members");
+      each.require(seen.add(id), "id", "is used by two replicas");
+      each.require(seen.add(address), "port", address + " is used by two replicas");
       try {
         members.add(new Replica(new ReplicaId(id), host, port));
       } catch (IllegalArgumentException e) {
@@ -356,7 +357,8 @@ public final class SettingsReader {
       for (Object each : (List<?>) names) {
         String name = String.valueOf(each);
         if (!members.contains(name)) {
-          values.reject("sites", "must contain only members, but " + name + " is not a member");
+          values.reject(
+              "sites", "must contain only replicas, but " + name + " is not in the cluster");
         } else if (!seen.add(name)) {
           values.reject("sites", "must contain " + name + " only once");
         } else {

@@ -121,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
         && !name.equals("localhost")
         && !isOwnName.test(name)) {
       throw ApiException.forbidden(
-          "the host name " + name + " is neither a member's nor in http.names");
+          "the host name " + name + " is neither a replica's nor in http.names");
     } else if (origin != null && isTrustedOrigin.test(origin)) {
       context.header("Access-Control-Allow-Origin", origin);
     } else if (origin != null && !origin.replaceFirst("^https?://", "").equals(context.host())) {

@@ -32,7 +32,7 @@ public record LocalCluster(Path directory) {
   /** The apps that replicas run by default. */
   public static final List<String> DEFAULT_APPS = List.of("forwarding", "intents");
 
-  private static final String CHANGED = "changed members";
+  private static final String CHANGED = "changed membership";
 
   public LocalCluster {
     directory = directory.toAbsolutePath().normalize();

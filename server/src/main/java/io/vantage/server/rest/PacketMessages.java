@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The messages of {@link PacketSocket}, without their {@code type} field. See docs/packets.md for
- * the protocol.
+ * The messages of {@link PacketSocket}, without their {@code type} field. See
+ * docs/reference/websocket.md for the protocol.
  */
 final class PacketMessages {
   /**

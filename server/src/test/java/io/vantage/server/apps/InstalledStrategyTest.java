@@ -112,10 +112,10 @@ class InstalledStrategyTest {
             "for system, which is not one of [p1]",
             () -> List.of(new Decision.Move(PartitionId.SYSTEM, R1, R2, 1, ""))),
         new Mistake(
-            "r9 is not one of the members [r1, r2]",
+            "r9 is not one of the replicas [r1, r2]",
             () -> List.of(new Decision.Move(P1, R1, stranger, 1, ""))),
         new Mistake(
-            "null is not one of the members",
+            "null is not one of the replicas",
             () -> List.of(new Decision.Explore(P1, R1, null, ""))));
   }
 

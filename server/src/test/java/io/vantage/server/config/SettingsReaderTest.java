@@ -96,8 +96,8 @@ class SettingsReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "vantage.replica = r2 | vantage.replica | must be one of the members: r1",
-        "vantage.replica = '' | vantage.replica | must be one of the members: r1",
+        "vantage.replica = r2 | vantage.replica | must be one of the replicas in 'members': r1",
+        "vantage.replica = '' | vantage.replica | must be one of the replicas in 'members': r1",
         "vantage.members = [] | vantage.members | must list at least one replica",
         "vantage.members = [{id=R1,host=a,port=1}] | vantage.members[0].id | lower-case letters",
         "vantage.members = [{id=r1,host=a,port=0}] | vantage.members[0].port | from 1 to 65535",
@@ -112,7 +112,7 @@ class SettingsReaderTest {
         "vantage.seer.strategy = guess | vantage.seer.strategy | must be one of native",
         "vantage.seer.transfers-per-minute = 0 | vantage.seer.transfers-per-minute | from 1 to 600",
         "vantage.seer.min-gain-percent = 101 | vantage.seer.min-gain-percent | from 0 to 100",
-        "vantage.seer.sites = [[r1, r9]] | vantage.seer.sites | r9 is not a member",
+        "vantage.seer.sites = [[r1, r9]] | vantage.seer.sites | r9 is not in the cluster",
         "vantage.seer.sites = [[r1], [r1]] | vantage.seer.sites | r1 only once",
         "vantage.seer.sites = [r1] | vantage.seer.sites | list of lists",
         "vantage.seer.p99-bound = 100us | vantage.seer.p99-bound | at least 1ms, or 0",
@@ -172,7 +172,7 @@ class SettingsReaderTest {
 
   @Test
   void shouldAcceptTheExampleInTheDocumentation() {
-    assertThat(SettingsReader.read(Path.of("../docs/vantage.conf")).members()).hasSize(3);
+    assertThat(SettingsReader.read(Path.of("../docs/deploy/vantage.conf")).members()).hasSize(3);
   }
 
   private static List<ConfigProblem> problemsOf(Path file) {

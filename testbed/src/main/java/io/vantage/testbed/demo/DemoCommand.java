@@ -53,7 +53,7 @@ public final class DemoCommand extends LocalCommand {
       """
       What to try next:
         vantage demo --keep    runs the demo again, and leaves it running with its web UI
-        vantage run            starts a controller for your own network (docs/quick-start.md)\
+        vantage run            starts a controller for your own network (docs/start/quick-start.md)\
       """;
 
   @Option(

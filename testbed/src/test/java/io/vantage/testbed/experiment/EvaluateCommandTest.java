@@ -98,7 +98,7 @@ class EvaluateCommandTest {
     assertThat(evaluate(movingTo("r9"), new StringWriter(), err)).isEqualTo(1);
     assertThat(evaluate(AppJars.app("mine", "1", ""), new StringWriter(), err)).isEqualTo(2);
 
-    assertThat(err.toString()).contains("r9 is not one of the members", "does not implement");
+    assertThat(err.toString()).contains("r9 is not one of the replicas", "does not implement");
   }
 
   @Test

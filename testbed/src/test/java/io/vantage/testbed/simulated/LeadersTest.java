@@ -242,7 +242,7 @@ class LeadersTest {
     return now;
   }
 
-  /** Prints the figures of docs/results/seer.md with {@code -Dvantage.crashes=20}. */
+  /** Prints how good the successors are. Use more crashes with {@code -Dvantage.crashes=20}. */
   @Test
   void shouldMostlyElectTheBestReplicaWhereverTheyAre() {
     start(5);

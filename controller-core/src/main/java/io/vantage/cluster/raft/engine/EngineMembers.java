@@ -23,8 +23,9 @@ import java.util.TreeMap;
 
 /**
  * Configures the engine's members: which replicas receive entries, and whose responses count
- * towards a majority. The engine's own membership changes are unsafe (see docs/workarounds.md), so
- * they are not used. All methods run on the Raft thread, or before the start.
+ * towards a majority. The engine's own membership changes are unsafe (see
+ * docs/development/workarounds.md), so they are not used. All methods run on the Raft thread, or
+ * before the start.
  */
 public final class EngineMembers {
   /**

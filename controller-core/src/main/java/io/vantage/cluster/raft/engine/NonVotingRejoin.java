@@ -297,7 +297,7 @@ public final class NonVotingRejoin {
               exchangedLists ->
                   CompletableFuture.failedFuture(
                       new IllegalStateException(
-                          settings.local() + " had to ask for the members first")));
+                          settings.local() + " had to ask for the membership first")));
     }
     knownCommitted.merge(leader, request.commitIndex(), Math::max);
     if (done.isDone()) {

@@ -113,7 +113,8 @@ public final class Peers {
       return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
     if (systemVoters.voters().isEmpty() || systemVoters.membership().find(local).isEmpty()) {
-      return Optional.of(local + " is not a member yet. It is waiting for \"vantage replica add\"");
+      return Optional.of(
+          local + " is not in the cluster yet. It is waiting for \"vantage replica add\"");
     }
     if (2 * systemVoters.voters().stream().filter(foreign::contains).count()
         > systemVoters.voters().size()) {

@@ -85,7 +85,8 @@ public final class ReplicaMessaging
     // Non-members may ask for the voter list, because that is how a replica learns that it was
     // removed.
     if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
-      return CompletableFuture.failedFuture(new IllegalStateException(from + " is not a member"));
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(from + " is not in the cluster"));
     }
     Handler handler = handlers.get(subject);
     if (handler == null || isForPartitionBeingOpened(subject)) {

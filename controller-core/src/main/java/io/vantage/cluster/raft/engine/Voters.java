@@ -86,7 +86,7 @@ public final class Voters {
     if (replica.partition.isSystem()
         && !(configured.containsAll(stored.ids()) && stored.ids().containsAll(configured))) {
       LOG.warn(
-          "the setting \"members\" lists {}, but the cluster has {}. Change members"
+          "the setting 'members' lists {}, but the cluster has {}. Change its replicas"
               + " with \"vantage replica\". The setting only gives their addresses",
           configured,
           stored.ids());
@@ -253,7 +253,7 @@ public final class Voters {
     engine.update(next.voters(), peers.membership().ids(), !next.agreed());
     ClusterMembership membership = next.membership();
     if (next.hasChanged() && !membership.equals(before.membership())) {
-      LOG.info("members: {} {}", membership.ids(), membership.change());
+      LOG.info("replicas: {} {}", membership.ids(), membership.change());
       peers.exclusionReason().ifPresent(LOG::warn);
     }
   }

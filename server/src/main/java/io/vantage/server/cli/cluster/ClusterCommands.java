@@ -36,10 +36,9 @@ import picocli.CommandLine.Parameters;
           + " TCP port 6653 for switches, 8181"
           + " for the REST API and 5679 for the other replicas.",
       "",
-      "These commands choose their cluster in this order: (1) the one in --dir, (2)"
-          + " the one that is running on this machine, whoever started it, (3) the one that"
-          + " you last started, unless you have run 'vantage cluster stop' since, (4) the"
-          + " one in ~/.vantage/cluster."
+      "Without --dir, these commands use the cluster that is running on this machine, whoever"
+          + " started it. If none is running, they use the one that you last started and have"
+          + " not stopped, or else the one in ~/.vantage/cluster."
     },
     subcommands = {
       ClusterStartCommand.class,

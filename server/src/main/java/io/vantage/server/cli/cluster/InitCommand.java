@@ -126,7 +126,7 @@ public final class InitCommand extends LocalCommand {
                     vantage replica run --config /etc/vantage/vantage.conf
                     (or, with the Debian package: sudo systemctl enable --now vantage)
               %s
-              The cluster works as long as %d of %d replicas run. See docs/several-machines.md
+              The cluster works as long as %d of %d replicas run. See docs/operations/deploy.md
               """,
               insecureSwitches
                   ? "Switches connect without TLS."
@@ -223,7 +223,7 @@ public final class InitCommand extends LocalCommand {
 
   private String configurationText(Replica member, List<Replica> members) {
     return """
-        # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/vantage.conf
+        # Replica %s of %d, written by 'vantage cluster init' and yours to edit. More: docs/deploy/vantage.conf
         # `replica` and the names of its files differ between replicas. All else must be the same on all of them.
         # Put ca.crt, admin.token, and this replica's certificate and key next to this file.
         vantage {
@@ -232,7 +232,7 @@ public final class InitCommand extends LocalCommand {
         %s
           ]
 
-          # Used by this replica only. If it is lost, see docs/several-machines.md.
+          # Used by this replica only. If it is lost, see docs/operations/deploy.md.
           data-directory = %s
 
           # %s

@@ -172,7 +172,7 @@ final class MembershipChange extends ApiOptions {
     if (local.isPresent()) {
       discard(local.get(), membership.removed());
     }
-    print(membership, "members: " + Columns.text(membership.members()));
+    print(membership, "replicas: " + Columns.text(membership.members()));
     return membership;
   }
 

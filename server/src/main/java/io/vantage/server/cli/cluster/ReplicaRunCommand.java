@@ -23,7 +23,7 @@ final class ReplicaRunCommand extends LocalCommand {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "Configuration file (HOCON), like docs/vantage.conf.")
+      description = "Configuration file (HOCON), like docs/deploy/vantage.conf.")
   private Path config;
 
   @Option(
