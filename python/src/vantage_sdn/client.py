@@ -111,7 +111,8 @@ class Client:
         Args:
             priority: the highest matching priority wins. The rules of the built-in app `forwarding` have 10.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
-            table: by default `Switch.forwarding_table`. Lower tables belong to the policies. Number yours from 10.
+            table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
+                For a pipeline of your own, use tables 10 and up.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it is lost when the switch reconnects or gets another master.
         """

@@ -59,6 +59,10 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
       checkArgument(!mac.isMulticast(), "%s is a multicast address, not that of a host", text);
       return new Endpoint(Optional.empty(), Optional.of(mac), true);
     }
+    checkArgument(
+        text.contains(".") || text.contains(":"),
+        "'%s' is not a host. Write its IP or MAC address, or h3 for 10.0.0.3",
+        text);
     IpPrefix prefix = IpPrefix.parse(text);
     boolean isHost = !text.contains("/") && !prefix.address().isMulticastAddress();
     return new Endpoint(Optional.of(prefix), Optional.empty(), isHost);

@@ -103,10 +103,10 @@ class TrafficSelectorTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "source=10.0.0.1           | unknown key 'source'; known: dport, dst, host, ip, proto",
-        "dprot=80 | unknown key 'dprot'; did you mean dport?",
-        "proto=tpc | not tpc; did you mean tcp?",
-        "host=10.0.0.0/24 | for a prefix, write ip=",
+        "source=10.0.0.1           | unknown key 'source'. Known: dport, dst, host, ip, proto",
+        "dprot=80 | unknown key 'dprot'. Did you mean dport?",
+        "proto=tpc | not tpc. Did you mean tcp?",
+        "host=10.0.0.0/24 | For a prefix, write ip=",
         "host=10.0.0.1 dst=10.0.0.2 | cannot be combined",
         "src=10.0.0.1 src=10.0.0.2 | src is given twice",
         "src=10.0.0                | src: '10.0.0'",

@@ -105,7 +105,7 @@ class ExpectationTest {
       value = {
         "h1 h2: denied              | must be like 'h1 to h5 tcp/80: denied'",
         "h1 to h2 tcp/80: denid     | not 'denid'. Did you mean denied?",
-        "h1 to h2 tpc/80: denied    | did you mean tcp?",
+        "h1 to h2 tpc/80: denied    | Did you mean tcp?",
         "h1 to h2 tcp: denied       | tcp and udp need a port",
         "h1 to h2 tcp/70000: denied | from 1 to 65535, not 70000",
         "h1 to h2 80: denied        | write tcp/80 or udp/80",

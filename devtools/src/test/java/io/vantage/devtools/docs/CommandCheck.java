@@ -15,8 +15,8 @@ import picocli.CommandLine.ParameterException;
 /**
  * Checks that {@code vantage} accepts the commands that a page shows.
  *
- * <p>In {@code sh} blocks, and after the prompts of {@code console} blocks, it checks the commands,
- * the options and the types of arguments.
+ * <p>In {@code sh} blocks, which no test runs, it checks the commands, the options and the types of
+ * arguments.
  *
  * <p>In inline code, it checks only commands and options, because the arguments may be
  * placeholders.
@@ -82,12 +82,7 @@ record CommandCheck(CommandLine vantage) {
   }
 
   private static List<List<String>> commands(FencedCodeBlock block) {
-    String text = block.getLiteral().replace("\\\n", " ");
-    return switch (block.getInfo().strip().replaceFirst(" .*", "")) {
-      case "sh" -> launcherCalls(text);
-      case "console" -> launcherCalls(text.replaceAll("(?m)^(?!\\$ ).*|^\\$ ", ""));
-      default -> List.of();
-    };
+    return block.getInfo().equals("sh") ? launcherCalls(block.getLiteral()) : List.of();
   }
 
   /** Returns the arguments of all calls of the launcher, with or without sudo. */

@@ -41,10 +41,9 @@ class PageCommandsTest {
         cd x && ../vantage flow add 1 --prioritaet 200 --actions drop   # a comment
         sudo ./vantage switch list | grep 'vantage nothing'
         ```
-        ```console
-        $ vantage cluster \\
+        ```sh
+        vantage cluster \\
             begin
-        vantage prints this
         ```
         `vantage app start NAME` and `vantage flow list --stat FAILED`, `vantage leader move`
         """;

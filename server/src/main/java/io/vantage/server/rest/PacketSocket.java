@@ -176,7 +176,7 @@ final class PacketSocket implements Subscriber.Outlet {
         end(problem);
         return;
       }
-      sendNotice("error", "%s: %s, in %s".formatted(quote(type), problem, quote(message)));
+      sendNotice("error", "%s: %s (in %s)".formatted(quote(type), problem, quote(message)));
       if (type.equals("answer")) {
         subscriber.get().answer(message.path("id").asLong(), Verdict.PASS);
       }

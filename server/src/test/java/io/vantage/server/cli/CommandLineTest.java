@@ -382,7 +382,7 @@ class CommandLineTest {
   /** 192.0.2.0/24 is reserved for documentation (RFC 5737). */
   @Test
   void shouldSayThatAnAddressIsOfAnotherMachine() {
-    assertThat(Run.execute("run", "--bind", "192.0.2.1").err()).contains("add --insecure");
+    assertThat(Run.execute("run", "--bind", "192.0.2.1").err()).contains("Add --insecure");
     assertThat(Run.execute("run", "--bind", "192.0.2.1", "--insecure").err())
         .contains("192.0.2.1 is not an address of this machine")
         .doesNotContain("--port");
@@ -654,12 +654,12 @@ class CommandLineTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "devcies | 2 | did you mean",
+        "devcies | 2 | Did you mean",
         "flow add | 2 | Missing required",
-        "flow add 1 --actions output:2 --prority 3 | 2 | did you mean --priority?",
+        "flow add 1 --actions output:2 --prority 3 | 2 | Did you mean --priority?",
         "flow add zz --actions output:2 | 2 | 'zz' is not a datapath id",
         "flow add 1 --actions jump | 2 | --actions: action 'jump': unknown",
-        "flow add 1 --actions drop --match in_prot=1 | 2 | did you mean in_port?",
+        "flow add 1 --actions drop --match in_prot=1 | 2 | Did you mean in_port?",
         "flow add 1 --actions drop --priority 70000 | 2 | add: --priority: must be a whole number",
         "flow add 1 --actions drop --priority high | 2 | --priority",
         "flow add 1 --actions drop --wait SOON | 2 | '--wait': expected one of [ADDED]",
@@ -691,7 +691,7 @@ class CommandLineTest {
         "ports 77 | 3 | no switch 000000000000004d",
         "seer explain p9 | 3 | no partition p9. Known: system, p1, p2",
         "seer explain system | 3 | its leader decides about the others",
-        "seer strategy vantge | 2 | did you mean vantage?",
+        "seer strategy vantge | 2 | Did you mean vantage?",
         "seer --url=x strategy off | 2 | --url must follow strategy",
         "leader transfer 1 r1 | 3 | no partition 1. Names are like p1",
         "leader transfer p9 r1 | 3 | no partition p9. Known: system, p1, p2",

@@ -140,7 +140,7 @@ class SettingsReaderTest {
         "'vantage.assignment.static = [{dpid=1,partition=p1},{dpid=0x1,partition=p1}]' |"
             + " vantage.assignment.static[1].dpid | is listed twice",
         "'vantage.apps = [a, a]' | vantage.apps | lists an app twice",
-        "vantge.http.port = 1 | vantge | did you mean vantage?",
+        "vantge.http.port = 1 | vantge | Did you mean vantage?",
         "vantage = 3 | vantage | must be an object",
       })
   void shouldNameKeyAndRule(String text, String key, String rule) throws IOException {

@@ -257,7 +257,7 @@ class EventCursorTest {
         "p1:1.0.0 | is not INDEX.NUMBER",
         "p1:99999999999999999999.0 | is not INDEX.NUMBER",
         "p1:1.0, | got ''",
-        "p9:1.0 | no partition 'p9', known: system, p1, p2",
+        "p9:1.0 | no partition 'p9'. Known: system, p1, p2",
         "p1:1.0,p1:2.0 | p1 appears twice",
       })
   void shouldSayWhatIsWrongWithAnId(String text, String rule) {

@@ -74,7 +74,7 @@ class ApiTest {
     assertThat(api.get("/api/v1/links").path("links")).isEmpty();
     assertThat(api.get("/api/v1/partitions/p2").path("switches").asInt()).isZero();
     assertThat(api.send("GET", "/api/v1/switches/3", "").body().path("detail").asText())
-        .endsWith("known: 0000000000000001");
+        .endsWith("Known: 0000000000000001");
     api.reachBy(List.of(), List.of("r2"), Optional.empty());
     assertThat(api.get("/api/v1/alarms").path("alarms").findValuesAsText("dpid"))
         .containsExactly("0000000000000001");
@@ -461,7 +461,7 @@ class ApiTest {
     assertThat(api.send("PUT", path, "{}").body().path("detail").asText()).contains("partition");
     Answer unknown = api.send("PUT", path, "{\"partition\":\"p9\"}");
     assertThat(unknown.status()).isEqualTo(404);
-    assertThat(unknown.body().path("detail").asText()).contains("known: system, p1, p2");
+    assertThat(unknown.body().path("detail").asText()).contains("Known: system, p1, p2");
     Answer system = api.send("PUT", path, "{\"partition\":\"system\"}");
     assertThat(system.status()).isEqualTo(409);
     assertThat(system.body().path("detail").asText()).contains("cannot belong to");

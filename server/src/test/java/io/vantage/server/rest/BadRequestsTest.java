@@ -38,7 +38,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | 7                                             | 400 | body           | must be a JSON object
           POST   | switches/1/flows | []                                            | 400 | body           | must list 1 to
           POST   | switches/1/flows | {}                                            | 400 | actions        | is missing
-          POST   | switches/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | did you mean priority?
+          POST   | switches/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | Did you mean priority?
           POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field. Known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
           POST   | switches/1/flows | {"actions":[],"priority":65536}               | 400 | priority       | whole number from 0 to 65535, got 65536
           POST   | switches/1/flows | {"actions":[],"priority":"high"}              | 400 | priority       | whole number
@@ -53,7 +53,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | {"actions":["output:x"]}                      | 400 | actions        | is not a port
           POST   | switches/1/flows | {"actions":7}                                 | 400 | actions        | list of strings
           POST   | switches/1/flows | {"actions":[],"match":[]}                     | 400 | match          | object of fields or a string
-          POST   | switches/1/flows | {"actions":[],"match":{"ip_dts":"10.0.0.1"}}  | 400 | match          | did you mean ip_dst?
+          POST   | switches/1/flows | {"actions":[],"match":{"ip_dts":"10.0.0.1"}}  | 400 | match          | Did you mean ip_dst?
           POST   | switches/1/flows | {"actions":[],"match":{"ip_dst":"10.0.0.1"}}  | 400 | match          | ip_dst=10.0.0.1 needs eth_type=0x0800
           POST   | switches/1/flows | {"actions":[],"match":{"eth_dst":"zz"}}       | 400 | match          | not a MAC address
           POST   | switches/1/flows | {"actions":[],"match":{"vlan_vid":[1]}}       | 400 | match          | vlan_vid
@@ -68,7 +68,7 @@ class BadRequestsTest {
           PUT    | switches/1/groups/1?timeoutMs=50 | {"type":"all","buckets":[]}   | 400 | timeoutMs      | unknown query parameter
           DELETE | switches/1/meters/1?minIndex=p1:1 |                              | 400 | minIndex       | unknown query parameter
           POST   | partitions/p1/leader?timeoutMs=50 | {"replica":"r1"}            | 400 | timeoutMs      | unknown query parameter
-          POST   | switches/1/flows?wiat=ADDED  | {"actions":[]}                    | 400 | wiat           | did you mean wait?
+          POST   | switches/1/flows?wiat=ADDED  | {"actions":[]}                    | 400 | wiat           | Did you mean wait?
           DELETE | switches/1/flows | {"table":0}                                   | 400 | priority       | is missing
           DELETE | switches/1/flows?priority=9x |                                   | 400 | priority       | whole number
           DELETE | switches/1/flows?priority=9&match=in_port |                      | 400 | match          | not a condition
@@ -81,7 +81,7 @@ class BadRequestsTest {
           POST   | partitions/p1/leader | {"replica":1}                            | 400 | replica        | must be a string
           POST   | partitions/p1/leader | {"replica":"r1","timeoutMs":0}           | 400 | timeoutMs      | from 1 to 60000
           PUT    | switches/1/groups/1 | {"type":"odd","buckets":[]}                | 400 | type           | all, select, indirect, fast-failover
-          PUT    | switches/1/groups/1 | {"type":"all","buckets":[{"weigth":1,"actions":[]}]} | 400 | buckets[0].weigth | did you mean weight?
+          PUT    | switches/1/groups/1 | {"type":"all","buckets":[{"weigth":1,"actions":[]}]} | 400 | buckets[0].weigth | Did you mean weight?
           PUT    | switches/1/groups/-1 | {"type":"all","buckets":[]}               | 400 | group          | whole number from 0
           PUT    | switches/1/meters/1 | {"unit":"kbps"}                            | 400 | rate           | is missing
           PUT    | switches/1/meters/0 | {"unit":"kbps","rate":1}                   | 400 | meter          | whole number from 1
@@ -90,7 +90,7 @@ class BadRequestsTest {
           GET    | flows?limit= |                                                  | 400 | limit          | whole number
           GET    | hosts?offset=-1 |                                               | 400 | offset         | whole number from 0
           GET    | flows?limit=1&limit=2 |                                         | 400 | limit          | must be given once, got 2 values
-          GET    | flows?limt=1 |                                                  | 400 | limt           | did you mean limit?
+          GET    | flows?limt=1 |                                                  | 400 | limt           | Did you mean limit?
           GET    | ports?dpid=zz |                                               | 400 | dpid         | is not a datapath id
           GET    | switches/1/ports?dpid=2 |                                      | 400 | dpid         | unknown query parameter
           GET    | switches/1/ports/counters?seconds=0 |                            | 400 | seconds        | whole number from 1 to 60, got 0
@@ -118,20 +118,20 @@ class BadRequestsTest {
           DELETE | flows | {"priority":1}                                          | 400 | dpid         | is missing
           DELETE | flows | {"dpid":"77","priority":1}                            | 400 | dpid         | no switch 000000000000004d
           DELETE | flows | {"dpid":"1","priority":1,"actions":[]}                | 400 | actions        | unknown field
-          PUT    | seer/strategy | {"strategy":"ratt-only"}                        | 400 | strategy       | did you mean rtt-only?
+          PUT    | seer/strategy | {"strategy":"ratt-only"}                        | 400 | strategy       | Did you mean rtt-only?
           PUT    | seer/strategy | {"strategy":3}                                  | 400 | strategy       | must be a string
           PUT    | seer/strategy | {}                                              | 400 | strategy       | is missing
           PUT    | seer/strategy | {"name":"native"}                               | 400 | name           | unknown field
           PUT    | seer/strategy?now=true | {"strategy":"native"}                  | 400 | now            | unknown query parameter
           GET    | seer?x=1 |                                                      | 400 | x              | unknown query parameter
-          DELETE | flows?owner=a | {"dpid":"1","priority":1}                     | 400 | owner          | send no body
-          DELETE | flows?onwer=a |                                                 | 400 | onwer          | did you mean owner?
+          DELETE | flows?owner=a | {"dpid":"1","priority":1}                     | 400 | owner          | Send no body
+          DELETE | flows?onwer=a |                                                 | 400 | onwer          | Did you mean owner?
           DELETE | switches/1/flows?match=in_port=1 |                               | 400 | priority       | is missing
           PUT    | configuration/a | {}                                            | 400 | value          | is missing
           PUT    | configuration/a | {"value":1}                                   | 400 | value          | must be a string
-          PUT    | configuration/a | {"vlaue":"1"}                                 | 400 | vlaue          | did you mean value?
+          PUT    | configuration/a | {"vlaue":"1"}                                 | 400 | vlaue          | Did you mean value?
           PUT    | configuration/a%20b | {"value":"1"}                             | 400 | key            | letters, digits, dots
-          PUT    | configuration/seer.strategy | {"value":"ratt-only"}             | 400 | value          | did you mean rtt-only?
+          PUT    | configuration/seer.strategy | {"value":"ratt-only"}             | 400 | value          | Did you mean rtt-only?
           PUT    | switches/1/partition | {"partition":3}                           | 400 | partition      | must be a string
           PUT    | switches/1/partition | {"partition":"p2","timeoutMs":0}          | 400 | timeoutMs      | from 1 to 120000
           PUT    | switches/1/groups/1 | {"type":"all","buckets":[{"actions":["output:1"],"watchPort":"up"}]} | 400 | watchPort | is not a port

@@ -156,6 +156,6 @@ class ConditionalRequestsTest {
     await().until(() -> api.get("/api/v1/seer").path("strategy").asText().equals("off"));
     Answer wrong = put("/api/v1/configuration/seer.strategy", "{\"value\":\"of\"}", Map.of());
     assertThat(wrong.status()).isEqualTo(400);
-    assertThat(wrong.body().toString()).contains("did you mean off?");
+    assertThat(wrong.body().toString()).contains("Did you mean off?");
   }
 }

@@ -124,15 +124,15 @@ class EventLimitsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "?types=flow-chanegd                | types | did you mean flow-changed?",
+        "?types=flow-chanegd                | types | Did you mean flow-changed?",
         "?types=                            | types | must be one of switch-changed, port-changed",
         "?types=flow-changed,zzzzzzzzzzzzz  | types | must be one of switch-changed, port-changed",
         "?partition=p9                      | partition | no partition 'p9'. Known: system, p1, p2",
         "?partition=p1&partition=p2         | partition | must be given once",
         "?dpid=zz                         | dpid | is not a datapath id",
         "?from=p1                           | from | must be PARTITION:INDEX.NUMBER",
-        "?from=p9:1.0                       | from | no partition 'p9', known: system, p1, p2",
-        "?fron=p1:1.0                       | fron | did you mean from?",
+        "?from=p9:1.0                       | from | no partition 'p9'. Known: system, p1, p2",
+        "?fron=p1:1.0                       | fron | Did you mean from?",
         "?minIndex=p1:1                     | minIndex | unknown query parameter",
       })
   void shouldNameFieldAndRule(String query, String field, String rule) {

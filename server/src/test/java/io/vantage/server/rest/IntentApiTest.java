@@ -222,7 +222,7 @@ class IntentApiTest {
             + " bandwidthMbps | from 0",
         "{'type':'multi-point','ingress':['1/1'],'egress':['2/1'],'avoidSwitches':['x']} |"
             + " avoidSwitches[0] | 'x'",
-        "{'type':'multi-point','ingress':['1/1'],'egres':['2/1']} | egres | did you mean egress?"
+        "{'type':'multi-point','ingress':['1/1'],'egres':['2/1']} | egres | Did you mean egress?"
       })
   void shouldNameTheFieldThatBreaksARule(String body, String field, String rule) {
     Answer answer = api.send("PUT", "/api/v1/intents/one", body.replace('\'', '"'));

@@ -119,7 +119,7 @@ class ListsTest {
     assertThat(api.get(twice + "?vlan=6").path("addresses").get(0).asText()).isEqualTo("10.0.0.4");
     Answer open = api.send("GET", twice, "");
     assertThat(open.status()).isEqualTo(400);
-    assertThat(open.body().toString()).contains("vlan").contains("known: VLAN 5, VLAN 6");
+    assertThat(open.body().toString()).contains("vlan").contains("Known: VLAN 5, VLAN 6");
     Answer none = api.send("GET", twice + "?vlan=7", "");
     assertThat(none.status()).isEqualTo(404);
     assertThat(none.body().path("detail").asText()).contains("00:00:00:00:00:0c on VLAN 5");

@@ -145,7 +145,7 @@ class PacketSocketTest {
 
     assertThat(client.ask("{")).contains("not JSON");
     assertThat(client.ask("[7]")).contains("type: unknown");
-    assertThat(client.ask("{'type':'anser'}")).contains("did you mean answer");
+    assertThat(client.ask("{'type':'anser'}")).contains("Did you mean answer");
     assertThat(client.ask("{'type':'answer','id':1,'actions':'up'}")).contains("action 'up'");
     assertThat(client.ask("{'type':'clear-flows','dpid':'9'}")).contains("no switch");
     assertThat(client.ask("{'type':'add-flow','actions':[]}")).contains("dpid: is missing");

@@ -88,7 +88,7 @@ class SeerApiTest {
     assertThat(status().path("elector").isNull()).isTrue();
     Answer answer = api.send("GET", "/api/v1/seer/partitions/p1", "");
     assertThat(answer.status()).isEqualTo(404);
-    assertThat(answer.body().path("detail").asText()).contains("the strategy is off");
+    assertThat(answer.body().path("detail").asText()).contains("The strategy is off");
   }
 
   @Test

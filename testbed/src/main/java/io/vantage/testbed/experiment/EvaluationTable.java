@@ -3,6 +3,7 @@ package io.vantage.testbed.experiment;
 import com.google.common.primitives.Doubles;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,13 +14,12 @@ import java.util.stream.Collectors;
 final class EvaluationTable {
   private static final String LEGEND =
       """
+      ±      uncertainty of the difference from native (95 % confidence interval)
       gain%  reduction of the mean delay compared with native
-      paper  the gain that the paper reports
+      paper  the gain in the SEER paper, if the paper has measured this case
       share  the gain as a share of the oracle's, if the oracle gains at least 1 %
       moves  leader changes per partition and hour
-      pause  seconds without a leader per partition and hour
-      ±      95 % confidence interval of the paired difference from native (for native
-             itself, of its mean), over the seeds or the intervals of a single seed""";
+      pause  seconds without a leader per partition and hour""";
 
   /**
    * The gains in percent that the SEER paper reports for Internet2 (arXiv 2104.01355, section VI).
@@ -72,7 +72,32 @@ final class EvaluationTable {
               row.transfersPerHour(),
               formatIfKnown("%.1f", row.unavailableMsPerHour() / 1e3)));
     }
-    return table.toString();
+    return table + verdict(result);
+  }
+
+  /** Compares the two best strategies, seed by seed. Returns nothing if that is not possible. */
+  private static String verdict(CellResult result) {
+    List<ResultRow> best =
+        result.compared().stream()
+            .filter(row -> !List.of(Trial.BEST_FIXED, Trial.ORACLE).contains(row.strategy()))
+            .sorted(Comparator.comparingDouble(ResultRow::meanMs))
+            .toList();
+    int seeds = result.cell().seeds().size();
+    if (best.size() < 2 || seeds < 2) {
+      return "";
+    }
+    double[] leads = new double[seeds];
+    Arrays.setAll(leads, i -> best.get(1).seedMeansMs().get(i) - best.get(0).seedMeansMs().get(i));
+    double lead = best.get(1).meanMs() - best.get(0).meanMs();
+    double uncertainty = CellResult.halfWidth(leads);
+    return String.format(
+        Locale.ROOT,
+        "  %s is %.2f ± %.2f ms ahead of %s, which %s\n",
+        best.get(0).strategy(),
+        lead,
+        uncertainty,
+        best.get(1).strategy(),
+        lead > uncertainty ? "is significant" : "may be chance");
   }
 
   private static double paperGain(ResultRow row) {

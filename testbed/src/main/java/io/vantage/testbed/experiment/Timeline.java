@@ -36,9 +36,11 @@ final class Timeline {
     String saved =
         Double.isNaN(run.savedPercent())
             ? ""
-            : String.format(Locale.ROOT, " (%.0f %% saved according to SEER)", run.savedPercent());
+            : String.format(
+                Locale.ROOT, " (its own estimate of the gain: %.0f %%)", run.savedPercent());
     String title =
-        "%s: %s, moves: %d%s".formatted(trial.cell().title(), strategy, run.moves(), saved);
+        "%s: %s with the first seed, moves: %d%s"
+            .formatted(trial.cell().title(), strategy, run.moves(), saved);
     double leadersTop = 2 * GAP + LANE_HEIGHT * trial.cell().replicas();
     double delaysTop = leadersTop + LANE_HEIGHT * trial.experiment().partitions() + 2 * GAP;
     this.svg = new Svg(RIGHT + 110, delaysTop + DELAY_PLOT_HEIGHT + 44, title);

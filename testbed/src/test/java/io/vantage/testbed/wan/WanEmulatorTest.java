@@ -92,7 +92,7 @@ class WanEmulatorTest {
           r1 |    | -5 | 400 | extraMs: must be a number from 0 to 10000, got -5
           5  |    |  5 | 400 | extraMs: applies to replicas only
           r1 | r1 |  5 | 400 | there is no path between r1 and r1
-          5  | 6  |  5 | 400 | one must be a replica
+          5  | 6  |  5 | 400 | One must be a replica
           """)
   void shouldNameWhatIsWrong(String a, String b, double millis, int status, String rule) {
     WanChange delay = WanChange.delay(millis);

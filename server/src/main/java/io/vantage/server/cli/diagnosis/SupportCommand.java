@@ -59,7 +59,8 @@ public final class SupportCommand extends LocalCommand {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description = "URL of a replica's API. It may be repeated (default: all that answer locally).")
+      description =
+          "URL of a replica's API. It may be repeated (default: all that answer locally).")
   private List<String> urls = new ArrayList<>();
 
   @Option(

@@ -63,7 +63,9 @@ public final class TraceCommand extends LocalCommand {
     } else {
       print(trace.desired());
       if (onSwitches || trace.desired().works() != trace.onSwitches().works()) {
-        out().printf("%nWith the rules on the switches, as read in the last 5 s:%n");
+        out()
+            .printf(
+                "%nWith the rules that were read from the switches, which can be 5 s out of date:%n");
         print(trace.onSwitches());
       }
     }

@@ -163,12 +163,12 @@ class EventsCommandTest {
       quoteCharacter = '`',
       value = {
         "--types flow-chanegd | --types: unknown type flow-chanegd. Did you mean flow-changed?",
-        "--types flow-chanegd | did you mean flow-changed?",
+        "--types flow-chanegd | Did you mean flow-changed?",
         "--partition p9 | partition: no partition 'p9'. Known: system, p1, p2",
         "--switch zz | --switch: 'zz' is not a datapath id",
         "--from p1 | from: must be PARTITION:INDEX.NUMBER",
         "--count 0 | --count must be at least 1",
-        "--type flow-changed | did you mean",
+        "--type flow-changed | Did you mean",
       })
   void shouldEndWithOneLineAboutWrongUsage(String options, String message) {
     Run run = events(options.split(" "));
