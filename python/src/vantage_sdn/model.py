@@ -175,9 +175,9 @@ class Flow:
     table: int
     priority: int
     match: Json
-    """A dictionary of the matched fields, for example `{"in_port": 1, "eth_type": "0x0800"}`."""
+    """A dictionary of the matched fields. For example, `flow.match["in_port"]` is a port number."""
     actions: list[str]
-    """For example `["output:2"]`. The list is empty if the rule drops its packets or only continues in a table."""
+    """The actions as strings. The list is empty if the rule drops its packets or only continues in a table."""
     owner: str
     """The app that has added it. Empty if that is unknown, as for the rules of other controllers."""
     state: str
