@@ -24,6 +24,9 @@ JAVA_STRING = r'"""(?:\\.|[^\\])*?"""|"(?:\\.|[^"\\\n])*"'
 JAVA_TOKEN = re.compile(rf"//.*?\n|/\*.*?\*/|'(?:\\.|[^'\\])+'|((?:{JAVA_STRING})(?:\s*\+\s*(?:{JAVA_STRING}))*)", re.S)
 """Matches a comment, a character, or, as group 1, strings that are joined with '+'."""
 
+SCRIPT_TOKEN = re.compile(r'//.*|/\*(?s:.*?)\*/|("[^"\n]*"|`[^`\n]*`)')
+"""Matches a comment of JavaScript or, as group 1, a string."""
+
 CODE = re.compile(r"charset=|-src '|<style>|^[A-Z]+ \S+$|^\S*$|^[A-Z\d_\s\\]+$")
 """Matches a string that is no prose: an HTTP header, HTML, a route, a single word, or a list of constants."""
 
@@ -46,6 +49,7 @@ def sources() -> list[Path]:
     """Returns the files with the help texts and messages that users see."""
     patterns = [f"{module}/src/main/java/**/*.java" for module in SHIPPED_MODULES]
     patterns += ["python/src/**/*.py", "mininet-topologies/*.py", "server/src/main/resources/reference.conf"]
+    patterns += ["server/src/main/resources/**/*.js"]
     return sorted(file for pattern in patterns for file in HOME.glob(pattern))
 
 
@@ -56,6 +60,10 @@ def strings(file: Path) -> Iterator[tuple[int, str]]:
         for node in ast.walk(ast.parse(code)):
             if isinstance(node, ast.Constant) and isinstance(node.value, str):
                 yield node.lineno, node.value
+    elif file.suffix == ".js":
+        for token in SCRIPT_TOKEN.finditer(code):
+            if token[1]:
+                yield code.count("\n", 0, token.start()) + 1, re.sub(r"\$\{.*?}", "NAME", token[1][1:-1])
     elif file.suffix == ".java":
         for token in JAVA_TOKEN.finditer(code):
             if token[1]:

@@ -54,6 +54,9 @@ VALUE = (
 )
 """Matches the parts that may differ in a block with the marker 'varies'."""
 
+COUNT = r"(?<![\d.])(?!0)\d+(?:\.\d+)?|\b0\.\d*[1-9]\d*"
+"""Matches the parts that may differ in a block with the marker 'counts': numbers that are more than zero."""
+
 
 class PageError(Exception):
     """A command has failed or printed something else. The message contains its location and its output."""
@@ -72,10 +75,14 @@ class Command:
 
     def is_shown(self, output: str, *, more_may_follow: bool = False) -> bool:
         """Returns whether the page shows this output. Blank lines and the width of columns do not count."""
-        variable = VALUE if "varies" in self.markers else TIME_OR_COMMIT
+        variable = VALUE if "varies" in self.markers else COUNT if "counts" in self.markers else TIME_OR_COMMIT
         pattern = "".join(_line_pattern(line, variable) for line in _lines(self.shown))
         compare = re.match if more_may_follow else re.fullmatch
         return bool(compare(pattern, "".join(line + "\n" for line in _lines(output))))
+
+    def is_expected(self, exit_code: int, output: str) -> bool:
+        """Returns whether the command has done what the page says."""
+        return (exit_code != 0) == ("fails" in self.markers) and (not self.shown.strip() or self.is_shown(output))
 
     def error(self, problem: str, output: str) -> PageError:
         """Returns an error that shows the expected and the real output."""
@@ -106,6 +113,8 @@ def commands(page: Path) -> Iterator[Command]:
     def place(position: int) -> str:
         return f"{page}:{text.count(chr(10), 0, position) + 1}"
 
+    if indented := re.search(r"^ +```console", text, re.MULTILINE):
+        raise PageError(f"{place(indented.start())}: an indented block would not be run. Move it out of its list")
     for block in BLOCK.finditer(text):
         language, markers, content = block[1], frozenset(block[2].split()), block[3]
         if file := re.search(r"file=(\S+)", block[2]):
@@ -257,22 +266,19 @@ class Reader:
             terminal.wait_until(is_shown, "It prints something else")
 
     def _run(self, command: Command, where: Shell | Terminal) -> None:
-        if not command.shown.strip():
-            code, output = where.type(command.text)
-            if code != 0:
-                raise command.error(f"Its exit code is {code}", output)
-        elif self.update:
+        if self.update and command.shown.strip():
             time.sleep(1.5)  # Instead of repeating the command, give the network time to settle.
             output = where.type(command.text)[1]
             self._correct(command, output, command.is_shown(output))
-        else:
-            deadline = time.monotonic() + RETRY_SECONDS
-            first = output = where.type(command.text)[1]
-            while not command.is_shown(output):
-                if time.monotonic() > deadline:
-                    raise command.error("It prints something else", f"{first}\nAt the last try:\n{output}")
-                time.sleep(0.5)
-                output = where.type(command.text)[1]
+            return
+        deadline = time.monotonic() + (RETRY_SECONDS if command.shown.strip() else 0)
+        first = last = where.type(command.text)
+        while not command.is_expected(*last):
+            if time.monotonic() >= deadline:
+                later = "" if last == first else f"\nAt the last try:\n{last[1]}"
+                raise command.error(f"Its exit code is {first[0]}, or its output differs", first[1] + later)
+            time.sleep(0.5)
+            last = where.type(command.text)
 
     def _correct(self, command: Command, output: str, is_shown: bool) -> None:
         if not is_shown:

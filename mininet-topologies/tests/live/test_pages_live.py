@@ -41,10 +41,17 @@ def test_should_name_the_command_that_fails(tmp_path: Path) -> None:
         run_pages.run(page)
 
 
+def test_should_check_the_exit_code_although_the_output_fits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(run_pages, "RETRY_SECONDS", 0)
+    run_pages.run(page_with(tmp_path, "```console fails\n$ false\n...\n```\n"))
+    with pytest.raises(run_pages.PageError, match="Its exit code is 1"):
+        run_pages.run(page_with(tmp_path, "```console\n$ false\n...\n```\n"))
+
+
 def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(run_pages, "RETRY_SECONDS", 0)
     page = page_with(tmp_path, "```text file=ping\n0 received\n```\n```console\n$ cat ping\n1 received\n```\n")
-    with pytest.raises(run_pages.PageError, match="It prints something else"):
+    with pytest.raises(run_pages.PageError, match="its output differs"):
         run_pages.run(page)
 
     run_pages.run(page, update=True)
@@ -58,6 +65,8 @@ def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path, m
         ("added (p1:5) in 2.5 ms", "", "added  (p2:77) in 10 ms\n\n", True),
         ("1 received", "", "0 received", False),
         ("r1 has 1 rule", "varies", "r3 has 20 rule", True),
+        ("s01 has 2.33 and 0", "counts", "s01 has 0.5 and 0", True),
+        ("dropped 77", "counts", "dropped 0", False),
         ("r1 leads", "varies", "r1 follows", False),
         ("first\n...\nlast ...", "", "first\na\nb\nlast one", True),
         ("first", "", "first\nsecond", False),

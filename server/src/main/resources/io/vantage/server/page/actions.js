@@ -33,7 +33,7 @@ export function moveLeader(button, partition, replica) {
   return attempt(button, async () => {
     const moved = await change("POST", `partitions/${encodeURIComponent(partition)}/leader`, { replica });
     return moved.outcome === "moved"
-      ? `${partition} moved from ${moved.from} to ${moved.to}; changes waited ${moved.pauseMs.toFixed(1)} ms`
+      ? `${partition} moved from ${moved.from} to ${moved.to}, and changes waited ${moved.pauseMs.toFixed(1)} ms`
       : `${moved.to} already leads ${partition}`;
   });
 }

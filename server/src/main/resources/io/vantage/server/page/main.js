@@ -189,11 +189,11 @@ async function showOutlines() {
 
 function onLost() {
   fill(byId("self"), ["lost", network.self], () => `${network.self} does not answer`);
-  announce(`${network.self} does not answer; looking for another replica`, true);
+  announce(`${network.self} does not answer. Looking for another replica`, true);
   findAnother(network, url => {
     address.set("left", network.self);
     location.replace(`${url}/#${address}&token=${encodeURIComponent(token())}`);
-  }, others => announce(others === 0 ? "no other replicas are known" : "no other replica answers either; retrying", true));
+  }, others => announce(others === 0 ? "no other replicas are known" : "no other replica answers either, retrying", true));
 }
 
 function start() {
@@ -226,7 +226,7 @@ function start() {
 /** Tells the user if the web UI has just failed over from another replica. */
 function announceFailover() {
   if (address.has("left")) {
-    announce(`${address.get("left")} did not answer; this is now the page of ${network.self}`);
+    announce(`${address.get("left")} did not answer. This is now the page of ${network.self}`);
     remember({ left: "" });
   }
 }

@@ -67,7 +67,7 @@ export class NetworkMap {
     const down = network.lostLinks.length === 0 ? "" : ` and ${network.lostLinks.length} down`;
     this.#canvas.setAttribute("aria-label",
       `Map of the network: ${count(nodes.length, "switch", "switches")}, ${count(network.links.length, "link")}${down}, ` +
-      `${count(hosts.length, "host")}. Arrow keys select a switch; plus and minus zoom.`);
+      `${count(hosts.length, "host")}. Arrow keys select a switch. Plus and minus zoom.`);
     this.#arrange();
   }
 

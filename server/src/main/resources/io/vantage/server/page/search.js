@@ -44,7 +44,7 @@ export class Search {
       element("span", { class: "kind" }, thing.kind), ` ${thing.text}`));
     const rest = found.length - this.#matches.length;
     if (rest > 0 || found.length === 0) {
-      const text = rest > 0 ? `${rest} more; refine the search` : "no matches";
+      const text = rest > 0 ? `${rest} more. Refine the search` : "no matches";
       options.push(element("li", { role: "option", "aria-disabled": "true", "aria-selected": "false", class: "note" }, text));
     }
     this.#list.replaceChildren(...options);

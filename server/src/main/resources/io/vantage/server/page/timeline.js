@@ -56,7 +56,7 @@ export class Timeline {
     const top = this.#added.some(({ text }) => text !== "") ? LANE + 4 : 0;
     const height = top + explanations.length * part + 20;
     const picture = svg("svg", { viewBox: `0 0 ${LEFT + WIDTH + 6} ${height}`, role: "img",
-      "aria-label": "Leaders and commit delays over time; the lists below have the same information." });
+      "aria-label": "Leaders and commit delays over time. The lists below have the same information." });
     if (top > 0) picture.append(...this.#additions(now, x));
     explanations.forEach((explanation, lane) => {
       const y = top + lane * part + 4;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class EvaluationTable {
   private static final String LEGEND =
       """
-      ±      uncertainty of the difference from native (95 % confidence interval)
+      ±      95 % confidence interval of the difference from native (native: its mean)
       gain%  reduction of the mean delay compared with native
       paper  the gain in the SEER paper, if the paper has measured this case
       share  the gain as a share of the oracle's, if the oracle gains at least 1 %

@@ -37,7 +37,9 @@ final class Timeline {
         Double.isNaN(run.savedPercent())
             ? ""
             : String.format(
-                Locale.ROOT, " (its own estimate of the gain: %.0f %%)", run.savedPercent());
+                Locale.ROOT,
+                " (estimated gain over the first leader: %.0f %%)",
+                run.savedPercent());
     String title =
         "%s: %s with the first seed, moves: %d%s"
             .formatted(trial.cell().title(), strategy, run.moves(), saved);
