@@ -35,9 +35,12 @@ DEADLINE_SECONDS = 300
 
 
 def eventually(condition: Callable[[], bool], what: str, seconds: float = DEADLINE_SECONDS) -> None:
-    """Waits for a condition, up to a deadline."""
+    """Waits for a condition, up to a deadline. A request of the condition that times out is tried again."""
     end = time.monotonic() + seconds
-    while not condition():
+    while True:
+        with contextlib.suppress(TimeoutError):
+            if condition():
+                return
         if time.monotonic() > end:
             raise AssertionError(f"not within {seconds} s: {what}")
         time.sleep(0.05)

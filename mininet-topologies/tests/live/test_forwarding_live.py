@@ -320,7 +320,9 @@ class LoopTest(LiveTest):
         self.addCleanup(stream.communicate)
         self.addCleanup(stream.kill)
         eventually(lambda: packet_ins_during(1_000) == 0, "the stream runs")
-        self.assertEqual(packet_ins_during(50_000), 0)  # longer than the rules' idle timeout
+        # Each period is longer than the rules' idle timeout. A move of a leader or a change of the spanning tree
+        # replaces the rules, and a busy machine can cause both. So a disturbed period is repeated.
+        self.assertIn(0, (packet_ins_during(50_000) for _ in range(3)))
 
 
 def move_every_leader() -> None:

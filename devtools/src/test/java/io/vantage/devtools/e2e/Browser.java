@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.NullNode;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.File;
 import java.io.IOException;
@@ -102,49 +101,74 @@ final class Browser implements AutoCloseable {
     return result.path("result").path("value");
   }
 
-  /** Waits until an expression is true; a page under way counts as not yet. */
+  /**
+   * Waits until an expression is true. While a page is loading, it counts as false. If the time
+   * runs out, the exception contains the text of the page.
+   */
   void await(String what, Duration timeout, String expression) {
-    ClusterProcesses.await(
-        what,
-        timeout,
-        () -> {
-          try {
-            return evaluate(expression).asBoolean();
-          } catch (AssertionError | WebDriverException e) {
-            throw new IOException(e);
-          }
-        });
+    try {
+      ClusterProcesses.await(
+          what,
+          timeout,
+          () -> {
+            try {
+              return evaluate(expression).asBoolean();
+            } catch (AssertionError | WebDriverException e) {
+              throw new IOException(e);
+            }
+          });
+    } catch (IllegalStateException e) {
+      String text = evaluate("document.body.innerText").asText().replaceAll("\\s+", " ");
+      throw new IllegalStateException(e.getMessage() + ". The page shows: " + text, e);
+    }
   }
 
   /**
-   * Clicks with the mouse into the middle of an element, once it is there, can be used, is not
-   * covered and has come to rest: what is above it may still grow.
+   * Clicks with the mouse into the middle of an element, once it is there, enabled and not covered.
+   * The page changes by itself, so the element can move while the mouse is on its way. A click that
+   * misses is then swallowed and repeated.
    */
   void click(String selector) {
-    String middle =
+    String aim =
         """
-        (() => {
-          const node = document.querySelector(`%s`);
+        (selector => {
+          const node = document.querySelector(selector);
           node?.scrollIntoView({block: "center"});
           const {x, y, width, height} = node?.getBoundingClientRect() ?? {};
           const [left, top] = [x + width / 2, y + height / 2];
-          return node && !node.disabled && node.contains(document.elementFromPoint(left, top)) ? {left, top} : null;
-        })()
+          if (!node || node.disabled || !node.contains(document.elementFromPoint(left, top))) return null;
+          window.hasMissed = true;
+          removeEventListener("click", window.clickGuard, true);
+          window.clickGuard = event => {
+            window.hasMissed = !event.target.closest(selector);
+            if (window.hasMissed) {
+              event.preventDefault();
+              event.stopPropagation();
+            }
+          };
+          addEventListener("click", window.clickGuard, {capture: true, once: true});
+          return {left, top};
+        })(`%s`)
         """
             .formatted(selector);
-    JsonNode[] seen = {NullNode.instance};
     ClusterProcesses.await(
-        selector + " to be there for a click",
+        "a click on " + selector,
         TIMEOUT,
         () -> {
-          JsonNode before = seen[0];
-          seen[0] = evaluate(middle);
-          return seen[0].isObject() && seen[0].equals(before);
+          JsonNode middle = evaluate(aim);
+          if (!middle.isObject()) {
+            return false;
+          }
+          new Actions(driver)
+              .moveToLocation(middle.path("left").asInt(), middle.path("top").asInt())
+              .click()
+              .perform();
+          try {
+            return !evaluate("window.hasMissed").asBoolean();
+          } catch (AssertionError | WebDriverException e) {
+            return true; // The click has started to load another page.
+          }
         });
-    new Actions(driver)
-        .moveToLocation(seen[0].path("left").asInt(), seen[0].path("top").asInt())
-        .click()
-        .perform();
   }
 
   /** Presses and releases a key. */

@@ -16,6 +16,7 @@ import io.vantage.server.api.AppApi.RunState;
 import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.ReplicaApi;
 import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SwitchApi;
 import io.vantage.server.api.TopologyApi;
 import io.vantage.server.api.TopologyApi.HostResponse;
 import io.vantage.server.client.ApiClient;
@@ -96,10 +97,25 @@ class PageTest {
     network = started(new EmulatedNetwork(topology, emulator::controllers));
     cluster.setStrategy("native");
     cluster.awaitNetwork(network.size());
+    useAllPartitions();
     for (int replica = 0; replica < 3; replica++) {
       awaitHosts(replica);
     }
     browser = started(new Browser(Files.createDirectory(directory.resolve("browser")), 1366, 800));
+  }
+
+  /**
+   * Gives each partition a switch, because the page hides the others. Switches are assigned by
+   * their round trips, so a replica that was starved at the start may have got none.
+   */
+  private static void useAllPartitions() {
+    for (int number = 1; number <= 3; number++) {
+      cluster
+          .api(0, SwitchApi.class)
+          .moveSwitch(
+              new DatapathId(number),
+              new SwitchApi.SwitchMoveRequest(PartitionId.data(number), 120_000));
+    }
   }
 
   /** Each host talks to the next one until the replica knows all of them. */
@@ -313,14 +329,20 @@ class PageTest {
         () -> {
           to[0] = (cluster.leaderOf("p1", 0) + 1) % 3;
           String id = cluster.replicas().get(to[0]).id();
-          int said = browser.evaluate(MESSAGES).asInt();
-          browser.click("#partitions .move[data-key='p1 " + id + "']");
-          browser.await("what comes of it", TIMEOUT, MESSAGES + " > " + said);
-          return browser
-              .evaluate("document.getElementById('status').textContent.includes('p1 moved from')")
-              .asBoolean();
+          return isAcceptedClick("#partitions .move[data-key='p1 " + id + "']", "p1 moved from");
         });
     return to[0];
+  }
+
+  /** Clicks a button, waits for the page's message, and returns whether it reports success. */
+  private static boolean isAcceptedClick(String selector, String success) {
+    int messages = browser.evaluate(MESSAGES).asInt();
+    browser.click(selector);
+    browser.await("a message", TIMEOUT, MESSAGES + " > " + messages);
+    return browser
+        .evaluate("document.getElementById('status').textContent")
+        .asText()
+        .contains(success);
   }
 
   @Test
@@ -443,12 +465,14 @@ class PageTest {
     String ends = "#from=%s&to=%s".formatted(hosts.get(0).mac(), hosts.get(9).mac());
     openPage(1, ends);
 
-    browser.click("#path-install");
+    // A change is refused during an election. The page then says so, and the user clicks again.
+    ClusterProcesses.await(
+        "the request", TIMEOUT, () -> isAcceptedClick("#path-install", "installing a path"));
 
     browser.await(
         "the path",
         TIMEOUT,
-        "document.querySelector('#intents .state')?.textContent === 'installed'");
+        "document.querySelector('#intents .state')?.textContent.startsWith('installed')");
 
     browser.click("#intents [data-key^='remove']");
 

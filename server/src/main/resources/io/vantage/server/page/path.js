@@ -2,7 +2,7 @@
 
 import { installPath } from "./actions.js";
 import { ApiError, read } from "./api.js";
-import { byId, count, element } from "./dom.js";
+import { byId, count, element, fill } from "./dom.js";
 import { showIntents } from "./intents.js";
 import { NO_ROUTE } from "./map.js";
 import { linkKey } from "./network.js";
@@ -51,7 +51,7 @@ export class PathFinder {
   clear() {
     byId("path-from").value = "";
     byId("path-to").value = "";
-    byId("path-result").replaceChildren();
+    fill(byId("path-result"), null, () => []);
     this.#requestCount++;
     this.#show(NO_ROUTE);
   }
@@ -71,8 +71,8 @@ export class PathFinder {
     } catch (failure) {
       if (asked === this.#requestCount) {
         this.#show(NO_ROUTE);
-        byId("path-result").replaceChildren(element("p", { class: "failure" },
-          failure instanceof ApiError ? failure.message : "the replica does not answer"));
+        const message = failure instanceof ApiError ? failure.message : "the replica does not answer";
+        fill(byId("path-result"), message, () => element("p", { class: "failure" }, message));
       }
     }
   }
@@ -90,17 +90,17 @@ export class PathFinder {
 
   #found({ from, to, hops, links }) {
     this.#mark(links, from.dpid, [from.host, to.host].filter(Boolean));
-    const switches = [from.dpid, ...links.map(link => link.to.dpid)];
-    byId("path-result").replaceChildren(
+    const names = [from.dpid, ...links.map(link => link.to.dpid)].map(id => this.#network.nameOf(id));
+    fill(byId("path-result"), { from, to, names }, () => [
       element("p", {}, `${count(hops, "link")}:`),
-      element("ol", { class: "hops" }, switches.map(id => element("li", {}, this.#network.nameOf(id)))),
+      element("ol", { class: "hops" }, names.map(name => element("li", {}, name))),
       from.host && to.host && from.host !== to.host ? this.#installer(from.host, to.host)
-        : element("p", { class: "note" }, "A path between two hosts can be installed."));
+        : element("p", { class: "note" }, "A path between two hosts can be installed.")]);
   }
 
   #installer(a, b) {
     const vlan = this.#network.hosts.find(host => host.mac === a)?.vlan ?? 0;
-    return element("button", { type: "button", id: "path-install", onclick: async event => {
+    return element("button", { type: "button", id: "path-install", "data-key": "install", onclick: async event => {
       await installPath(event.currentTarget, { a, b, vlan }, [a, b].map(mac => this.#network.hostNamed(mac)).join(" and "));
       await this.#network.readIntents();
     } }, "Install this path");
