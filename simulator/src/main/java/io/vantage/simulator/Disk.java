@@ -6,6 +6,7 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,15 +15,18 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Simulates the disks of all machines, by tracking which bytes of real files have been flushed.
  *
- * <p>A power failure may lose any sector that was not flushed. The names and lengths of files are
+ * <p>A power failure may lose any sector that was not flushed. It may also undo any rename, and the
+ * latest deletions, unless their directory was flushed. New files and the lengths of files are
  * never lost, as in a journaling file system. Writes to memory-mapped files succeed even if the
  * disk is full.
  */
@@ -30,7 +34,29 @@ public final class Disk {
   private static final int SECTOR = 512;
   private static final byte[] EMPTY = {};
 
+  /** A moment at which the power can fail in the middle of a task. */
+  public enum Operation {
+    /** A file is about to be flushed. */
+    FLUSH,
+    /** A file has been renamed. */
+    RENAME,
+    /** A file has been deleted. */
+    DELETE
+  }
+
   private record Region(Path file, int from) {}
+
+  /**
+   * A change of a directory that has not been flushed.
+   *
+   * @param renamedFrom the former name of the file, or empty if the file was deleted
+   * @param before the flushed contents that {@code file} had before, if there were any
+   */
+  private record NameChange(Path file, Optional<Path> renamedFrom, Optional<byte[]> before) {
+    boolean concerns(Path name) {
+      return file.equals(name) || renamedFrom.equals(Optional.of(name));
+    }
+  }
 
   private final SplittableRandom random;
   private final Map<Path, byte[]> flushedContents = new HashMap<>();
@@ -50,7 +76,10 @@ public final class Disk {
   /** The contents that each file had when a flush of it failed. */
   private final Map<Path, byte[]> contentsAtFailedFlush = new HashMap<>();
 
+  private final List<NameChange> unflushedNames = new ArrayList<>();
+  private Consumer<Operation> listener = operation -> {};
   private boolean isTracking;
+  private boolean ignoresFlushes;
 
   Disk(SplittableRandom random) {
     this.random = random;
@@ -59,6 +88,18 @@ public final class Disk {
   /** Starts tracking flushes, as {@link #losePower} requires. */
   public void track() {
     isTracking = true;
+  }
+
+  /** Sets a listener, which is called on the thread of each operation. */
+  public void onOperation(Consumer<Operation> newListener) {
+    listener = newListener;
+  }
+
+  /** Runs code that only observes, so that its flushes must not make anything durable. */
+  void withoutFlushes(Runnable code) {
+    ignoresFlushes = true;
+    code.run();
+    ignoresFlushes = false;
   }
 
   /** Makes the next {@code times} flushes of files in this directory fail. */
@@ -120,8 +161,29 @@ public final class Disk {
     }
     if (isTracking) {
       handles.put(handle, new Region(normalize(file), 0));
+      keepChangesOfReusedName(normalize(file));
     }
     return handle;
+  }
+
+  /**
+   * Makes a change durable if a file is created under the name that it has freed. Deletions reach
+   * the disk in order, so the earlier ones in that directory become durable too.
+   */
+  private void keepChangesOfReusedName(Path file) {
+    for (int i = unflushedNames.size() - 1; i >= 0; i--) {
+      NameChange change = unflushedNames.get(i);
+      if (change.renamedFrom.orElse(change.file).equals(file)) {
+        unflushedNames
+            .subList(0, i + 1)
+            .removeIf(it -> isSibling(it, file) && (it == change || it.renamedFrom.isEmpty()));
+        return;
+      }
+    }
+  }
+
+  private static boolean isSibling(NameChange change, Path file) {
+    return change.file.getParent().equals(file.getParent());
   }
 
   /**
@@ -143,11 +205,15 @@ public final class Disk {
    */
   void flush(Object handle) throws IOException {
     Region region = handles.get(handle);
-    if (region == null || Files.isDirectory(region.file)) {
+    if (region == null || ignoresFlushes) {
       return;
     }
+    listener.accept(Operation.FLUSH);
     Path file = region.file;
-    if (isIn(failuresLeftByDirectory.keySet(), file) || contentsAtFailedFlush.containsKey(file)) {
+    if (!(handle instanceof MappedByteBuffer) && Files.isDirectory(file)) {
+      unflushedNames.removeIf(change -> change.file.getParent().equals(file));
+    } else if (isIn(failuresLeftByDirectory.keySet(), file)
+        || contentsAtFailedFlush.containsKey(file)) {
       flushAfterFailure(file);
     } else if (handle instanceof MappedByteBuffer buffer) {
       int end = region.from + buffer.capacity();
@@ -193,6 +259,7 @@ public final class Disk {
   }
 
   void moved(Path from, Path to) {
+    recordNameChange(normalize(to), Optional.of(normalize(from)));
     for (Map<Path, byte[]> images : List.of(flushedContents, contentsAtFailedFlush)) {
       byte[] image = images.remove(normalize(from));
       images.remove(normalize(to));
@@ -200,9 +267,23 @@ public final class Disk {
         images.put(normalize(to), image);
       }
     }
+    listener.accept(Operation.RENAME);
   }
 
   void deleted(Path file) {
+    recordNameChange(normalize(file), Optional.empty());
+    forget(file);
+    listener.accept(Operation.DELETE);
+  }
+
+  private void recordNameChange(Path file, Optional<Path> renamedFrom) {
+    if (isTracking) {
+      unflushedNames.add(
+          new NameChange(file, renamedFrom, Optional.ofNullable(flushedContents.get(file))));
+    }
+  }
+
+  private void forget(Path file) {
     flushedContents.remove(normalize(file));
     contentsAtFailedFlush.remove(normalize(file));
   }
@@ -229,7 +310,36 @@ public final class Disk {
       }
       copy.put(file, contents);
     }
+    undoSomeNameChanges(normalize(directory), copy);
     return copy;
+  }
+
+  /**
+   * Undoes changes from the newest to the oldest. One that stays keeps the earlier ones of its
+   * file.
+   */
+  private void undoSomeNameChanges(Path directory, Map<Path, byte[]> files) {
+    List<NameChange> kept = new ArrayList<>();
+    boolean undoesDeletions = true;
+    for (int i = unflushedNames.size() - 1; i >= 0; i--) {
+      NameChange change = unflushedNames.get(i);
+      if (!change.file.startsWith(directory)) {
+        continue;
+      }
+      boolean isDeletion = change.renamedFrom.isEmpty();
+      boolean undoes =
+          (undoesDeletions || !isDeletion)
+              && kept.stream().noneMatch(later -> later.concerns(change.file))
+              && random.nextBoolean();
+      if (undoes) {
+        Optional<byte[]> contents = Optional.ofNullable(files.remove(change.file));
+        change.renamedFrom.ifPresent(name -> contents.ifPresent(bytes -> files.put(name, bytes)));
+        change.before.ifPresent(bytes -> files.put(change.file, bytes.clone()));
+      } else {
+        kept.add(change);
+        undoesDeletions &= !isDeletion;
+      }
+    }
   }
 
   /** Replaces the contents of this directory with a {@link #copy}. */
@@ -237,8 +347,9 @@ public final class Disk {
     try {
       for (Path file : files(directory)) {
         Files.delete(file);
-        deleted(file);
+        forget(file);
       }
+      unflushedNames.removeIf(change -> change.file.startsWith(normalize(directory)));
       for (Map.Entry<Path, byte[]> each : copy.entrySet()) {
         Files.createDirectories(each.getKey().getParent());
         Files.write(each.getKey(), each.getValue());

@@ -41,6 +41,7 @@ public final class Machine {
   private long clockNanos;
   private long rateSince;
   private long flushNanos;
+  private long diskIsSlowUntil;
   private long diskHangsUntil;
   private int longestQueue;
 
@@ -142,9 +143,10 @@ public final class Machine {
     clockRate = rate;
   }
 
-  /** Makes a thread pause for this long after each flush from now on. */
-  public void slowDisk(Duration flush) {
+  /** Makes a thread pause for {@code flush} after each flush, until the duration has passed. */
+  public void slowDisk(Duration flush, Duration duration) {
     flushNanos = flush.toNanos();
+    diskIsSlowUntil = simulation.now() + duration.toNanos();
   }
 
   /** Blocks all flushes for this long, starting now. */
@@ -182,6 +184,7 @@ public final class Machine {
     next.clockNanos = nanos();
     next.rateSince = simulation.now();
     next.flushNanos = flushNanos;
+    next.diskIsSlowUntil = diskIsSlowUntil;
     next.diskHangsUntil = diskHangsUntil;
     return next;
   }
@@ -208,8 +211,9 @@ public final class Machine {
   }
 
   void flushed(SimulatedThread thread) {
-    thread.diskWaitNanos =
-        Math.max(thread.diskWaitNanos + flushNanos, diskHangsUntil - simulation.now());
+    long now = simulation.now();
+    long slowed = Math.min(thread.diskWaitNanos + flushNanos, diskIsSlowUntil - now);
+    thread.diskWaitNanos = Math.max(slowed, diskHangsUntil - now);
   }
 
   long wallNanos() {

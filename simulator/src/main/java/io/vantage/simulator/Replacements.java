@@ -470,10 +470,11 @@ public final class Replacements {
   }
 
   public static boolean Files_deleteIfExists(Path file) throws IOException {
-    if (simulationOrNull() != null) {
+    boolean existed = Files.deleteIfExists(file);
+    if (existed && simulationOrNull() != null) {
       simulationOrNull().disk().deleted(file);
     }
-    return Files.deleteIfExists(file);
+    return existed;
   }
 
   /**

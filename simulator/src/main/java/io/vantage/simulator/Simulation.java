@@ -92,6 +92,7 @@ public final class Simulation implements AutoCloseable {
   private SimulatedThread current;
   private Runnable main;
   private Consumer<String> recorder;
+  private Consumer<Machine> observer = machine -> {};
   private Throwable failure;
   private long eventsSoFar;
   private long threadsSoFar;
@@ -110,6 +111,18 @@ public final class Simulation implements AutoCloseable {
     this.root = new SimulatedThread(outside, new Thread(null, null, "main"));
     this.current = root;
     this.disk = new Disk(random("disk"));
+  }
+
+  /**
+   * Replaces the code of classes in this whole JVM, and undoes the previous patch. All other code
+   * stays compiled, which is much faster than a new JVM. No simulation may be running.
+   *
+   * @param classFiles the new class files by internal name, such as {@code io/vantage/Example}
+   * @throws IllegalArgumentException if a file adds or removes a class, a field, a method or a
+   *     lambda
+   */
+  public static void patchClasses(Map<String, byte[]> classFiles) {
+    Rewriter.patch(classFiles);
   }
 
   /** Returns the simulation that the caller runs in, if any. */
@@ -280,6 +293,14 @@ public final class Simulation implements AutoCloseable {
     recorder = steps;
   }
 
+  /**
+   * Sets an observer that is called after each task, with the machine that has run it. The observer
+   * takes no time, must not block, and cannot flush a file.
+   */
+  public void afterEachTask(Consumer<Machine> newObserver) {
+    observer = newObserver;
+  }
+
   /** Returns a hash of all events so far. Equal seeds give equal hashes. */
   public long runHash() {
     return runHash;
@@ -370,6 +391,8 @@ public final class Simulation implements AutoCloseable {
     trace("runs", thread.id);
     steps++;
     guarded(task);
+    current = root;
+    disk.withoutFlushes(() -> guarded(() -> observer.accept(thread.machine)));
     current = before;
   }
 

@@ -9,10 +9,16 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskTest {
   private static final int HALF = 64 * 1024;
@@ -80,5 +86,33 @@ class DiskTest {
             opened.write(half);
           }
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shouldUndoARenameOnlyIfItsDirectoryWasNotFlushed(boolean flushes) throws Exception {
+    Set<Path> names = new HashSet<>();
+    try (Simulation simulation = new Simulation(1)) {
+      simulation.run(
+          () -> {
+            simulation.disk().track();
+            Files.move(
+                Files.createFile(directory.resolve("old")),
+                directory.resolve("new"),
+                StandardCopyOption.ATOMIC_MOVE);
+            if (flushes) {
+              try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+              }
+            }
+            for (int failure = 0; failure < 20; failure++) {
+              names.addAll(simulation.disk().copy(directory).keySet());
+            }
+            return null;
+          });
+    }
+    assertThat(names)
+        .map(it -> it.getFileName().toString())
+        .hasSameElementsAs(flushes ? List.of("new") : List.of("old", "new"));
   }
 }

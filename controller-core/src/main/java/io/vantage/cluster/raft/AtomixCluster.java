@@ -18,6 +18,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import io.vantage.cluster.raft.engine.ReplicaResources;
 import io.vantage.cluster.raft.engine.ReplicatedService;
@@ -188,6 +189,11 @@ public final class AtomixCluster implements Cluster {
   @Override
   public PartitionLog partition(PartitionId id) {
     return engine(id);
+  }
+
+  /** Returns the Raft instance of a partition, so that fault-injection tests can watch it. */
+  public RaftReplica raft(PartitionId id) {
+    return engine(id).replica;
   }
 
   AtomixPartition engine(PartitionId id) {

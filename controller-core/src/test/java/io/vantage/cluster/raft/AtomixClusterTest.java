@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
@@ -27,7 +29,7 @@ class AtomixClusterTest {
         LocalCluster cluster = LocalCluster.inMemory(size, directory, network, 7)) {
       cluster.start();
       for (PartitionId partition : cluster.at(1).partitions().keySet()) {
-        cluster.log(LocalCluster.id(size), partition).propose(RecordingMachine.update("a")).join();
+        cluster.log(TestCluster.id(size), partition).propose(RecordingMachine.update("a")).join();
         assertThat(cluster.agreed(partition)).containsExactly("a");
       }
       assertThat(cluster.rivals()).isEmpty();

@@ -9,6 +9,7 @@ import io.atomix.protocols.raft.impl.RaftContext;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome.Aborted;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.ApplyManager;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;

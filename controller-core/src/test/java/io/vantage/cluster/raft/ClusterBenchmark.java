@@ -4,6 +4,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.contract.Load;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;

@@ -8,6 +8,8 @@ import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.Load;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;

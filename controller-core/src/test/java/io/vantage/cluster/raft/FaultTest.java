@@ -2,7 +2,6 @@ package io.vantage.cluster.raft;
 
 import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.atomix.cluster.MemberId;
@@ -12,122 +11,31 @@ import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
-import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome.Aborted;
 import io.vantage.cluster.TransferOutcome.Reason;
+import io.vantage.cluster.contract.FaultContract;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.LeaderMaintenance;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Losses, delays, cuts and crashes under load: every acknowledged update is there, once. */
+/** Runs the contract with Atomix, and adds tests that look inside the engine. */
 @InVirtualTime
-class FaultTest {
-  private static final PartitionId P1 = PartitionId.data(1);
+class FaultTest extends FaultContract {
   private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
-  private static final Duration SOON = Duration.ofSeconds(60);
 
-  @TempDir private Path directory;
-  private final long seed = Long.getLong("seed", System.nanoTime());
-  private InMemoryNetwork network;
-  private final List<Load> loads = new ArrayList<>();
-
-  @BeforeEach
-  void open() {
-    System.out.println("seed " + seed);
-    network = new InMemoryNetwork(seed);
-  }
-
-  @AfterEach
-  void close() {
-    network.close();
-  }
-
-  private void load(LocalCluster cluster, int window) {
-    for (ReplicaId id : cluster.ids()) {
-      Load load = new Load(id + "-", () -> cluster.log(id, P1), 0, true);
-      loads.add(load.start(window));
-    }
-  }
-
-  private void awaitProgress(int updates) {
-    long target = acknowledged() + updates;
-    Awaitility.await("progress").atMost(SOON).until(() -> acknowledged() >= target);
-  }
-
-  private long acknowledged() {
-    return loads.stream().mapToLong(load -> load.acknowledged().size()).sum();
-  }
-
-  private void endAndCheck(LocalCluster cluster, boolean noneMayFail) {
-    loads.forEach(Load::stop);
-    Awaitility.await("idle").atMost(SOON).until(() -> loads.stream().allMatch(Load::isIdle));
-    List<String> applied = cluster.agreed(P1);
-    for (Load load : loads) {
-      assertThat(load.problemsIn(applied)).isEmpty();
-      if (noneMayFail) {
-        assertThat(load.failed()).isEmpty();
-      }
-    }
-  }
-
-  @Test
-  void shouldCommitExactlyOnceWhenMessagesAreLostDoubledAndDelayed() {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      for (ReplicaId from : cluster.ids()) {
-        for (ReplicaId to : cluster.ids()) {
-          network.loss(from, to, 0.02);
-          network.duplicates(from, to, 0.05);
-          network.delay(from, to, Duration.ofMillis(1));
-          network.jitter(from, to, Duration.ofMillis(10));
-        }
-      }
-      load(cluster, 8);
-      awaitProgress(1000);
-      endAndCheck(cluster, true);
-    }
-  }
-
-  @Test
-  void shouldKeepEveryAcknowledgedUpdateWhenEachReplicaCrashesInTurn() {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId[] turn = {
-        cluster.leader(P1), cluster.follower(P1), cluster.leader(P1), LocalCluster.id(1)
-      };
-      for (ReplicaId victim : turn) {
-        ReplicaId proposer =
-            cluster.ids().stream().filter(id -> !id.equals(victim)).findFirst().orElseThrow();
-        Load load =
-            new Load(
-                "before-" + loads.size() + victim + "-", () -> cluster.log(proposer, P1), 0, true);
-        loads.add(load.start(16));
-        awaitProgress(200);
-        cluster.stop(victim);
-        awaitProgress(200);
-        cluster.launch(victim);
-        awaitProgress(200);
-        load.stop();
-        Awaitility.await().atMost(SOON).until(load::isIdle);
-      }
-      endAndCheck(cluster, true);
-    }
+  FaultTest() {
+    super(LocalCluster::new);
   }
 
   @ParameterizedTest
@@ -198,12 +106,6 @@ class FaultTest {
             });
   }
 
-  private static void awaitLeader(LocalCluster cluster, ReplicaId leader) {
-    Awaitility.await()
-        .atMost(SOON)
-        .until(() -> cluster.log(leader, P1).leadership().isLedBy(leader));
-  }
-
   /** Where logs differ, the leader goes back too far, and its own may begin behind that. */
   @Test
   void shouldKeepWhatItHoldsWhenTheLeaderSendsItsLogFromTheBeginning() {
@@ -253,29 +155,6 @@ class FaultTest {
     }
   }
 
-  @Test
-  void shouldServeTheMajorityWhileALeaderIsCutOffAndTakeItBackAfterwards() {
-    try (LocalCluster cluster = LocalCluster.inMemory(5, directory, network, 1).start()) {
-      load(cluster, 4);
-      for (int round = 0; round < 3; round++) {
-        awaitProgress(200);
-        ReplicaId leader = cluster.leader(P1);
-        network.isolate(leader, cluster.ids());
-        Awaitility.await("new leader")
-            .atMost(SOON)
-            .until(
-                () ->
-                    cluster.ids().stream()
-                        .anyMatch(
-                            id -> !id.equals(leader) && cluster.log(id, P1).isUpToDateLeader()));
-        awaitProgress(200);
-        network.heal();
-      }
-      awaitProgress(200);
-      endAndCheck(cluster, false);
-    }
-  }
-
   /** The engine's leader tries more and more seldom to reach one that does not answer. */
   @Test
   void shouldServeAReplicaThatWasAwayForLongSoonAfterItsReturn() {
@@ -298,66 +177,6 @@ class FaultTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(20))
           .until(() -> cluster.machine(away, P1).size() == 1);
-    }
-  }
-
-  @Test
-  void shouldLoseNothingWhenAllReplicasRestart() {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      load(cluster, 4);
-      awaitProgress(300);
-      loads.forEach(Load::stop);
-      Awaitility.await().atMost(SOON).until(() -> loads.stream().allMatch(Load::isIdle));
-      cluster.ids().forEach(cluster::stop);
-      cluster.start();
-      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("again")).join();
-      endAndCheck(cluster, true);
-      assertThat(cluster.agreed(P1)).endsWith("again");
-    }
-  }
-
-  @Test
-  void shouldNotCommitAnUpdateThatWasGivenUpWhenThereIsALeaderAgain() {
-    Duration timeout = Duration.ofSeconds(1);
-    LocalCluster started =
-        new LocalCluster(
-            3,
-            directory,
-            network,
-            settings ->
-                settings.withTiming(ClusterSettings.Timing.of(400, 80).withProposal(timeout)));
-    try (LocalCluster cluster = started.start()) {
-      ReplicaId follower = cluster.follower(P1);
-      PartitionLog away = cluster.log(follower, P1);
-      network.isolate(follower, cluster.ids());
-      Awaitility.await().atMost(SOON).until(() -> away.leadership().leader().isEmpty());
-      assertThatThrownBy(() -> away.propose(RecordingMachine.update("early")).join())
-          .hasCauseInstanceOf(TimeoutException.class);
-      Awaitility.await("longer than it is sent")
-          .during(timeout.multipliedBy(4))
-          .until(() -> away.leadership().leader().isEmpty());
-
-      network.heal();
-      // From the same thread, and so after the other one if that were still sent.
-      Awaitility.await()
-          .atMost(SOON)
-          .pollInSameThread()
-          .ignoreExceptions()
-          .untilAsserted(() -> away.propose(RecordingMachine.update("later")).join());
-
-      assertThat(cluster.agreed(P1)).contains("later").doesNotContain("early");
-    }
-  }
-
-  /** While nothing is written, its log is as good as any. */
-  @Test
-  void shouldKeepALeaderThatOnlyOneReplicaDoesNotHear() {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId leader = cluster.leader(P1);
-      Leadership before = cluster.log(leader, P1).leadership();
-      network.cut(leader, cluster.follower(P1));
-      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(20));
-      assertThat(cluster.log(leader, P1).leadership()).isEqualTo(before);
     }
   }
 

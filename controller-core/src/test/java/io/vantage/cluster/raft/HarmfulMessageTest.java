@@ -1,6 +1,6 @@
 package io.vantage.cluster.raft;
 
-import static io.vantage.cluster.raft.RecordingMachine.update;
+import static io.vantage.cluster.contract.RecordingMachine.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,6 +18,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -125,7 +126,7 @@ class HarmfulMessageTest {
                 cluster
                     .at(to)
                     .messaging
-                    .receive(LocalCluster.id(1), "raft/p1-" + kind, bytes)
+                    .receive(TestCluster.id(1), "raft/p1-" + kind, bytes)
                     .join())
         .hasMessageContaining(why);
   }

@@ -8,48 +8,40 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.utils.serializer.Serializer;
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
-import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TestSettings;
+import io.vantage.cluster.contract.LifecycleContract;
+import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.TcpTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Starting, stopping and what must not be left behind. */
-class LifecycleTest {
-  private static final PartitionId P1 = PartitionId.data(1);
+/** Runs the contract with Atomix, and adds tests that look inside the engine. */
+class LifecycleTest extends LifecycleContract {
 
-  @TempDir private Path directory;
-
-  private LocalCluster cluster() {
-    return new LocalCluster(
-        3, directory, new TcpTransport(), settings -> settings.withDataPartitions(2));
+  LifecycleTest() {
+    super(LocalCluster::new);
   }
 
   @Test
@@ -64,8 +56,8 @@ class LifecycleTest {
   }
 
   private void startAndStop() {
-    try (LocalCluster cluster = cluster().start()) {
-      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("a")).join();
+    try (LocalCluster cluster = (LocalCluster) cluster().start()) {
+      cluster.log(TestCluster.id(1), P1).propose(RecordingMachine.update("a")).join();
       ReplicaId follower = cluster.follower(P1);
       cluster.log(follower, P1).transfer(follower, Duration.ofSeconds(2)).join();
     }
@@ -151,9 +143,9 @@ class LifecycleTest {
 
   @Test
   void shouldRefuseADirectoryThatIsInUse() {
-    List<Replica> members = List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1));
+    List<Replica> members = List.of(new Replica(TestCluster.id(1), "127.0.0.1", 1));
     ClusterSettings settings =
-        TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given();
+        TestSettings.lan(TestCluster.id(1), members, directory).withDataPartitions(0).given();
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         AtomixCluster first =
             new AtomixCluster(settings, network, id -> new RecordingMachine(), failure -> {})) {
@@ -169,20 +161,6 @@ class LifecycleTest {
     }
   }
 
-  @Test
-  void shouldKeepItsStoredMembersWhenOthersAreConfigured() {
-    Replica one = new Replica(LocalCluster.id(1), "127.0.0.1", 1);
-    Replica two = new Replica(LocalCluster.id(2), "127.0.0.1", 2);
-    try (InMemoryNetwork network = new InMemoryNetwork(1)) {
-      for (List<Replica> configured : List.of(List.of(one), List.of(one, two))) {
-        try (AtomixCluster cluster = open(configured, network)) {
-          cluster.start().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-          assertThat(cluster.members()).containsExactly(one);
-        }
-      }
-    }
-  }
-
   /** As if the power had failed while the engine created the file. */
   @Test
   void shouldStartWithAnEmptyLockOfTheEngine() throws IOException {
@@ -190,14 +168,14 @@ class LifecycleTest {
     Files.createFile(system.resolve(".system.lock"));
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         AtomixCluster cluster =
-            open(List.of(new Replica(LocalCluster.id(1), "127.0.0.1", 1)), network)) {
+            open(List.of(new Replica(TestCluster.id(1), "127.0.0.1", 1)), network)) {
       assertThat(cluster.start()).succeedsWithin(TIMEOUT);
     }
   }
 
   private AtomixCluster open(List<Replica> members, InMemoryNetwork network) {
     return new AtomixCluster(
-        TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given(),
+        TestSettings.lan(TestCluster.id(1), members, directory).withDataPartitions(0).given(),
         network,
         id -> new RecordingMachine(),
         failure -> {});
@@ -207,9 +185,9 @@ class LifecycleTest {
   void shouldSayWhichPortIsTaken() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       List<Replica> members =
-          List.of(new Replica(LocalCluster.id(1), "127.0.0.1", taken.getLocalPort()));
+          List.of(new Replica(TestCluster.id(1), "127.0.0.1", taken.getLocalPort()));
       ClusterSettings settings =
-          TestSettings.lan(LocalCluster.id(1), members, directory).withDataPartitions(0).given();
+          TestSettings.lan(TestCluster.id(1), members, directory).withDataPartitions(0).given();
       try (AtomixCluster cluster =
           new AtomixCluster(
               settings, new TcpTransport(), id -> new RecordingMachine(), failure -> {})) {
@@ -222,56 +200,15 @@ class LifecycleTest {
   }
 
   @Test
-  void shouldHangUpOnStrangers() throws IOException {
-    try (LocalCluster cluster = cluster().start();
-        Socket stranger = new Socket()) {
-      Replica r1 = cluster.at(1).members().get(0);
-      stranger.connect(new InetSocketAddress(r1.host(), r1.port()), 1000);
-      stranger.setSoTimeout(TIMEOUT_MILLIS);
-      stranger
-          .getOutputStream()
-          .write("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
-      stranger.getOutputStream().flush();
-      assertThat(stranger.getInputStream().read()).isEqualTo(-1);
-      cluster.log(LocalCluster.id(1), P1).propose(RecordingMachine.update("a")).join();
-    }
-  }
-
-  @Test
-  void shouldFailAllThatWaitsOrComesLaterWhenAReplicaIsClosed() throws InterruptedException {
-    try (InMemoryNetwork network = new InMemoryNetwork(1);
-        LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId away = cluster.follower(P1);
-      PartitionLog log = cluster.log(away, P1);
-      network.isolate(away, cluster.ids());
-      Queue<CompletableFuture<?>> futures = new ConcurrentLinkedQueue<>();
-      AtomicBoolean closed = new AtomicBoolean();
-      Thread caller =
-          new Thread(
-              () -> {
-                for (int after = 0; after < 100; after += closed.get() ? 1 : 0) {
-                  List<CompletableFuture<?>> both =
-                      List.of(
-                          log.propose(RecordingMachine.update("w")),
-                          log.awaitApplied(1_000_000, Duration.ofMinutes(5)));
-                  // While it closes, millions may fail at once: too many to keep.
-                  both.stream()
-                      .filter(future -> closed.get() || !future.isCompletedExceptionally())
-                      .forEach(futures::add);
-                  Thread.onSpinWait();
-                }
-              });
-      caller.start();
-      Awaitility.await().until(() -> futures.size() > 1000);
-      cluster.stop(away);
-      closed.set(true);
-      caller.join(10_000);
-      assertThat(caller.isAlive()).isFalse();
-      for (CompletableFuture<?> future : futures) {
-        assertThatThrownBy(() -> future.orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join())
-            .satisfiesAnyOf(
-                error -> assertThat(error).hasMessageContaining("p1 is closed"),
-                error -> assertThat(error).hasCauseInstanceOf(OverloadedException.class));
+  void shouldKeepItsStoredMembersWhenOthersAreConfigured() {
+    Replica one = new Replica(TestCluster.id(1), "127.0.0.1", 1);
+    Replica two = new Replica(TestCluster.id(2), "127.0.0.1", 2);
+    try (InMemoryNetwork network = new InMemoryNetwork(1)) {
+      for (List<Replica> configured : List.of(List.of(one), List.of(one, two))) {
+        try (Cluster cluster = open(configured, network)) {
+          cluster.start().orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+          assertThat(cluster.members()).containsExactly(one);
+        }
       }
     }
   }

@@ -1,68 +1,56 @@
 package io.vantage.cluster.raft;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.vantage.cluster.ClusterSettings;
-import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.TestSettings;
-import io.vantage.cluster.TransferOutcome;
+import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.Transport;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.awaitility.Awaitility;
 
-/** Replicas in this JVM. Every leadership that any of them reports is checked for rivals. */
-final class LocalCluster implements AutoCloseable {
-  private record Office(PartitionId partition, long term) {}
-
-  private final Map<Office, ReplicaId> leaders = new ConcurrentHashMap<>();
-  final Map<ReplicaId, Throwable> diskFailures = new ConcurrentHashMap<>();
-  private final List<String> rivals = java.util.Collections.synchronizedList(new ArrayList<>());
-  private final Map<ReplicaId, AtomixCluster> running = new LinkedHashMap<>();
-  private final Map<ReplicaId, Map<PartitionId, RecordingMachine>> machines = new LinkedHashMap<>();
-  private final List<Replica> members = new ArrayList<>();
-
-  /** Later members that the settings of the founders list too. */
-  final List<ReplicaId> listed = new ArrayList<>();
-
-  private final int port = freePort();
-  private final Path directory;
-  private final Transport transport;
-
-  private final UnaryOperator<TestSettings> adjust;
+/** A {@link TestCluster} of Atomix replicas, which also gives access to their insides. */
+final class LocalCluster extends TestCluster {
   private AtomixCluster.ServiceFactory services;
 
-  /** Creates a cluster with one data partition, unless {@code adjust} changes that. */
   LocalCluster(int size, Path directory, Transport transport, UnaryOperator<TestSettings> adjust) {
-    this.directory = directory;
-    this.transport = transport;
+    super(size, directory, transport, adjust);
+  }
 
-    this.adjust = settings -> adjust.apply(settings.withDataPartitions(1));
-    for (int number = 1; number <= size; number++) {
-      members.add(address(id(number)));
-    }
+  @Override
+  protected AtomixCluster create(
+      ClusterSettings settings,
+      Transport connections,
+      Function<PartitionId, StateMachine> newMachine,
+      Consumer<Throwable> onDiskFailure) {
+    return services == null
+        ? new AtomixCluster(settings, connections, newMachine, onDiskFailure)
+        : new AtomixCluster(settings, connections, onDiskFailure, services);
+  }
+
+  @Override
+  public LocalCluster start() {
+    super.start();
+    return this;
+  }
+
+  @Override
+  public AtomixCluster at(ReplicaId replica) {
+    return (AtomixCluster) super.at(replica);
+  }
+
+  @Override
+  public AtomixCluster at(int number) {
+    return at(id(number));
   }
 
   /** Runs a task on the thread of a replica's engine and waits for what it returns. */
@@ -70,14 +58,6 @@ final class LocalCluster implements AutoCloseable {
     return CompletableFuture.supplyAsync(task, replica.getThreadContext())
         .orTimeout(10, TimeUnit.SECONDS)
         .join();
-  }
-
-  private static int freePort() {
-    try (ServerSocket probe = new ServerSocket(0)) {
-      return probe.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   static LocalCluster inMemory(int size, Path directory, InMemoryNetwork network, int partitions) {
@@ -90,123 +70,9 @@ final class LocalCluster implements AutoCloseable {
             settings.withDataPartitions(partitions).withTiming(ClusterSettings.Timing.of(500, 80)));
   }
 
-  static ReplicaId id(int number) {
-    return new ReplicaId("r" + number);
-  }
-
   /** Runs other services than recording machines. */
   void services(AtomixCluster.ServiceFactory newServices) {
     services = newServices;
-  }
-
-  List<ReplicaId> ids() {
-    return members.stream().map(Replica::id).toList();
-  }
-
-  /** Starts all replicas and waits until each knows all leaders. */
-  LocalCluster start() {
-    List<CompletableFuture<Void>> starts = new ArrayList<>();
-    for (Replica member : members) {
-      starts.add(launch(member.id()));
-    }
-    starts.forEach(start -> start.orTimeout(60, TimeUnit.SECONDS).join());
-    return this;
-  }
-
-  Replica address(ReplicaId replica) {
-    int number = Integer.parseInt(replica.name().substring(1));
-    return new Replica(replica, "127.0.0." + (10 + number), port);
-  }
-
-  /** Starts one replica, on the directory it had before; one that is no founder waits to join. */
-  CompletableFuture<Void> launch(ReplicaId replica) {
-    Map<PartitionId, RecordingMachine> own = new ConcurrentHashMap<>();
-    machines.put(replica, own);
-    boolean joins = !ids().contains(replica);
-    List<Replica> configured = new ArrayList<>(members);
-    listed.stream().filter(other -> !joins).map(this::address).forEach(configured::add);
-    if (joins) {
-      configured.add(address(replica));
-    }
-    TestSettings given =
-        adjust.apply(TestSettings.lan(replica, configured, directory.resolve(replica.name())));
-    ClusterSettings settings = (joins ? given.joining() : given).given();
-    Consumer<Throwable> onDiskFailure = failure -> diskFailures.put(replica, failure);
-
-    AtomixCluster.ServiceFactory recording =
-        (partition, onStop) -> {
-          own.put(partition, new RecordingMachine());
-          return new ReplicatedService(own.get(partition), onStop);
-        };
-    AtomixCluster cluster =
-        new AtomixCluster(
-            settings, transport, onDiskFailure, services != null ? services : recording);
-    running.put(replica, cluster);
-    cluster.onLeadership(this::record);
-    return cluster.start();
-  }
-
-  private void record(Leadership leadership) {
-    leadership
-        .leader()
-        .ifPresent(
-            leader -> {
-              ReplicaId other =
-                  leaders.putIfAbsent(
-                      new Office(leadership.partition(), leadership.term()), leader);
-              if (other != null && !other.equals(leader)) {
-                rivals.add(leadership + " but also " + other);
-              }
-            });
-  }
-
-  void stop(ReplicaId replica) {
-    AtomixCluster cluster = running.remove(replica);
-    if (cluster != null) {
-      cluster.close();
-    }
-  }
-
-  AtomixCluster at(ReplicaId replica) {
-    return running.get(replica);
-  }
-
-  AtomixCluster at(int number) {
-    return running.get(id(number));
-  }
-
-  RecordingMachine machine(ReplicaId replica, PartitionId partition) {
-    return machines.get(replica).get(partition);
-  }
-
-  Set<ReplicaId> running() {
-    return Set.copyOf(running.keySet());
-  }
-
-  /** Waits for an up-to-date leader. */
-  ReplicaId leader(PartitionId partition) {
-    return Awaitility.await("leader of " + partition)
-        .atMost(Duration.ofSeconds(15))
-        .pollInterval(Duration.ofMillis(2))
-        .until(() -> settledLeader(partition), leader -> leader != null);
-  }
-
-  private ReplicaId settledLeader(PartitionId partition) {
-    for (var entry : running.entrySet()) {
-      if (entry.getValue().partition(partition).isUpToDateLeader()) {
-        return entry.getKey();
-      }
-    }
-    return null;
-  }
-
-  ReplicaId follower(PartitionId partition) {
-    ReplicaId leader = leader(partition);
-    return running.keySet().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
-  }
-
-  PartitionLog log(ReplicaId replica, PartitionId partition) {
-    return at(replica).partition(partition);
   }
 
   /** Has a replica stand for election, as if its leader had asked it to in a transfer. */
@@ -218,45 +84,5 @@ final class LocalCluster implements AutoCloseable {
             leader, "elect/" + partition, ByteBuffer.allocate(Long.BYTES).putLong(term).array())
         .orTimeout(5, TimeUnit.SECONDS)
         .join();
-  }
-
-  /** Moves leadership; tries again if an election of its own comes between on a busy machine. */
-  void move(PartitionId partition, ReplicaId target) {
-    Awaitility.await(target + " to lead " + partition)
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> log(target, partition).transfer(target, Duration.ofSeconds(20)).join(),
-            outcome -> !(outcome instanceof TransferOutcome.Aborted));
-  }
-
-  /** Waits until all running replicas have applied the same and returns it. */
-  List<String> agreed(PartitionId partition) {
-    Awaitility.await("equal state of " + partition)
-        .atMost(Duration.ofSeconds(30))
-        .pollInterval(Duration.ofMillis(20))
-        .untilAsserted(
-            () -> {
-              List<String> first = machine(running.keySet().iterator().next(), partition).applied();
-              for (ReplicaId id : running.keySet()) {
-                assertThat(machine(id, partition).applied())
-                    .as("at %s, applied up to %d", id, log(id, partition).appliedIndex())
-                    .isEqualTo(first);
-              }
-            });
-    return machine(running.keySet().iterator().next(), partition).applied();
-  }
-
-  /** Terms in which two replicas were leader. */
-  List<String> rivals() {
-    return List.copyOf(rivals);
-  }
-
-  @Override
-  public void close() {
-    List.copyOf(running.keySet()).forEach(this::stop);
-    if (!rivals.isEmpty()) {
-      throw new AssertionError("two leaders in a term: " + rivals);
-    }
   }
 }

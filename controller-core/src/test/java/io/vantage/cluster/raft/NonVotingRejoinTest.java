@@ -1,160 +1,24 @@
 package io.vantage.cluster.raft;
 
 import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.contract.RejoinContract;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.transport.InMemoryNetwork;
-import io.vantage.simulator.Disk;
-import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A replica dies with its disk, and another takes its place under its name. */
+/** Runs the contract with Atomix, and adds tests that look inside the engine. */
 @InVirtualTime
-class NonVotingRejoinTest {
-  private static final PartitionId P1 = PartitionId.data(1);
+class NonVotingRejoinTest extends RejoinContract {
 
-  @TempDir private Path directory;
-  private final InMemoryNetwork network = new InMemoryNetwork(1);
-
-  @AfterEach
-  void close() {
-    network.close();
-  }
-
-  /** The update is on two of three disks; one of them is lost, the other cannot be reached. */
-  @Test
-  void shouldNotElectALeaderThatLacksWhatWasOnTheLostDisk() throws IOException {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId leader = cluster.leader(P1);
-      ReplicaId replaced = cluster.follower(P1);
-      ReplicaId behind = other(cluster, leader, replaced);
-      cluster.log(leader, P1).propose(RecordingMachine.update("before")).join();
-      cluster.agreed(P1);
-      network.isolate(behind, cluster.ids());
-      cluster.log(leader, P1).propose(RecordingMachine.update("kept")).join();
-      cluster.stop(replaced);
-      delete(directory.resolve(replaced.name()));
-      cluster.stop(leader);
-      network.heal();
-
-      cluster.launch(replaced);
-
-      shouldWaitForTheLeaderThatHasAll(cluster, leader);
-    }
-  }
-
-  /** The other one has all that was committed, and needs its vote to lead. */
-  @Test
-  void shouldComeBackWhenOneOfTwoDisksIsReplaced() throws IOException {
-    try (LocalCluster cluster = LocalCluster.inMemory(2, directory, network, 1).start()) {
-      cluster.log(cluster.leader(P1), P1).propose(RecordingMachine.update("kept")).join();
-      ReplicaId replaced = cluster.follower(P1);
-      cluster.stop(replaced);
-      Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
-      delete(directory.resolve(replaced.name()));
-
-      cluster.launch(replaced);
-
-      cluster.leader(P1);
-      assertThat(cluster.agreed(P1)).containsExactly("kept");
-    }
-  }
-
-  private static void shouldWaitForTheLeaderThatHasAll(LocalCluster cluster, ReplicaId leader) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(10))
-        .during(Duration.ofSeconds(2))
-        .until(
-            () ->
-                cluster.ids().stream()
-                    .filter(id -> !id.equals(leader))
-                    .noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
-    cluster.launch(leader);
-    assertThat(cluster.agreed(P1)).containsExactly("before", "kept");
-  }
-
-  /** A virtual machine goes back to a snapshot, or somebody restores a copy of its disk. */
-  @Test
-  void shouldNotElectALeaderThatLacksWhatADiskHeldBeforeItWasSetBack() throws InterruptedException {
-    Disk disk = Simulation.current().orElseThrow().disk();
-    disk.track();
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId leader = cluster.leader(P1);
-      ReplicaId setBack = cluster.follower(P1);
-      ReplicaId behind = other(cluster, leader, setBack);
-      cluster.log(leader, P1).propose(RecordingMachine.update("before")).join();
-      cluster.agreed(P1);
-      Map<Path, byte[]> copy = disk.copy(directory.resolve(setBack.name()));
-      network.cut(leader, behind);
-      cluster.log(leader, P1).propose(RecordingMachine.update("kept")).join();
-      Thread.sleep(5000); // until the others have heard what it has
-      cluster.stop(setBack);
-      disk.restore(directory.resolve(setBack.name()), copy);
-      cluster.stop(leader);
-      network.heal();
-
-      cluster.launch(setBack);
-
-      shouldWaitForTheLeaderThatHasAll(cluster, leader);
-    }
-  }
-
-  @Test
-  void shouldVoteAgainOnceItHasStarted() throws IOException {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId leader = cluster.leader(P1);
-      ReplicaId replaced = cluster.follower(P1);
-      cluster.log(leader, P1).propose(RecordingMachine.update("kept")).join();
-      cluster.stop(replaced);
-      delete(directory.resolve(replaced.name()));
-
-      cluster.launch(replaced).orTimeout(20, TimeUnit.SECONDS).join();
-      cluster.stop(leader);
-
-      cluster.leader(P1);
-      assertThat(cluster.agreed(P1)).containsExactly("kept");
-    }
-  }
-
-  /** Two of three disks are lost at once; who has the third one is the last to answer. */
-  @Test
-  void shouldNotTakeTheClusterForNewWhileOneWithDataAnswers() throws IOException {
-    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
-      ReplicaId kept = cluster.leader(P1);
-      cluster.log(kept, P1).propose(RecordingMachine.update("kept")).join();
-      List<ReplicaId> replaced = cluster.ids().stream().filter(id -> !id.equals(kept)).toList();
-      for (ReplicaId id : replaced) {
-        cluster.stop(id);
-        delete(directory.resolve(id.name()));
-        network.delay(kept, id, Duration.ofMillis(200));
-      }
-
-      replaced.forEach(cluster::launch);
-
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(10))
-          .during(Duration.ofSeconds(2))
-          .until(() -> replaced.stream().noneMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
-      assertThat(cluster.machine(kept, P1).applied()).containsExactly("kept");
-    }
+  NonVotingRejoinTest() {
+    super(LocalCluster::new);
   }
 
   /** A candidate that counts on a vote which it cannot get would depose leaders in vain. */
@@ -212,21 +76,6 @@ class NonVotingRejoinTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(5))
           .until(() -> cluster.at(behind).engine(P1).replica.mayLead());
-    }
-  }
-
-  private static ReplicaId other(LocalCluster cluster, ReplicaId one, ReplicaId two) {
-    return cluster.ids().stream()
-        .filter(id -> !id.equals(one) && !id.equals(two))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
     }
   }
 }

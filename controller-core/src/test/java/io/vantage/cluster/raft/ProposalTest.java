@@ -1,7 +1,6 @@
 package io.vantage.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
@@ -10,17 +9,13 @@ import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Committed;
-import io.vantage.cluster.OverloadedException;
-import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.TestSettings;
-import io.vantage.cluster.UpdateFailedException;
-import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.contract.Load;
+import io.vantage.cluster.contract.ProposalContract;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.EngineField;
-import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,61 +23,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the contract with Atomix, and adds tests that look inside the engine. */
 @InVirtualTime
-class ProposalTest {
-  private static final PartitionId P1 = PartitionId.data(1);
-  private static final Duration SOON = Duration.ofSeconds(30);
-  private static final Duration SHORT = Duration.ofMillis(2);
+class ProposalTest extends ProposalContract {
 
-  @TempDir private Path directory;
-  private final InMemoryNetwork network = new InMemoryNetwork(1);
-
-  @AfterEach
-  void close() {
-    network.close();
-  }
-
-  private LocalCluster cluster(UnaryOperator<TestSettings> adjust) {
-    return new LocalCluster(
-        3,
-        directory,
-        network,
-        settings ->
-            adjust.apply(
-                settings.withDataPartitions(1).withTiming(ClusterSettings.Timing.of(500, 80))));
-  }
-
-  /** For a wait that is one of many. */
-  private static ConditionFactory quickly() {
-    return Awaitility.await().atMost(SOON).pollDelay(Duration.ZERO).pollInterval(SHORT);
-  }
-
-  @Test
-  void shouldKeepTheOrderOfOneThread() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      ReplicaId follower = cluster.follower(P1);
-      List<CompletableFuture<Committed>> all = new ArrayList<>();
-      List<String> proposed = new ArrayList<>();
-      for (int i = 0; i < 3000; i++) {
-        proposed.add("u" + i);
-        all.add(cluster.log(follower, P1).propose(RecordingMachine.update("u" + i)));
-        if (i % 1000 == 500) {
-          cluster.log(follower, P1).transfer(follower, Duration.ofSeconds(1));
-        }
-      }
-      all.forEach(CompletableFuture::join);
-      assertThat(cluster.agreed(P1)).containsExactlyElementsOf(proposed);
-    }
+  ProposalTest() {
+    super(LocalCluster::new);
   }
 
   /** The engine stalls when a session has several commands; across a WAN it needs large entries. */
@@ -117,11 +68,12 @@ class ProposalTest {
             never,
             never);
     try (LocalCluster cluster =
-        cluster(
-                s ->
-                    s.withLimits(new Limits(1, 20_000, 64 << 10, 256 << 10, 4 << 20))
-                        .withTiming(patient))
-            .start()) {
+        (LocalCluster)
+            cluster(
+                    s ->
+                        s.withLimits(new Limits(1, 20_000, 64 << 10, 256 << 10, 4 << 20))
+                            .withTiming(patient))
+                .start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId follower = cluster.follower(P1);
       network.delay(follower, leader, Duration.ofMillis(20));
@@ -137,137 +89,8 @@ class ProposalTest {
   }
 
   @Test
-  void shouldReadOwnWriteAtAnyReplicaByItsIndex() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      for (int i = 0; i < 20; i++) {
-        ReplicaId writer = cluster.ids().get(i % 3);
-        ReplicaId reader = cluster.ids().get((i + 1) % 3);
-        String id = "u" + i;
-        long index = cluster.log(writer, P1).propose(RecordingMachine.update(id)).join().index();
-        cluster.log(reader, P1).awaitApplied(index, Duration.ofSeconds(20)).join();
-        assertThat(cluster.machine(reader, P1).applied()).contains(id);
-        assertThat(cluster.log(reader, P1).appliedIndex()).isGreaterThanOrEqualTo(index);
-      }
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .log(LocalCluster.id(1), P1)
-                      .awaitApplied(1_000_000, Duration.ofMillis(50))
-                      .join())
-          .hasCauseInstanceOf(TimeoutException.class);
-    }
-  }
-
-  @Test
-  void shouldRefuseAnUpdateThatDoesNotFitAnEntryAndTakeTheLargestThatDoes() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      ReplicaId follower = cluster.follower(P1);
-      int limit = ClusterSettings.Limits.defaults().updateBytes() - Batch.UPDATE_OVERHEAD;
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .log(follower, P1)
-                      .propose(RecordingMachine.update("big", limit + 1))
-                      .join())
-          .hasCauseInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("limit of " + limit);
-      for (int i = 0; i < 40; i++) {
-        cluster.log(follower, P1).propose(RecordingMachine.update("b" + i, limit)).join();
-      }
-      assertThat(cluster.agreed(P1)).hasSize(40);
-    }
-  }
-
-  @Test
-  void shouldTakeUpdatesOfAMegabyteWhenToldSo() {
-    try (LocalCluster cluster =
-        cluster(s -> s.withLimits(new Limits(8, 20_000, 2 << 20, 8 << 20, 16 << 20))).start()) {
-      ReplicaId follower = cluster.follower(P1);
-      List<CompletableFuture<Committed>> all = new ArrayList<>();
-      for (int i = 0; i < 12; i++) {
-        all.add(cluster.log(follower, P1).propose(RecordingMachine.update("m" + i, 1_000_000)));
-        all.add(cluster.log(follower, P1).propose(RecordingMachine.update("s" + i, 100)));
-      }
-      all.forEach(CompletableFuture::join);
-      cluster.log(follower, P1).transfer(follower, Duration.ofSeconds(2)).join();
-      cluster.log(follower, P1).propose(RecordingMachine.update("last", 1_000_000)).join();
-      assertThat(cluster.agreed(P1)).hasSize(25).endsWith("last");
-    }
-  }
-
-  @Test
-  void shouldRefuseWhenTheQueueIsFullAndTimeOutWithoutALeader() {
-    try (LocalCluster cluster =
-        cluster(
-                s ->
-                    s.withLimits(new Limits(8, 100, 64 << 10, 256 << 10, 4 << 20))
-                        .withTiming(s.timing().withProposal(Duration.ofSeconds(3))))
-            .start()) {
-      ReplicaId alone = cluster.leader(P1);
-      network.isolate(alone, cluster.ids());
-      List<CompletableFuture<Committed>> taken = new ArrayList<>();
-      for (int i = 0; i < 100; i++) {
-        taken.add(cluster.log(alone, P1).propose(RecordingMachine.update("w" + i)));
-      }
-      assertThatThrownBy(
-              () -> cluster.log(alone, P1).propose(RecordingMachine.update("over")).join())
-          .hasCauseInstanceOf(OverloadedException.class);
-      for (CompletableFuture<Committed> future : taken) {
-        assertThatThrownBy(() -> future.orTimeout(20, TimeUnit.SECONDS).join())
-            .hasCauseInstanceOf(TimeoutException.class)
-            .hasMessageContaining("no answer within 3000 ms");
-      }
-      network.heal();
-      cluster.leader(P1);
-      AtomicInteger tries = new AtomicInteger(); // one that was given up may be committed as well
-      Awaitility.await()
-          .atMost(SOON)
-          .ignoreExceptions()
-          .untilAsserted(
-              () ->
-                  cluster
-                      .log(alone, P1)
-                      .propose(RecordingMachine.update("after" + tries.incrementAndGet()))
-                      .join());
-      assertThat(cluster.agreed(P1)).doesNotContain("over").doesNotHaveDuplicates();
-    }
-  }
-
-  @Test
-  void shouldTellTheProposerWhenTheStateMachineThrows() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      ReplicaId follower = cluster.follower(P1);
-      assertThatThrownBy(
-              () -> cluster.log(follower, P1).propose(RecordingMachine.update("fail1")).join())
-          .hasCauseInstanceOf(UpdateFailedException.class)
-          .hasMessageContaining("asked to fail");
-      cluster.log(follower, P1).propose(RecordingMachine.update("ok")).join();
-      assertThat(cluster.agreed(P1)).containsExactly("ok");
-    }
-  }
-
-  @Test
-  void shouldStopAReplicaThatDoesNotUnderstandAnUpdateAndGoOnWithTheOthers() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      ReplicaId old = cluster.leader(P1);
-      cluster.machine(old, P1).doesNotKnow("new");
-      ReplicaId other = cluster.follower(P1);
-      cluster.log(other, P1).propose(RecordingMachine.update("known")).join();
-      cluster.log(other, P1).propose(RecordingMachine.update("new")).join();
-      cluster.log(other, P1).propose(RecordingMachine.update("later")).join();
-      assertThat(cluster.leader(P1)).isNotEqualTo(old);
-      assertThat(cluster.machine(old, P1).applied()).containsExactly("known");
-      assertThat(cluster.log(old, P1).isUpToDateLeader()).isFalse();
-      assertThatThrownBy(() -> cluster.log(old, P1).propose(RecordingMachine.update("here")).join())
-          .hasMessageContaining("p1 has stopped on " + old);
-      cluster.stop(old);
-      assertThat(cluster.agreed(P1)).containsExactly("known", "new", "later");
-    }
-  }
-
-  @Test
   void shouldStayOutOfTheClusterAfterItsStateMachineHasStopped() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
+    try (LocalCluster cluster = (LocalCluster) cluster(s -> s).start()) {
       ReplicaId old = cluster.leader(P1);
       ReplicaId other = cluster.follower(P1);
       cluster.log(other, P1).propose(RecordingMachine.update("known")).join();
@@ -279,27 +102,6 @@ class ProposalTest {
           .atMost(SOON)
           .during(Duration.ofSeconds(1))
           .until(() -> cluster.at(old).engine(P1).replica.getRole() == RaftServer.Role.INACTIVE);
-    }
-  }
-
-  @Test
-  void shouldNotTakeForVisibleWhatAStoppedStateMachineLacks() {
-    try (LocalCluster cluster = cluster(s -> s).start()) {
-      ReplicaId old = cluster.follower(P1);
-      ReplicaId leader = cluster.leader(P1);
-      long known = cluster.log(leader, P1).propose(RecordingMachine.update("known")).join().index();
-      cluster.log(old, P1).awaitApplied(known, Duration.ofSeconds(5)).join();
-      CompletableFuture<Void> waiting =
-          cluster.log(old, P1).awaitApplied(known + 100_000, Duration.ofMinutes(5));
-      cluster.machine(old, P1).doesNotKnow("new");
-      long lacking = cluster.log(leader, P1).propose(RecordingMachine.update("new")).join().index();
-      assertThatThrownBy(() -> waiting.orTimeout(10, TimeUnit.SECONDS).join())
-          .hasMessageContaining("p1 has stopped on " + old);
-      assertThatThrownBy(
-              () -> cluster.log(old, P1).awaitApplied(lacking, Duration.ofMinutes(5)).getNow(null))
-          .hasMessageContaining("p1 has stopped on " + old);
-      cluster.log(old, P1).awaitApplied(known, Duration.ofSeconds(5)).join();
-      assertThat(cluster.log(old, P1).appliedIndex()).isBetween(known, lacking - 1);
     }
   }
 
@@ -376,7 +178,7 @@ class ProposalTest {
             Duration.ofMillis(500),
             Duration.ofSeconds(10),
             Duration.ofSeconds(1));
-    try (LocalCluster cluster = cluster(s -> s.withTiming(shortSessions)).start()) {
+    try (LocalCluster cluster = (LocalCluster) cluster(s -> s.withTiming(shortSessions)).start()) {
       ReplicaId away =
           cluster.ids().stream()
               .filter(id -> !id.equals(cluster.leader(P1)))

@@ -9,6 +9,7 @@ import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;

@@ -20,6 +20,7 @@ import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.SnapshotFiles;
 import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +69,25 @@ class SnapshotFilesTest {
     try (SnapshotReader reader = store.getCurrentSnapshot().openReader()) {
       return new String(
           reader.skip(Integer.BYTES).readBytes(reader.remaining()), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** The log is compacted as soon as a snapshot is complete, so nothing else has its entries. */
+  @Test
+  void shouldKeepACompletedSnapshotWhenThePowerFails() throws Exception {
+    try (Simulation simulation = new Simulation(1)) {
+      simulation.run(
+          () -> {
+            simulation.disk().track();
+            for (int index = 1; index <= 20; index++) { // a rename is undone only sometimes
+              write(open(), index, "state " + index).complete();
+              simulation.disk().losePower(directory);
+              assertThat(open().getCurrentSnapshot())
+                  .extracting(Snapshot::index)
+                  .isEqualTo((long) index);
+            }
+            return null;
+          });
     }
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.transport.TcpTransport;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -96,7 +98,7 @@ class TcpTransportTest {
                   .at(1)
                   .messaging()
                   .request(
-                      LocalCluster.id(2),
+                      TestCluster.id(2),
                       "echo",
                       "!".getBytes(StandardCharsets.UTF_8),
                       Duration.ofSeconds(20))
@@ -108,7 +110,7 @@ class TcpTransportTest {
                   cluster
                       .at(1)
                       .messaging()
-                      .request(LocalCluster.id(2), "silence", new byte[0], Duration.ofMillis(50))
+                      .request(TestCluster.id(2), "silence", new byte[0], Duration.ofMillis(50))
                       .join())
           .isInstanceOf(CompletionException.class)
           .hasCauseInstanceOf(TimeoutException.class);
@@ -117,7 +119,7 @@ class TcpTransportTest {
                   cluster
                       .at(1)
                       .messaging()
-                      .request(LocalCluster.id(2), "nobody", new byte[0], Duration.ofSeconds(20))
+                      .request(TestCluster.id(2), "nobody", new byte[0], Duration.ofSeconds(20))
                       .join())
           .hasMessageContaining("no handler for user/nobody");
     }

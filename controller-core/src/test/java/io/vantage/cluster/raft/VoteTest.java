@@ -13,6 +13,7 @@ import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.EngineField;
@@ -135,14 +136,20 @@ class VoteTest {
     }
   }
 
-  /** Else a leader without them could be elected by it and others that never had them. */
+  /**
+   * A replica can be left with a snapshot and an empty log. A candidate with a longer log of an
+   * earlier term lacks entries that this replica has acknowledged (Raft, section 5.4.1).
+   */
   @Test
   void shouldNotVoteForWhoLacksTheEntriesOfItsSnapshot() {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 0).start()) {
       PartitionId system = PartitionId.SYSTEM;
+      cluster.move(system, cluster.follower(system)); // so that an earlier term exists
       ReplicaId leader = cluster.leader(system);
       ReplicaId voter = cluster.follower(system);
+      cluster.log(voter, system).propose(RecordingMachine.update("kept")).join();
+      cluster.agreed(system);
       RaftReplica replica = cluster.at(voter).engine(system).replica;
       network.isolate(voter, cluster.ids());
       CompletableFuture.runAsync(
@@ -157,26 +164,34 @@ class VoteTest {
               },
               replica.getThreadContext())
           .join();
+      long term = replica.getTerm();
 
-      long term = replica.getTerm() + 5;
-      assertThat(vote(cluster, voter, leader, term, 999)).isFalse();
-      assertThat(vote(cluster, voter, leader, term + 1, 1000)).isTrue();
+      assertThat(vote(cluster, voter, leader, term + 5, term, 999)).as("a shorter log").isFalse();
+      assertThat(vote(cluster, voter, leader, term + 6, term - 1, 2000))
+          .as("a longer log of an earlier term")
+          .isFalse();
+      assertThat(vote(cluster, voter, leader, term + 7, term, 1000)).isTrue();
     }
   }
 
   private static boolean vote(
       LocalCluster cluster, ReplicaId voter, ReplicaId candidate, long term) {
-    return vote(cluster, voter, candidate, term, 1_000_000);
+    return vote(cluster, voter, candidate, term, term - 1, 1_000_000);
   }
 
   private static boolean vote(
-      LocalCluster cluster, ReplicaId voter, ReplicaId candidate, long term, long lastIndex) {
+      LocalCluster cluster,
+      ReplicaId voter,
+      ReplicaId candidate,
+      long term,
+      long lastTerm,
+      long lastIndex) {
     VoteRequest request =
         VoteRequest.builder()
             .withTerm(term)
             .withCandidate(MemberId.from(candidate.name()))
             .withLastLogIndex(lastIndex)
-            .withLastLogTerm(term - 1)
+            .withLastLogTerm(lastTerm)
             .build();
     VoteResponse response =
         WIRE.decode(

@@ -19,6 +19,7 @@ import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.RaftReplica;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -486,5 +488,29 @@ class WorkaroundTest {
   private static void send(
       LocalCluster cluster, ReplicaId to, ReplicaId from, AppendRequest request) {
     var unused = cluster.at(to).messaging.receive(from, "raft/p1-append", WIRE.encode(request));
+  }
+
+  @Test
+  void shouldElectAgainWhenANewLeaderFailsToStart() {
+    try (LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
+      ReplicaId old = cluster.leader(P1);
+      ReplicaId next = cluster.follower(P1);
+      RaftReplica replica = cluster.at(next).engine(P1).replica;
+      AtomicBoolean hasFailed = new AtomicBoolean();
+      replica.addLeaderElectionListener(
+          leader -> {
+            if (leader.memberId().id().equals(next.name()) && !hasFailed.getAndSet(true)) {
+              throw new IllegalStateException("the leader fails before it has started its timers");
+            }
+          });
+
+      cluster.stand(P1, next, old);
+      Awaitility.await().untilTrue(hasFailed);
+
+      assertThat(LocalCluster.onRaftThread(replica, replica::getRole))
+          .isEqualTo(RaftServer.Role.FOLLOWER);
+      cluster.log(next, P1).propose(RecordingMachine.update("after")).join();
+      assertThat(cluster.agreed(P1)).containsExactly("after");
+    }
   }
 }

@@ -145,9 +145,9 @@ public final class SimulatedCluster {
     return running.containsKey(id);
   }
 
-  /** Returns a replica if it is running and its controller has been created. */
+  /** Returns a replica if it is running and has opened its files. */
   public Optional<SimulatedReplica> replica(ReplicaId id) {
-    return Optional.ofNullable(running.get(id)).filter(replica -> replica.controller() != null);
+    return Optional.ofNullable(running.get(id)).filter(replica -> replica.cluster() != null);
   }
 
   /** Returns whether all replicas are running and up to date. */
@@ -163,11 +163,23 @@ public final class SimulatedCluster {
    * @param failed is called if the replica fails to start, or if its disk fails
    */
   public void launch(ReplicaId id, Consumer<SimulatedReplica> created, Consumer<Throwable> failed) {
+    launch(id, Optional.empty(), created, failed);
+  }
+
+  /**
+   * Starts a process that runs a whole replica, or only its Raft layer if {@code raftOnly} is
+   * present.
+   */
+  public void launch(
+      ReplicaId id,
+      Optional<SimulatedReplica.RaftLayer> raftOnly,
+      Consumer<SimulatedReplica> created,
+      Consumer<Throwable> failed) {
     machines.computeIfPresent(id, (same, last) -> last.isKilled() ? last.next() : last);
     SimulatedReplica replica =
         new SimulatedReplica(settings.get(id), ++launches, network, config.limits(), machine(id));
     running.put(id, replica);
-    machine(id).execute("main", () -> replica.run(created, failed));
+    machine(id).execute("main", () -> replica.run(raftOnly, created, failed));
   }
 
   /** Kills the process of a replica, and returns it. */
@@ -227,9 +239,9 @@ public final class SimulatedCluster {
   /** Returns the replica that leads a partition and has applied all earlier entries. */
   public Optional<ReplicaId> leader(PartitionId partition) {
     return running.values().stream()
-        .filter(replica -> replica.controller() != null)
-        .filter(replica -> replica.controller().cluster().partitions().containsKey(partition))
-        .filter(replica -> replica.controller().cluster().partition(partition).isUpToDateLeader())
+        .filter(replica -> replica.cluster() != null)
+        .filter(replica -> replica.cluster().partitions().containsKey(partition))
+        .filter(replica -> replica.cluster().partition(partition).isUpToDateLeader())
         .map(SimulatedReplica::id)
         .findFirst();
   }

@@ -1,5 +1,6 @@
 package io.vantage.testbed.simulated;
 
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
@@ -12,6 +13,7 @@ import io.vantage.simulator.Simulation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -25,18 +27,26 @@ public final class SimulatedReplica {
    */
   public static final int CALLERS = 8;
 
+  /** Creates the Raft layer for a process that runs nothing else. */
+  @FunctionalInterface
+  public interface RaftLayer {
+    Cluster create(ReplicaSettings settings, Transport transport, Consumer<Throwable> diskFailed);
+  }
+
   private final ReplicaSettings settings;
   private final int process;
   private final SimulatedTransport network;
   private final Limits limits;
   private final Machine machine;
   private boolean started;
+  private Runnable readyListener = () -> {};
   private ScheduledExecutorService networkThread;
   private ScheduledExecutorService openflowThread;
   private List<ScheduledExecutorService> callers;
   private Transport.Endpoint endpoint;
   private Transport.Receiver inbox;
   private Controller controller;
+  private Cluster cluster;
 
   /**
    * Creates the replica. {@link #run} starts it.
@@ -67,24 +77,34 @@ public final class SimulatedReplica {
   /**
    * Runs the process. It must be called on the replica's machine.
    *
-   * @param created is called when the controller has been created, before it starts
+   * @param raftOnly if present, the process runs only this instead of a controller
+   * @param created is called when the process has opened its files, before it joins the cluster
    * @param failed is called if the replica fails to start, or if its disk fails
    */
-  void run(Consumer<SimulatedReplica> created, Consumer<Throwable> failed) {
+  void run(
+      Optional<RaftLayer> raftOnly,
+      Consumer<SimulatedReplica> created,
+      Consumer<Throwable> failed) {
     networkThread = thread("replica-net");
     openflowThread = thread("openflow");
     callers = Stream.generate(() -> thread("http")).limit(CALLERS).toList();
     Load.Probe load = () -> new Load(machine.utilisation(), machine.ownShare(), 0.1);
     try {
-      controller =
-          new Controller(settings, new Controller.Environment(this::open, load, limits, failed));
+      if (raftOnly.isPresent()) {
+        cluster = raftOnly.get().create(settings, this::open, failed);
+      } else {
+        controller =
+            new Controller(settings, new Controller.Environment(this::open, load, limits, failed));
+        cluster = controller.cluster();
+      }
       created.accept(this);
-      controller
-          .start()
+      (raftOnly.isPresent() ? cluster.start() : controller.start())
           .whenComplete(
               (done, error) -> {
                 started = error == null;
-                if (!started) {
+                if (started) {
+                  readyListener.run();
+                } else {
                   failed.accept(error);
                 }
               });
@@ -101,10 +121,21 @@ public final class SimulatedReplica {
     return Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, name));
   }
 
-  public boolean isReady() {
-    return started && controller.cluster().isOperational();
+  /** Sets what to run when the replica has joined the cluster. Call this before it starts. */
+  public void onReady(Runnable listener) {
+    readyListener = listener;
   }
 
+  public boolean isReady() {
+    return started && cluster.isOperational();
+  }
+
+  /** Returns the Raft layer, or null until the process has created it. */
+  public Cluster cluster() {
+    return cluster;
+  }
+
+  /** Returns the controller, or null if the process has none. */
   public Controller controller() {
     return controller;
   }
@@ -116,7 +147,12 @@ public final class SimulatedReplica {
 
   /** Calls the API as one of the {@link #CALLERS} clients, which are numbered from 0. */
   public void call(int caller, Consumer<Controller> request) {
-    callers.get(caller).execute(() -> request.accept(controller));
+    execute(caller, () -> request.accept(controller));
+  }
+
+  /** Runs a task on the thread of one of the {@link #CALLERS} clients. */
+  public void execute(int caller, Runnable task) {
+    callers.get(caller).execute(task);
   }
 
   /** Kills the process. Its files keep everything that it has written. */
@@ -163,6 +199,9 @@ public final class SimulatedReplica {
             inner.close();
           }
         };
+    if (machine.isKilled()) {
+      endpoint.close(); // The power has failed earlier in this task.
+    }
     return endpoint;
   }
 }

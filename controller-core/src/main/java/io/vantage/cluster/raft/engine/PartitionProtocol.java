@@ -178,7 +178,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
               .apply(request)
               .thenApplyAsync(
                   response ->
-                      response.accepted() && isBehindOurSnapshot(request.lastLogIndex())
+                      response.accepted()
+                              && isBehindOurEmptyLog(request.lastLogTerm(), request.lastLogIndex())
                           ? refusal(request)
                           : response,
                   replica.getThreadContext());
@@ -197,7 +198,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
                     .thenApplyAsync(
                         response ->
                             response.voted()
-                                    && (isBehindOurSnapshot(request.lastLogIndex())
+                                    && (isBehindOurEmptyLog(
+                                            request.lastLogTerm(), request.lastLogIndex())
                                         || !castVote(request))
                                 ? refusal(response.term())
                                 : response,
@@ -229,15 +231,16 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   }
 
   /**
-   * Returns whether the candidate lacks entries that this replica's snapshot covers. Just after
-   * this replica has received a snapshot, its log is empty. The engine compares only logs, so it
-   * would then vote for any candidate, even for one that lacks committed entries. Must be called on
-   * the Raft thread.
-   *
-   * @param lastIndex last index of the candidate's log
+   * Returns whether a candidate's log is behind what this replica had before its log became empty.
+   * The log is empty if the power has failed just after a snapshot was received. The engine
+   * compares only logs, so it would then vote for any candidate. The snapshot's index alone is not
+   * enough, because a longer log of an earlier term can lack its entries. Must be called on the
+   * Raft thread.
    */
-  private boolean isBehindOurSnapshot(long lastIndex) {
-    return replica.getLogWriter().getLastEntry() == null && lastIndex < replica.snapshotIndex();
+  private boolean isBehindOurEmptyLog(long lastTerm, long lastIndex) {
+    return replica.getLogWriter().getLastEntry() == null
+        && (lastIndex < replica.snapshotIndex()
+            || replica.writer.discardedNewerThan(lastTerm, lastIndex));
   }
 
   private static PollResponse refusal(PollRequest request) {

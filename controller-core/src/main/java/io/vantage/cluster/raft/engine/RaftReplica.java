@@ -73,7 +73,7 @@ public final class RaftReplica extends RaftContext {
   private final Observer observer;
   private final VoteGuard guard;
   private final LoadMonitor load;
-  private final WipingLogWriter writer;
+  final WipingLogWriter writer;
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
   private final RaftSessionRegistry sessions = new SessionRegistry();

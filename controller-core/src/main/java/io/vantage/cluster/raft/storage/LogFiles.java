@@ -39,14 +39,18 @@ public final class LogFiles {
   /**
    * Repairs a log before the engine opens it. The newest file is deleted if it holds no entry,
    * because nothing in it was acknowledged. In the other files, everything after the last entry is
-   * cleared. A newest file with entries is written again and flushed, because after a failed flush
-   * its content may exist only in the page cache.
+   * cleared. A newest file with entries is written again and flushed, and so is the file with the
+   * term, because after a failed flush their content may exist only in the page cache.
    *
    * @throws IllegalStateException if any other file is damaged
    */
   public static void clean(Path directory, String log) {
     try {
       deleteIncompleteLock(directory.resolve("." + log + ".lock"));
+      Path term = directory.resolve(log + ".meta");
+      if (Files.exists(term)) {
+        write(read(term), term);
+      }
       List<Path> files = new ArrayList<>(files(directory, log));
       if (files.isEmpty()) {
         return;
@@ -124,8 +128,13 @@ public final class LogFiles {
     Files.deleteIfExists(draft);
     write(content, draft);
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-      directory.force(true);
+    flushDirectory(file.getParent());
+  }
+
+  /** Makes the renames and deletions in a directory durable. Flushing a file does not do that. */
+  public static void flushDirectory(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 

@@ -122,6 +122,8 @@ public final class SnapshotFiles extends SnapshotStore {
     }
     try {
       Files.move(draft.file, file(draft.index(), SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+      // The new name must be on disk before the old snapshot and the log entries are deleted.
+      LogFiles.flushDirectory(draft.file.getParent());
     } catch (IOException e) {
       disk.check(e);
       throw new UncheckedIOException("cannot complete a snapshot", e);

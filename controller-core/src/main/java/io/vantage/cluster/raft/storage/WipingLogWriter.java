@@ -16,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
@@ -47,6 +48,9 @@ public final class WipingLogWriter extends RaftLogWriter {
   private final SegmentedJournalWriter<RaftLogEntry> journal;
   private final DiskGuard disk;
 
+  /** The file with the term and the index of the last entry that {@link #reset} has discarded. */
+  private final Path discardedEnd;
+
   /** Wraps the writer of the log, which remains usable. */
   @SuppressWarnings("unchecked") // declared so by the engine
   public WipingLogWriter(RaftLog log, DiskGuard disk) {
@@ -58,6 +62,7 @@ public final class WipingLogWriter extends RaftLogWriter {
     super(journal, log);
     this.journal = journal;
     this.disk = disk;
+    discardedEnd = segment().file().file().toPath().resolveSibling("discarded");
     wipe();
   }
 
@@ -106,7 +111,11 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   @Override
   public void truncate(long index) {
+    long newestFile = segment().id();
     disk.watch(() -> super.truncate(index));
+    if (segment().id() != newestFile) {
+      flushDeletions();
+    }
     wipe();
   }
 
@@ -118,15 +127,60 @@ public final class WipingLogWriter extends RaftLogWriter {
    */
   @Override
   public void reset(long index) {
+    disk.watch(this::recordEnd);
     disk.watch(
         () -> {
           super.truncate((long) COMMITTED.get(JOURNAL.get(journal)));
           super.reset(index);
         });
+    flushDeletions();
     for (Object reader : (Collection<?>) READERS.get(JOURNAL.get(journal))) {
       ((SegmentedJournalReader<?>) reader).reset(index);
     }
     wipe();
+  }
+
+  private void recordEnd() {
+    Indexed<RaftLogEntry> last = getLastEntry();
+    if (last != null) {
+      ByteBuffer end = ByteBuffer.allocate(2 * Long.BYTES);
+      try {
+        LogFiles.replace(
+            end.putLong(last.entry().term()).putLong(last.index()).flip(), discardedEnd);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /**
+   * Returns whether the log that {@link #reset} has discarded was more up to date than another one
+   * (Raft, section 5.4.1). If the power fails before the first new entry is flushed, the log is
+   * empty, and only this record shows what the replica has promised to keep.
+   */
+  public boolean discardedNewerThan(long lastTerm, long lastIndex) {
+    if (!Files.exists(discardedEnd)) {
+      return false;
+    }
+    try {
+      ByteBuffer end = ByteBuffer.wrap(Files.readAllBytes(discardedEnd));
+      long term = end.getLong();
+      return term != lastTerm ? term > lastTerm : end.getLong() > lastIndex;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Keeps deleted log files from coming back after a power failure, in front of newer entries. */
+  private void flushDeletions() {
+    disk.watch(
+        () -> {
+          try {
+            LogFiles.flushDirectory(discardedEnd.getParent());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /** Fills the current log file with zeros from the position of the next entry. */

@@ -1,12 +1,14 @@
 package io.vantage.cluster.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.storage.StorageLevel;
+import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -149,6 +151,31 @@ class LogFilesTest {
     } else {
       assertThatThrownBy(() -> open().openReader(last))
           .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
+  /** The restarted replica reads the new term from the page cache, and acts on it. */
+  @Test
+  void shouldMakeATermDurableWhoseFlushHasFailed() throws Exception {
+    Path file = directory.resolve("p1.meta");
+    try (Simulation simulation = new Simulation(1)) {
+      simulation.run(
+          () -> {
+            simulation.disk().track();
+            LogFiles.write(ByteBuffer.wrap(new byte[] {0}), file);
+            for (byte term = 1; term <= 20; term++) { // a sector is lost only sometimes
+              ByteBuffer content = ByteBuffer.wrap(new byte[] {term});
+              simulation.disk().fail(directory, 1);
+              assertThatIOException().isThrownBy(() -> LogFiles.write(content, file));
+              simulation.disk().repair(directory);
+
+              LogFiles.clean(directory, "p1");
+              simulation.disk().losePower(directory);
+
+              assertThat(Files.readAllBytes(file)).containsExactly(term);
+            }
+            return null;
+          });
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.vantage.cluster.raft;
+package io.vantage.cluster.contract;
 
 import io.vantage.cluster.PartitionLog;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * Keeps a fixed number of updates in flight to a partition and notes what became of each. A failed
  * update is not repeated, so that every identifier is proposed once.
  */
-final class Load {
+public final class Load {
   private final String prefix;
   private final Supplier<PartitionLog> log;
   private final LongFunction<byte[]> updates;
@@ -36,7 +36,7 @@ final class Load {
    * @param log where to propose the next update
    * @param remember whether to keep all identifiers and times, for checks
    */
-  Load(String prefix, Supplier<PartitionLog> log, int bytes, boolean remember) {
+  public Load(String prefix, Supplier<PartitionLog> log, int bytes, boolean remember) {
     this(
         prefix,
         log,
@@ -50,7 +50,8 @@ final class Load {
   /**
    * @param updates makes the update of a number, counted from 1
    */
-  Load(String prefix, Supplier<PartitionLog> log, LongFunction<byte[]> updates, boolean remember) {
+  public Load(
+      String prefix, Supplier<PartitionLog> log, LongFunction<byte[]> updates, boolean remember) {
     this.prefix = prefix;
     this.log = log;
     this.updates = updates;
@@ -58,12 +59,12 @@ final class Load {
   }
 
   /** Proposes the next update as soon as one is answered, not 10 ms later. */
-  Load withoutPause() {
+  public Load withoutPause() {
     again = Runnable::run;
     return this;
   }
 
-  Load start(int window) {
+  public Load start(int window) {
     for (int i = 0; i < window; i++) {
       inFlight.incrementAndGet();
       propose();
@@ -97,34 +98,34 @@ final class Load {
   }
 
   /** Proposes nothing more. */
-  void stop() {
+  public void stop() {
     stopped = true;
   }
 
-  boolean isIdle() {
+  public boolean isIdle() {
     return inFlight.get() == 0;
   }
 
-  long completed() {
+  public long completed() {
     return completed.get();
   }
 
-  List<String> acknowledged() {
+  public List<String> acknowledged() {
     return List.copyOf(acknowledged);
   }
 
-  List<String> failed() {
+  public List<String> failed() {
     return List.copyOf(failed);
   }
 
   /** Times of all completed updates, ascending. */
-  long[] sortedNanos() {
+  public long[] sortedNanos() {
     long[] sorted = nanos.stream().mapToLong(Long::longValue).toArray();
     Arrays.sort(sorted);
     return sorted;
   }
 
-  double quantileMillis(double q) {
+  public double quantileMillis(double q) {
     long[] sorted = sortedNanos();
     return sorted.length == 0
         ? 0
@@ -132,7 +133,7 @@ final class Load {
   }
 
   /** What is missing from, or twice in, a state that must contain everything acknowledged. */
-  List<String> problemsIn(List<String> applied) {
+  public List<String> problemsIn(List<String> applied) {
     List<String> problems = new ArrayList<>();
     java.util.Set<String> seen = new java.util.HashSet<>();
     for (String id : applied) {

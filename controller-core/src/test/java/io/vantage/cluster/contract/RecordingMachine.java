@@ -1,4 +1,4 @@
-package io.vantage.cluster.raft;
+package io.vantage.cluster.contract;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.IncompatibleUpdateException;
@@ -18,7 +18,7 @@ import java.util.List;
  * A state machine that remembers the identifiers of all updates in order. An update is a text that
  * begins with its identifier and a blank; what follows is ballast.
  */
-final class RecordingMachine implements StateMachine {
+public final class RecordingMachine implements StateMachine {
   private final List<String> applied = new ArrayList<>();
   private byte[] ballast = new byte[0];
   private long lastIndex;
@@ -29,13 +29,13 @@ final class RecordingMachine implements StateMachine {
   private int restores;
 
   /** How long it takes to write an image. */
-  volatile Duration writing = Duration.ZERO;
+  public volatile Duration writing = Duration.ZERO;
 
-  static byte[] update(String id) {
+  public static byte[] update(String id) {
     return (id + " ").getBytes(StandardCharsets.UTF_8);
   }
 
-  static byte[] update(String id, int bytes) {
+  public static byte[] update(String id, int bytes) {
     byte[] update = new byte[bytes];
     byte[] head = update(id);
     System.arraycopy(head, 0, update, 0, head.length);
@@ -43,12 +43,12 @@ final class RecordingMachine implements StateMachine {
   }
 
   /** Makes this copy differ from the others, as a defect in a release would. */
-  synchronized void diverge() {
+  public synchronized void diverge() {
     applied.add("only here");
   }
 
   /** Makes this copy propose what the others take for garbage. */
-  void checkNothing() {
+  public void checkNothing() {
     checks = false;
   }
 
@@ -60,7 +60,7 @@ final class RecordingMachine implements StateMachine {
   }
 
   /** Makes this copy too old for an update. */
-  void doesNotKnow(String id) {
+  public void doesNotKnow(String id) {
     unknown = id;
   }
 
@@ -138,19 +138,19 @@ final class RecordingMachine implements StateMachine {
     restores++;
   }
 
-  synchronized List<String> applied() {
+  public synchronized List<String> applied() {
     return List.copyOf(applied);
   }
 
-  synchronized int size() {
+  public synchronized int size() {
     return applied.size();
   }
 
-  synchronized int ballastBytes() {
+  public synchronized int ballastBytes() {
     return ballast.length;
   }
 
-  synchronized int restores() {
+  public synchronized int restores() {
     return restores;
   }
 }
