@@ -5,6 +5,7 @@ import io.vantage.devtools.bench.BenchScaleCommand;
 import io.vantage.devtools.bench.BenchTasksCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
+import io.vantage.devtools.faults.FindDefectsCommand;
 import io.vantage.devtools.mutations.MutateCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,6 +20,7 @@ import picocli.CommandLine.ScopeType;
     subcommands = {
       FaultTestCommand.class,
       MutateCommand.class,
+      FindDefectsCommand.class,
       ReferenceCommand.class,
       BenchFailoverCommand.class,
       BenchScaleCommand.class,

@@ -35,7 +35,7 @@ import java.util.function.Function;
 final class ApiClients {
   static final String MAP = "count";
 
-  private static final double MEAN_PAUSE_NANOS = 30e6;
+  private static final double MEAN_PAUSE_MILLIS = 30;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   /** The number of rules that all clients change. */
@@ -56,6 +56,7 @@ final class ApiClients {
   private static final String PADDING = " " + ".".repeat(1000);
 
   private final World world;
+  private final SwitchRing ring;
   private final InvariantChecker checker;
   private final SplittableRandom random;
   private final Map<StateKey, Long> requested = new HashMap<>();
@@ -78,7 +79,8 @@ final class ApiClients {
    */
   private int pending;
 
-  ApiClients(World world, InvariantChecker checker) {
+  ApiClients(World world, SwitchRing ring, InvariantChecker checker) {
+    this.ring = ring;
     this.world = world;
     this.checker = checker;
     this.random = world.simulation.random("callers");
@@ -92,18 +94,14 @@ final class ApiClients {
     return failed;
   }
 
-  /** Sends requests to a replica until the given time, whenever it is ready. */
-  void callAt(ReplicaId id, long untilNanos) {
-    double pause = -Math.log(1 - random.nextDouble()) * MEAN_PAUSE_NANOS;
-    long next = world.simulation.now() + (long) pause;
-    if (next < untilNanos) {
-      world.simulation.at(
-          next,
-          () -> {
-            world.cluster.replica(id).filter(SimulatedReplica::isReady).ifPresent(this::call);
-            callAt(id, untilNanos);
-          });
-    }
+  /** Sends requests to a replica until the load ends, whenever it is ready. */
+  void callAt(ReplicaId id) {
+    world.duringLoad(
+        (long) (-Math.log(1 - random.nextDouble()) * MEAN_PAUSE_MILLIS),
+        () -> {
+          world.cluster.replica(id).filter(SimulatedReplica::isReady).ifPresent(this::call);
+          callAt(id);
+        });
   }
 
   private void call(SimulatedReplica replica) {
@@ -144,7 +142,7 @@ final class ApiClients {
                       (read, error) -> {
                         pending--;
                         if (error != null) {
-                          checker.violation(
+                          world.history.violation(
                               "client %d of %s cannot change state: %s"
                                   .formatted(client, replica.id(), error));
                         }
@@ -196,7 +194,7 @@ final class ApiClients {
             () -> {
               long seen = value(network.view(), key);
               if (seen < value) {
-                checker.violation(
+                world.history.violation(
                     replica.id() + " shows " + key + " = " + seen + " instead of " + value);
               }
             });
@@ -205,7 +203,7 @@ final class ApiClients {
   /** Checks that all changes since the end of the faults were acknowledged and can be read. */
   void checkAnswers() {
     if (pending > 0) {
-      checker.violation(pending + " changes were not answered, or cannot be read");
+      world.history.violation(pending + " changes were not answered, or cannot be read");
     }
   }
 
@@ -222,7 +220,7 @@ final class ApiClients {
   }
 
   private void changeResource(SimulatedReplica replica, int number, boolean add, int variant) {
-    DatapathId dpid = world.switches.get(number % world.switches.size()).id();
+    DatapathId dpid = ring.switches.get(number % ring.switches.size()).id();
     String owner = InvariantChecker.APP;
     List<Action> output = List.of(new Action.Output(1 + variant % 2));
     List<Group.Bucket> buckets = List.of(new Group.Bucket(0, PortNumbers.ANY, output));
@@ -236,7 +234,7 @@ final class ApiClients {
   }
 
   private void change(SimulatedReplica replica, int number, boolean add) {
-    DatapathId dpid = world.switches.get(number % world.switches.size()).id();
+    DatapathId dpid = ring.switches.get(number % ring.switches.size()).id();
     FlowRule rule =
         FlowRule.on(dpid)
             .priority(1000)

@@ -48,6 +48,7 @@ final class BackupChecks {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final World world;
+  private final SwitchRing ring;
   private final InvariantChecker checker;
   private final ApiClients clients;
   private final RunHistory history;
@@ -56,11 +57,12 @@ final class BackupChecks {
   private int restoresBegun;
   private int restoresDone;
 
-  BackupChecks(World world, InvariantChecker checker, ApiClients clients, RunHistory history) {
+  BackupChecks(World world, SwitchRing ring, InvariantChecker checker, ApiClients clients) {
+    this.ring = ring;
     this.world = world;
     this.checker = checker;
     this.clients = clients;
-    this.history = history;
+    this.history = world.history;
   }
 
   /**
@@ -78,7 +80,7 @@ final class BackupChecks {
           DesiredState state = file.state();
           List<String> wrong = new ArrayList<>();
           List<DatapathId> switches = state.switches().stream().map(it -> it.sw().id()).toList();
-          if (!switches.equals(world.switches.stream().map(it -> it.id()).toList())) {
+          if (!switches.equals(ring.switches.stream().map(it -> it.id()).toList())) {
             wrong.add("has the switches " + switches);
           }
           Set<FlowKey> rules = state.flows().stream().map(FlowRule::key).collect(toSet());
@@ -92,7 +94,7 @@ final class BackupChecks {
                   wrong.add("lacks " + key + " = " + value);
                 }
               });
-          wrong.forEach(what -> checker.violation("the backup of " + replica.id() + " " + what));
+          wrong.forEach(what -> history.violation("the backup of " + replica.id() + " " + what));
           firstTaken = firstTaken.or(() -> Optional.of(file));
         });
   }
@@ -124,7 +126,7 @@ final class BackupChecks {
     List<FlowRule> rules = new ArrayList<>();
     Map<StateKey, String> entries = new TreeMap<>();
     for (int i = variant % 5; i < MAX_ITEMS; i += 1 + variant % 2) {
-      DatapathId dpid = world.switches.get(i % world.switches.size()).id();
+      DatapathId dpid = ring.switches.get(i % ring.switches.size()).id();
       Match match = Match.of(Field.ETH_DST.is(new MacAddress(i + 1)));
       rules.add(
           FlowRule.on(dpid).priority(900).match(match).cookie(variant % 3).owner(OWNER).build());
@@ -174,7 +176,7 @@ final class BackupChecks {
           backups.restore(file, false);
           owners.forEach(owner -> compare(replica, file, owner));
           if (!backups.restore(file, true).isEmpty()) {
-            checker.violation("a second restore would change something");
+            history.violation("a second restore would change something");
           }
           done.set(true);
         });
@@ -183,7 +185,7 @@ final class BackupChecks {
       world.simulation.sleep(POLL_INTERVAL);
     }
     if (!done.get()) {
-      checker.violation("a restore at " + replica.id() + " fails without faults");
+      history.violation("a restore at " + replica.id() + " fails without faults");
     }
   }
 
@@ -194,7 +196,7 @@ final class BackupChecks {
   private void compare(SimulatedReplica replica, BackupFile file, String owner) {
     NetworkView view = replica.controller().network().view();
     Set<Object> inView = new HashSet<>();
-    world.switches.forEach(
+    ring.switches.forEach(
         sw -> inView.addAll(DesiredRules.requestedBy(view, sw.id(), owner).rules()));
     Stream.of("m", ApiClients.MAP)
         .flatMap(map -> view.states(owner, StateKey.ofMap(map)).values().stream())
@@ -206,7 +208,7 @@ final class BackupChecks {
         Maps.filterKeys(file.state().entries(), key -> key.app().equals(owner)).entrySet());
     saved.add(file.state().configuration().getOrDefault(owner, ""));
     if (!inView.equals(saved)) {
-      checker.violation(
+      history.violation(
           "after a restore, "
               + replica.id()
               + " differs from the backup in "
@@ -224,7 +226,7 @@ final class BackupChecks {
           } catch (ApiException e) {
             history.add("the " + what + " at " + replica.id() + " fails: " + e.getMessage());
           } catch (RuntimeException e) {
-            checker.violation("the " + what + " at " + replica.id() + " ends with " + e);
+            history.violation("the " + what + " at " + replica.id() + " ends with " + e);
           }
         };
     replica.call(0, controller -> Async.daemon("http", task).start());

@@ -1,17 +1,21 @@
 package io.vantage.devtools.faults;
 
+import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A fault that is injected into the cluster or the network.
  *
  * @param atMillis the time since the load began
+ * @param trigger if present, the fault waits from that time on until a replica is in this situation
  * @param one the number of the affected replica or switch, modulo their count
  * @param other the number of a second replica or switch, or a random parameter of the fault
  * @param millis the duration, if the fault ends by itself
  */
-record Fault(long atMillis, Kind kind, int one, int other, long millis) {
+record Fault(
+    long atMillis, Optional<RareSituation> trigger, Kind kind, int one, int other, long millis) {
   /** The kinds of faults. */
   enum Kind {
     /** A process is killed and restarts with its files. */
@@ -30,14 +34,20 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     CUT,
     /** A replica is cut off from all others. */
     ISOLATE,
+    /** The leader of a partition is cut off from all others. */
+    ISOLATE_LEADER,
+    /** Two replicas are cut off from the others, but not from each other. */
+    SPLIT,
+    /** Requests or responses are lost, in one direction only. */
+    ONE_WAY_LOSS,
+    /** Messages are held up, and arrive after newer ones. */
+    DELAY,
     /** The links of a replica have so little bandwidth that messages queue up. */
     LOW_BANDWIDTH,
-    /** All cuts end. */
-    HEAL,
     /** A replica requests a leader transfer. */
     TRANSFER,
-    /** A replica requests a leader transfer while the leader's disk hangs. */
-    SLOW_TRANSFER,
+    /** The disk of a replica does not finish its flushes for a while. */
+    HANGING_DISK,
     /** A process freezes, as in a long garbage collection. */
     FREEZE,
     /** Other processes take most of a replica's cores. */
@@ -56,12 +66,15 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     ROLL_BACK,
     /** The directory of a running replica is deleted. */
     DELETE_DIRECTORY,
-    /** A new replica joins. Changes of the membership are often interrupted. */
+    /** A new replica joins. Changes of the membership are sometimes cancelled. */
     ADD_REPLICA,
     /** A replica is removed. */
     REMOVE_REPLICA,
     /** A new replica replaces another one. */
     REPLACE_REPLICA,
+
+    // The remaining kinds need whole controllers.
+
     /** A replica takes a backup, often while a switch moves. */
     BACKUP,
     /** A replica restores a backup, which changes some rules, state and configuration. */
@@ -89,26 +102,37 @@ record Fault(long atMillis, Kind kind, int one, int other, long millis) {
     /** A switch moves to another partition. */
     MOVE_SWITCH;
 
+    /** Returns the kinds that can happen in a layer. */
+    static List<Kind> of(Plan.Layer layer) {
+      List<Kind> all = List.of(values());
+      return layer == Plan.Layer.RAFT ? all.subList(0, all.indexOf(BACKUP)) : all;
+    }
+
+    /** Returns whether a message can be handled much later because of this fault. */
+    boolean delaysMessages() {
+      return Set.of(DELAY, LOW_BANDWIDTH, HANGING_DISK, FREEZE, SLOW_DISK, CPU_CONTENTION)
+          .contains(this);
+    }
+
     String text() {
       return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
   }
 
-  private static final long MAX_SHORT_MILLIS = 4_000;
+  /** Creates a fault that happens at its time, whatever the situation. */
+  Fault(long atMillis, Kind kind, int one, int other, long millis) {
+    this(atMillis, Optional.empty(), kind, one, other, millis);
+  }
 
-  /**
-   * The maximum duration of a long fault in milliseconds. It is long enough for requests to time
-   * out.
-   */
-  private static final long MAX_LONG_MILLIS = 12_000;
+  Fault withKind(Kind newKind) {
+    return new Fault(atMillis, trigger, newKind, one, other, millis);
+  }
 
-  static Fault draw(SplittableRandom random, long untilMillis) {
-    Kind[] kinds = Kind.values();
-    return new Fault(
-        random.nextLong(untilMillis),
-        kinds[random.nextInt(kinds.length)],
-        random.nextInt(1000),
-        random.nextInt(1000),
-        random.nextLong(random.nextInt(6) == 0 ? MAX_LONG_MILLIS : MAX_SHORT_MILLIS));
+  Fault withOne(int newOne) {
+    return new Fault(atMillis, trigger, kind, newOne, other, millis);
+  }
+
+  Fault withMillis(long newMillis) {
+    return new Fault(atMillis, trigger, kind, one, other, newMillis);
   }
 }

@@ -1,17 +1,10 @@
 package io.vantage.devtools.faults;
 
-import com.google.common.base.Throwables;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.devtools.faults.Fault.Kind;
-import io.vantage.model.DatapathId;
-import io.vantage.network.NetworkCommand;
-import io.vantage.openflow.simulated.FaultySwitch;
-import io.vantage.openflow.simulated.FaultySwitch.Defect;
-import io.vantage.server.Controller;
-import io.vantage.server.local.Scratch;
+import io.vantage.devtools.faults.Links.Block;
 import io.vantage.simulator.Disk;
-import io.vantage.simulator.Simulation;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.nio.file.Path;
@@ -22,320 +15,286 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Injects faults into a {@link World}. It skips a fault that would leave less than a majority of
- * the replicas running, except for {@link Fault.Kind#BLACKOUT}.
- */
+/** Injects faults into the replicas, their disks and their links. */
 final class FaultInjector {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration DISK_HANG = Duration.ofMillis(2500);
-  private static final int MAX_PARTITIONS = 5;
-  private static final long ROLL_BACK_MILLIS = 3000;
+  private static final long ROLL_BACK_MILLIS = 1500;
 
-  /** The approximate time that a switch takes to move to another partition. */
-  private static final long MOVE_MILLIS = 700;
+  /** The time that a replica needs after its start to ask the others what its disk has held. */
+  private static final long REJOIN_MILLIS = 1000;
+
+  /** The longest time between a situation and the fault that is aimed at it. */
+  private static final long MAX_AIM_MILLIS = 40;
 
   private final World world;
   private final SimulatedCluster cluster;
-  private final Simulation simulation;
   private final RunHistory history;
+  private final Workload workload;
   private final MemberChanges members;
-  private final BackupChecks backups;
 
-  /** The number of partitions that are known to exist, not counting the system partition. */
-  private int partitions;
-
-  /** The actions that end the faults. An action does nothing if its fault has already ended. */
+  /** The actions that end the faults which are in effect. */
   private final List<Runnable> endActions = new ArrayList<>();
 
-  FaultInjector(
-      World world,
-      RunHistory history,
-      MemberChanges members,
-      BackupChecks backups,
-      int partitions) {
-    this.members = members;
+  private boolean isPaused;
+
+  FaultInjector(World world, Workload workload, MemberChanges members) {
     this.world = world;
     this.cluster = world.cluster;
-    this.simulation = world.simulation;
-    this.history = history;
-    this.backups = backups;
-    this.partitions = partitions;
+    this.history = world.history;
+    this.workload = workload;
+    this.members = members;
+  }
+
+  /** Injects a fault now, or when its situation occurs. */
+  void schedule(Fault fault) {
+    if (fault.trigger().isEmpty()) {
+      inject(fault);
+    } else {
+      history.whenReached(fault.trigger().get(), replica -> aim(fault, replica));
+    }
+  }
+
+  /**
+   * Aims a fault at a replica that is in a situation, or sometimes at the leader that it deals
+   * with. This is called in the middle of a task, where only the power can fail.
+   */
+  private void aim(Fault fault, ReplicaId replica) {
+    Optional<ReplicaId> leader =
+        cluster.leader(partition(fault)).filter(it -> fault.one() % 3 == 0);
+    int target = cluster.ids().indexOf(leader.orElse(replica));
+    Fault aimed = fault.withOne(Math.max(0, target));
+    long delay = fault.one() % 2 == 0 ? 0 : fault.millis() % MAX_AIM_MILLIS;
+    if (delay == 0 && (fault.kind() == Kind.LOSE_POWER || fault.kind() == Kind.BLACKOUT)) {
+      inject(aimed);
+    } else {
+      world.duringLoad(delay, () -> inject(aimed));
+    }
   }
 
   void inject(Fault fault) {
-    ReplicaId one = cluster.ids().get(fault.one() % cluster.ids().size());
-    ReplicaId other = cluster.ids().get(fault.other() % cluster.ids().size());
-    PartitionId partition = partition(fault.other());
-    int number = fault.one() % world.switches.size();
-    FaultySwitch sw = world.switches.get(number);
-    Disk disks = simulation.disk();
+    if (isPaused) {
+      return;
+    }
+    ReplicaId one = replica(fault.one());
+    List<ReplicaId> others = world.links.others(one);
+    ReplicaId other = others.isEmpty() ? one : others.get(fault.other() % others.size());
+    Disk disks = world.simulation.disk();
     switch (fault.kind()) {
-      case KILL, LOSE_POWER -> kill(one, fault, fault.kind());
+      case KILL, LOSE_POWER -> stop(one, fault.kind(), fault);
       case KILL_LEADER ->
-          cluster.leader(partition).ifPresent(leader -> kill(leader, fault, fault.kind()));
-      case WIPE, CORRUPT_SNAPSHOT ->
-          kill(one, fault, world.allReplicasHaveTheirData() ? fault.kind() : Kind.KILL);
-      case BLACKOUT -> blackout(fault);
-      case CUT -> {
-        ReplicaId peer = other.equals(one) ? next(one) : other;
-        history.add(fault.kind(), one + " " + peer);
-        cluster.network().cut(one, peer);
-      }
-      case ISOLATE -> {
-        history.add(fault.kind(), one.name());
-        cluster.network().isolate(one, cluster.ids());
-      }
+          cluster.leader(partition(fault)).ifPresent(it -> stop(it, fault.kind(), fault));
+      case WIPE, CORRUPT_SNAPSHOT -> stop(one, mayDestroyData() ? fault.kind() : Kind.KILL, fault);
+      case BLACKOUT -> List.copyOf(cluster.ids()).forEach(id -> stop(id, fault.kind(), fault));
+      case CUT -> block(fault, one + " from " + other, Links.between(one, other));
+      case ISOLATE -> block(fault, one.name(), world.links.around(List.of(one)));
+      case ISOLATE_LEADER ->
+          cluster
+              .leader(partition(fault))
+              .ifPresent(it -> block(fault, it.name(), world.links.around(List.of(it))));
+      case SPLIT ->
+          block(
+              fault,
+              one + " and " + other + " from the rest",
+              world.links.around(List.of(one, other)));
+      case ONE_WAY_LOSS -> oneWayLoss(fault, one, others);
+      case DELAY ->
+          delay(
+              fault,
+              one,
+              fault.other() % 2 == 0 ? others : others.stream().filter(other::equals).toList());
       case LOW_BANDWIDTH -> {
         double bytesPerSecond = 20_000 + 1000.0 * fault.other();
         String what = one + " to " + (int) bytesPerSecond + " B/s";
         during(
             fault,
             what,
-            on -> world.bandwidth(one, on ? bytesPerSecond : Double.POSITIVE_INFINITY));
+            on -> world.links.bandwidth(one, on ? bytesPerSecond : Double.POSITIVE_INFINITY));
       }
-      case HEAL -> {
-        history.add(fault.kind(), "all links");
-        cluster.network().heal();
-      }
-      case TRANSFER -> transfer(one, other, partition);
-      case SLOW_TRANSFER -> {
-        if (fault.atMillis() + DISK_HANG.toMillis() < Plan.LOAD_MILLIS) {
-          cluster.leader(partition).ifPresent(this::hangDisk);
-        }
-        transfer(one, other, partition);
-      }
+      case TRANSFER -> transfer(other, one, partition(fault));
+      case HANGING_DISK ->
+          during(fault, "of " + one, on -> cluster.machine(one).hangDisk(remaining(fault, on)));
       case FREEZE -> during(fault, one.name(), on -> cluster.machine(one).freeze(on));
       case CPU_CONTENTION ->
           during(fault, one.name(), on -> cluster.machine(one).contention(on ? 0.95 : 0));
-      case SET_CLOCK -> {
-        boolean isLargeJump = fault.other() % 4 == 0; // as at the end of daylight saving time
-        Duration by = isLargeJump ? Duration.ofHours(-1) : Duration.ofMillis(fault.millis() - 2000);
-        history.add(fault.kind(), one + " by " + by.toMillis() + " ms");
-        cluster.machine(one).jump(by);
-        // Set the clock right again later. Links are not discovered while the clocks of replicas
-        // are far apart, so the cluster could not recover otherwise.
-        after(fault.millis(), () -> cluster.machine(one).jump(by.negated()));
-      }
+      case SET_CLOCK -> setClock(fault, one);
       case DRIFT -> {
         double rate = 1 + (fault.other() - 500) / 10_000.0;
         history.add(fault.kind(), one + " at " + rate);
         cluster.machine(one).drift(rate);
       }
       case SLOW_DISK -> {
-        long millis = fault.other() % 200;
-        String what = one + " by " + millis + " ms";
-        during(
-            fault, what, on -> cluster.machine(one).slowDisk(Duration.ofMillis(on ? millis : 0)));
+        Duration flush = Duration.ofMillis(fault.other() % 200);
+        String what = one + " by " + flush.toMillis() + " ms";
+        during(fault, what, on -> cluster.machine(one).slowDisk(flush, remaining(fault, on)));
       }
-      case FULL_DISK -> {
-        history.add(fault.kind(), "of " + one + " for " + fault.millis() + " ms");
-        disks.fill(cluster.disk(one));
-        endLater(fault, () -> disks.repair(cluster.disk(one)));
-      }
-      case FAILING_DISK -> {
-        int times = 1 + fault.other() % 3;
-        history.add(fault.kind(), "of " + one + ", " + times + " times");
-        disks.fail(cluster.disk(one), times);
-        endLater(fault, () -> disks.repair(cluster.disk(one)));
-      }
+      case FULL_DISK -> breakDisk(fault, one, disks::fill);
+      case FAILING_DISK -> breakDisk(fault, one, disk -> disks.fail(disk, 1 + fault.other() % 3));
       case ROLL_BACK -> {
-        Map<Path, byte[]> copy = disks.copy(cluster.disk(one));
-        long later = ROLL_BACK_MILLIS + fault.millis();
-        if (fault.atMillis() + later < Plan.LOAD_MILLIS) {
-          after(later, () -> rollBack(one, copy));
+        if (mayDestroyData()) {
+          Map<Path, byte[]> copy = disks.copy(cluster.disk(one));
+          world.duringLoad(ROLL_BACK_MILLIS + fault.millis() / 2, () -> rollBack(one, copy));
         }
       }
       case DELETE_DIRECTORY -> {
-        if (world.canStop(one) && world.allReplicasHaveTheirData()) {
-          history.add(fault.kind(), "of the directory of " + one);
+        if (mayDestroyData()) {
+          history.add(fault.kind(), "of " + one);
           world.deleteDirectory(one);
         }
       }
-      case ADD_REPLICA, REMOVE_REPLICA, REPLACE_REPLICA ->
-          members.begin(fault, one, (id, cause) -> kill(id, cause, Kind.LOSE_POWER));
-      case BACKUP -> {
-        long later = fault.millis() % MOVE_MILLIS;
-        if (fault.millis() % 3 > 0) {
-          inject(new Fault(fault.atMillis(), Kind.MOVE_SWITCH, fault.one(), fault.other(), 0));
-        }
-        if (fault.atMillis() + later < Plan.LOAD_MILLIS) {
-          after(later, () -> ifReady(other, fault.kind(), backups::backUp));
-        }
-      }
-      case RESTORE ->
-          ifReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
-      case ADD_PARTITION -> addPartition(one, fault);
-      case RESTART_SWITCH -> {
-        history.add(fault.kind(), sw.id().toString());
-        world.restartSwitch(number);
-      }
-      case PULL_CABLE -> during(fault, "of " + sw.id(), on -> world.cable(number, !on));
-      case SLOW_SWITCH -> during(fault, sw, Defect.SLOW);
-      case LATE_BARRIERS -> during(fault, sw, Defect.LATE_BARRIERS);
-      case STALLED_SWITCH -> during(fault, sw, Defect.DEAF);
-      case SWITCH_DROPS_RULES -> during(fault, sw, Defect.FORGETFUL);
-      case SILENT_LINK ->
-          during(fault, "from " + sw.id(), on -> world.silence(number, fault.other() % 2 == 0, on));
-      case FLAP -> flap(fault, number);
-      case MOVE_HOST -> {
-        history.add(fault.kind(), "to switch " + sw.id());
-        world.hosts.move(fault.other(), fault.one());
-      }
-      case MOVE_SWITCH -> {
-        history.add(fault.kind(), sw.id() + " to " + partition);
-        NetworkCommand move = new NetworkCommand.BeginMove(sw.id(), partition);
-        call(one, it -> it.network().submit(move));
-      }
+      case ADD_REPLICA, REMOVE_REPLICA, REPLACE_REPLICA -> members.begin(fault, one);
+      default -> workload.inject(fault, this);
     }
+  }
+
+  /** Returns how long a fault of a disk lasts. A thread that waits for a disk cannot be woken. */
+  private Duration remaining(Fault fault, boolean on) {
+    return Duration.ofMillis(on ? Math.min(fault.millis(), world.millisLeft()) : 0);
+  }
+
+  ReplicaId replica(int number) {
+    return cluster.ids().get(number % cluster.ids().size());
+  }
+
+  private PartitionId partition(Fault fault) {
+    int number = fault.other() % (1 + world.plan.partitions());
+    return number == 0 ? PartitionId.SYSTEM : PartitionId.data(number);
   }
 
   /** Turns a condition on now, and off when the fault ends. */
-  private void during(Fault fault, String what, Consumer<Boolean> change) {
+  void during(Fault fault, String what, Consumer<Boolean> change) {
     history.add(fault.kind(), what + " for " + fault.millis() + " ms");
     change.accept(true);
-    endLater(fault, () -> change.accept(false));
-  }
-
-  private void during(Fault fault, FaultySwitch sw, Defect defect) {
-    during(fault, sw.id().toString(), on -> sw.set(defect, on));
-  }
-
-  private void flap(Fault fault, int number) {
-    Consumer<Boolean> up =
-        fault.other() % 2 == 0
-            ? plugged -> world.cable(number, plugged)
-            : plugged -> world.port(number, fault.other(), plugged);
-    long period = 20L + fault.other() / 2;
-    long end = Math.min(fault.millis(), Plan.LOAD_MILLIS - fault.atMillis());
-    for (long step = 1; step * period < end; step++) {
-      boolean isUp = step % 2 == 1;
-      after(step * period, () -> up.accept(isUp));
-    }
-    String what = "at " + world.switches.get(number).id() + " every " + period + " ms";
-    during(fault, what, on -> up.accept(!on));
-  }
-
-  private void endLater(Fault fault, Runnable end) {
+    Runnable end = () -> change.accept(false);
     endActions.add(end);
-    after(fault.millis(), end);
+    world.after(
+        Math.max(1, fault.millis()),
+        () -> {
+          if (endActions.remove(end)) {
+            end.run();
+          }
+        });
   }
 
-  /** Ends all temporary faults now. */
+  /** Ends all faults now, and restarts the replicas that are down. */
   void endAll() {
-    endActions.forEach(Runnable::run);
+    isPaused = true;
+    world.links.setNoise(false);
+    List<Runnable> remaining = List.copyOf(endActions);
+    endActions.clear();
+    remaining.forEach(Runnable::run);
+    cluster.ids().forEach(world::launch);
   }
 
-  private ReplicaId next(ReplicaId id) {
-    return cluster.ids().get((cluster.ids().indexOf(id) + 1) % cluster.ids().size());
-  }
+  // ---- processes and disks
 
-  private PartitionId partition(int number) {
-    return PartitionId.data(1 + number % partitions);
-  }
-
-  private void kill(ReplicaId id, Fault fault, Kind kind) {
-    if (world.canStop(id)) {
-      history.add(kind, id + " for " + fault.millis() + " ms");
-      killAndRestartLater(id, fault, kind);
+  /** Stops a replica in the way that the kind names, and restarts it when the fault ends. */
+  void stop(ReplicaId id, Kind kind, Fault fault) {
+    if (!cluster.isRunning(id)) {
+      return;
     }
-  }
-
-  private void killAndRestartLater(ReplicaId id, Fault fault, Kind kind) {
-    boolean powerless = kind == Kind.LOSE_POWER || kind == Kind.BLACKOUT;
-    world.kill(id, !powerless && fault.millis() % 2 == 0);
-    if (powerless) {
-      simulation.disk().losePower(cluster.disk(id));
-    } else if (kind == Kind.WIPE) {
-      Scratch.delete(cluster.disk(id));
+    if (kind == Kind.LOSE_POWER || kind == Kind.BLACKOUT) {
+      world.losePower(id);
+    } else {
+      world.kill(id, fault.millis() % 2 == 0);
+    }
+    if (kind == Kind.WIPE) {
+      world.deleteDirectory(id);
     } else if (kind == Kind.CORRUPT_SNAPSHOT) {
       world.corruptSnapshots(id, 1000 * fault.one() + fault.other());
     }
-    after(fault.millis(), () -> world.launch(id));
+    during(
+        fault.withKind(kind),
+        id.name(),
+        on -> {
+          if (!on) {
+            world.launch(id);
+          }
+        });
   }
 
+  /** Returns whether the other replicas could replace the data of one. */
+  private boolean mayDestroyData() {
+    return world.allReplicasHaveTheirData() && members.isSettled() && cluster.ids().size() >= 3;
+  }
+
+  private void breakDisk(Fault fault, ReplicaId id, Consumer<Path> breaking) {
+    Path disk = cluster.disk(id);
+    Consumer<Path> repair = world.simulation.disk()::repair;
+    during(fault, "of " + id, on -> (on ? breaking : repair).accept(disk));
+  }
+
+  /**
+   * Restarts a replica with an old copy of its disk. Only the other replicas can notice that, and
+   * only if they have been running since and answer now (ADR 29). So no other fault may be in
+   * effect until they have answered.
+   */
   private void rollBack(ReplicaId id, Map<Path, byte[]> copy) {
-    if (world.canStop(id) && world.allReplicasHaveTheirData()) {
+    if (!isPaused && mayDestroyData() && endActions.isEmpty() && cluster.isRunning(id)) {
       history.add(Kind.ROLL_BACK, id.name());
+      world.links.setNoise(false);
       world.kill(id, true);
-      simulation.disk().restore(cluster.disk(id), copy);
+      world.replaceFiles(id, copy);
       world.launch(id);
+      isPaused = true;
+      world.duringLoad(
+          REJOIN_MILLIS,
+          () -> {
+            isPaused = false;
+            world.links.setNoise(world.plan.noisy());
+          });
     }
   }
 
-  private void blackout(Fault fault) {
-    if (history.has(Kind.ROLL_BACK) && !world.allReplicasHaveTheirData()) {
-      return; // no replica would remember the updates that the rolled-back disk lost
-    }
-    history.add(fault.kind(), "for " + fault.millis() + " ms");
-    List<ReplicaId> all = cluster.running().stream().map(SimulatedReplica::id).toList();
-    all.forEach(id -> killAndRestartLater(id, fault, fault.kind()));
-  }
-
-  private void addPartition(ReplicaId at, Fault fault) {
-    PartitionId added = PartitionId.data(partitions + 1);
-    DatapathId dpid = world.switches.get(fault.other() % world.switches.size()).id();
-    Consumer<Controller> add =
-        api ->
-            api.cluster()
-                .addPartition(added)
-                .thenCompose(
-                    done -> {
-                      partitions = Math.max(partitions, added.number());
-                      return api.network().submit(new NetworkCommand.BeginMove(dpid, added));
-                    })
-                .whenComplete(
-                    (moving, error) ->
-                        history.add(
-                            error == null
-                                ? added + " serves, and " + dpid + " moves there"
-                                : "using " + added + " fails: " + Throwables.getRootCause(error)));
-    if (partitions < MAX_PARTITIONS && call(at, add)) {
-      history.add(fault.kind(), added + " at " + at);
-      long delay = fault.millis() % 1500;
-      if (fault.other() % 3 > 0 && fault.atMillis() + delay < Plan.LOAD_MILLIS) {
-        PartitionId victim = fault.other() % 3 == 1 ? PartitionId.SYSTEM : added;
-        after(delay, () -> kill(cluster.leader(victim).orElse(at), fault, Kind.LOSE_POWER));
-      }
+  private void setClock(Fault fault, ReplicaId id) {
+    boolean isLargeJump = fault.other() % 4 == 0; // as at the end of daylight saving time
+    Duration by = isLargeJump ? Duration.ofHours(-1) : Duration.ofMillis(4L * fault.other() - 2000);
+    String what = id + " by " + by.toMillis() + " ms";
+    if (world.plan.layer() == Plan.Layer.RAFT) {
+      history.add(fault.kind(), what);
+      cluster.machine(id).jump(by);
+    } else {
+      // Links between switches are not discovered while the clocks of replicas are far apart.
+      during(fault, what, on -> cluster.machine(id).jump(on ? by : by.negated()));
     }
   }
 
-  private void hangDisk(ReplicaId leader) {
-    history.add(
-        Kind.SLOW_TRANSFER,
-        "as the disk of " + leader + " hangs for " + DISK_HANG.toMillis() + " ms");
-    cluster.machine(leader).hangDisk(DISK_HANG);
+  // ---- links and leaders
+
+  private void block(Fault fault, String what, List<Block> blocks) {
+    during(fault, what, on -> world.links.set(blocks, on));
   }
 
-  private void transfer(ReplicaId from, ReplicaId to, PartitionId partition) {
-    Consumer<Controller> transfer =
-        api ->
-            Optional.ofNullable(api.cluster().partitions().get(partition))
-                .ifPresent(log -> log.transfer(to, TRANSFER_TIMEOUT));
-    if (call(from, transfer)) {
-      history.add(Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + from);
-    }
+  /** Drops the requests or the responses that a replica sends, or those that it receives. */
+  private void oneWayLoss(Fault fault, ReplicaId one, List<ReplicaId> others) {
+    boolean responses = fault.other() % 2 == 0;
+    boolean outgoing = fault.other() % 4 < 2;
+    block(
+        fault,
+        "of " + (responses ? "responses" : "requests") + (outgoing ? " from " : " to ") + one,
+        others.stream()
+            .map(it -> outgoing ? new Block(one, it, responses) : new Block(it, one, responses))
+            .toList());
   }
 
-  private void ifReady(ReplicaId id, Kind kind, Consumer<SimulatedReplica> action) {
+  /** Holds up messages, so that they arrive after newer ones when the fault has ended. */
+  private void delay(Fault fault, ReplicaId from, List<ReplicaId> receivers) {
+    Duration extra = Duration.ofMillis(Math.min(fault.millis(), world.millisLeft() / 2));
+    during(
+        fault.withMillis(extra.toMillis() / 2),
+        "from " + from + " to " + receivers + " by " + extra.toMillis() + " ms",
+        on -> receivers.forEach(to -> world.links.delay(from, to, on ? extra : Duration.ZERO)));
+  }
+
+  private void transfer(ReplicaId requester, ReplicaId to, PartitionId partition) {
     cluster
-        .replica(id)
+        .replica(requester)
         .filter(SimulatedReplica::isReady)
         .ifPresent(
             replica -> {
-              history.add(kind, "at " + id);
-              action.accept(replica);
+              history.add(
+                  Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + requester);
+              replica.execute(
+                  0, () -> replica.cluster().partition(partition).transfer(to, TRANSFER_TIMEOUT));
             });
-  }
-
-  /** Calls the API of a replica if it is ready, and returns whether it was. */
-  private boolean call(ReplicaId at, Consumer<Controller> action) {
-    Optional<SimulatedReplica> ready = cluster.replica(at).filter(SimulatedReplica::isReady);
-    ready.ifPresent(replica -> replica.call(0, action));
-    return ready.isPresent();
-  }
-
-  private void after(long millis, Runnable what) {
-    simulation.at(simulation.now() + millis * 1_000_000, what);
   }
 }

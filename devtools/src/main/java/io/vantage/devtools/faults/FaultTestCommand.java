@@ -15,12 +15,14 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -28,6 +30,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -40,7 +43,7 @@ import picocli.CommandLine.Option;
     exitCodeOnExecutionException = 2,
     description = {
       "Runs fault-injection tests in deterministic simulation.",
-      "Whole clusters with apps, SEER and switches go through crashes, wiped disks,"
+      "The Raft layer alone, or whole replicas with apps and switches, go through crashes, wiped disks,"
           + " network cuts, frozen processes, faulty switches and leader transfers. The"
           + " seed determines everything that happens. docs/development/simulation.md lists the checks."
     },
@@ -48,10 +51,14 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  scripts/devtools fault-test --seeds 1..300",
+      "  scripts/devtools fault-test --layer controller --minutes 10",
       "  scripts/devtools fault-test --seed 17"
     })
 public final class FaultTestCommand extends LocalCommand {
   private static final int MAX_REPLICAS = 9;
+
+  /** The number of seeds that must be enough to reach even the rarest {@link RareSituation}. */
+  private static final int SEEDS_FOR_ALL_SITUATIONS = 3000;
 
   /**
    * The range from which the first seed is drawn. It is large, so that two runs are unlikely to try
@@ -93,6 +100,13 @@ public final class FaultTestCommand extends LocalCommand {
       defaultValue = "3,5",
       description = "Cluster sizes, from which each seed draws one (default: ${DEFAULT-VALUE}).")
   private List<Integer> replicas;
+
+  @Option(
+      names = "--layer",
+      paramLabel = "LAYER",
+      description =
+          "What to test: raft for short runs of the Raft layer alone, or controller for whole replicas with switches (default: raft).")
+  private Plan.Layer layer = Plan.Layer.RAFT;
 
   @Option(
       names = "--jobs",
@@ -178,7 +192,8 @@ public final class FaultTestCommand extends LocalCommand {
   // ---- one seed
 
   private int runOne(long number, Path scratch, Optional<PrintWriter> file) throws Exception {
-    FaultRun.Outcome found = FaultRun.run(Plan.of(number, replicas), scratch, Optional.empty());
+    FaultRun.Outcome found =
+        FaultRun.run(Plan.of(number, layer, replicas), scratch, Optional.empty());
     if (!found.isClean()) {
       err().println("with all faults: " + found.violations().get(0).strip());
       err().println("looking for the fewest faults that cause a violation ...");
@@ -220,21 +235,31 @@ public final class FaultTestCommand extends LocalCommand {
           for (long number = next.getAndIncrement();
               number <= seedRange.last() && System.nanoTime() - begin < timeLimitNanos;
               number = next.getAndIncrement()) {
-            tally.add(FaultRun.run(Plan.of(number, replicas), scratch, Optional.empty()));
+            tally.add(FaultRun.run(Plan.of(number, layer, replicas), scratch, Optional.empty()));
           }
           return null;
         };
-    ExecutorService workers = Executors.newFixedThreadPool(jobs);
-    List<Future<Void>> ended = workers.invokeAll(Collections.nCopies(jobs, work));
-    workers.shutdown();
-    for (Future<Void> each : ended) {
-      each.get();
-    }
+    runInParallel(jobs, work);
     tally.progress.clear();
     if (!json) {
       out().println(tally.summary((System.nanoTime() - begin) / 1e9));
     }
-    return tally.failedRuns == 0 ? 0 : 1;
+    List<String> missed = tally.missedSituations();
+    if (!missed.isEmpty() && !tally.hasViolation()) {
+      err().println("The test is too weak, because no seed has reached: " + missed);
+    }
+    return tally.hasViolation() ? 1 : missed.isEmpty() ? 0 : 2;
+  }
+
+  /** Runs the same work on several threads, and waits until all of them have finished. */
+  static void runInParallel(int threads, Callable<Void> work)
+      throws InterruptedException, ExecutionException {
+    ExecutorService workers = Executors.newFixedThreadPool(threads);
+    List<Future<Void>> ended = workers.invokeAll(Collections.nCopies(threads, work));
+    workers.shutdown();
+    for (Future<Void> each : ended) {
+      each.get();
+    }
   }
 
   private final class Tally {
@@ -242,12 +267,28 @@ public final class FaultTestCommand extends LocalCommand {
     private int failedRuns;
     private double seconds;
     private final ProgressLine progress = new ProgressLine(err());
-    private final Map<String, Integer> faults = new LinkedHashMap<>();
+    private final Map<String, Integer> faults = new TreeMap<>();
+
+    /** The number of seeds that have reached each situation. */
+    private final Map<RareSituation, Integer> situations = new EnumMap<>(RareSituation.class);
+
+    synchronized boolean hasViolation() {
+      return failedRuns > 0;
+    }
+
+    /** Returns the situations that should have occurred in this many runs, but have not. */
+    List<String> missedSituations() {
+      return Stream.of(RareSituation.values())
+          .filter(each -> runs >= SEEDS_FOR_ALL_SITUATIONS && !situations.containsKey(each))
+          .map(RareSituation::text)
+          .toList();
+    }
 
     synchronized void add(FaultRun.Outcome outcome) {
       runs++;
       seconds += outcome.seconds();
       outcome.faultCounts().forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
+      outcome.situations().keySet().forEach(each -> situations.merge(each, 1, Integer::sum));
       failedRuns += outcome.isClean() ? 0 : 1;
       if (json || !outcome.isClean()) {
         progress.clear();
@@ -263,11 +304,14 @@ public final class FaultTestCommand extends LocalCommand {
     String summary(double realSeconds) {
       return String.format(
           Locale.ROOT,
-          "%s; %.2f simulated hours in %.0f s%nfaults: %s",
+          "%s, %.2f simulated hours in %.0f s%nfaults injected: %s%nseeds that reached each situation: %s",
           counts(),
           seconds / 3600,
           realSeconds,
-          faults);
+          faults,
+          Stream.of(RareSituation.values())
+              .map(it -> it.text() + "=" + situations.getOrDefault(it, 0))
+              .toList());
     }
   }
 
@@ -279,11 +323,9 @@ public final class FaultTestCommand extends LocalCommand {
             .put("replicas", outcome.plan().replicas())
             .put("partitions", outcome.plan().partitions())
             .put("noisy", outcome.plan().noisy())
-            .put("strategy", outcome.plan().strategy())
-            .put("answered", outcome.answered())
-            .put("failed", outcome.failed())
-            .put("leaderships", outcome.leadersElected())
-            .put("restores", outcome.snapshotsRestored())
+            .put("answered", outcome.requests().answered())
+            .put("failed", outcome.requests().failed())
+            .putPOJO("situations", outcome.situations())
             .put("seconds", outcome.seconds())
             .put("trace", String.format("%016x", outcome.runHash()))
             .putPOJO("faults", outcome.history())
@@ -295,18 +337,14 @@ public final class FaultTestCommand extends LocalCommand {
       Plan plan = outcome.plan();
       out()
           .printf(
-              "seed %d: %d replicas, %d data partitions, %s links between replicas, strategy '%s',"
-                  + " %d requests answered, %d failed, %d leaders elected, %d snapshots restored,"
-                  + " run hash %016x%n",
+              "seed %d: %d replicas, %d data partitions, %s links between replicas,"
+                  + " %d requests answered, %d failed, run hash %016x%n",
               plan.seed(),
               plan.replicas(),
               plan.partitions(),
               plan.noisy() ? "unreliable" : "reliable",
-              plan.strategy(),
-              outcome.answered(),
-              outcome.failed(),
-              outcome.leadersElected(),
-              outcome.snapshotsRestored(),
+              outcome.requests().answered(),
+              outcome.requests().failed(),
               outcome.runHash());
       outcome.violations().forEach(each -> out().println("  VIOLATION " + each));
       if (!outcome.isClean()) {
@@ -319,6 +357,7 @@ public final class FaultTestCommand extends LocalCommand {
   private String command(long number) {
     String sizes = Joiner.on(',').join(replicas);
 
-    return "scripts/devtools fault-test --seed " + number + " --replicas " + sizes;
+    return "scripts/devtools fault-test --layer %s --replicas %s --seed %d"
+        .formatted(layer.text(), sizes, number);
   }
 }

@@ -1,8 +1,11 @@
 package io.vantage.devtools.faults;
 
-import io.vantage.cluster.Leadership;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkView;
@@ -12,21 +15,20 @@ import io.vantage.server.Controller;
 import io.vantage.simulator.Simulation;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Observes all replicas during a run, and records violations of the invariants. */
+/**
+ * Checks the changes of the network state on all replicas against each other and the clients'
+ * requests.
+ */
 final class InvariantChecker {
   /** The name of the app that owns the clients' counters. */
   static final String APP = "faults";
-
-  private static final int MAX_VIOLATIONS = 20;
 
   /**
    * The longest time by which an update may be logged after newer ones. An update that has timed
@@ -38,7 +40,8 @@ final class InvariantChecker {
    */
   private static final Duration MAX_LATENESS = Duration.ofSeconds(9);
 
-  private record Term(PartitionId partition, long term) {}
+  /** The time from which the replicas may forget addresses that no longer answer. */
+  private static final Duration FIRST_AGING = Duration.ofSeconds(30);
 
   private record LogPosition(PartitionId partition, long index) {}
 
@@ -46,8 +49,7 @@ final class InvariantChecker {
 
   private final long maxLatenessNanos;
   private final Simulation simulation;
-  private final List<String> violations = new ArrayList<>();
-  private final Map<Term, ReplicaId> leaders = new HashMap<>();
+  private final RunHistory history;
   private final Map<LogPosition, Integer> eventHashByPosition = new HashMap<>();
   private final Map<LogPosition, LogPosition> predecessors = new HashMap<>();
   private final Set<Update> applied = new HashSet<>();
@@ -56,35 +58,20 @@ final class InvariantChecker {
   private final Map<StateKey, Long> acknowledged = new HashMap<>();
   private final Set<Update> answered = new HashSet<>();
   private final Map<Integer, Map<StateKey, Long>> acknowledgedBeforeStart = new HashMap<>();
-  private int restores;
   private boolean countersMustGrow = true;
 
   /**
-   * Creates a checker for a run in which no process freezes for longer than {@code longestFreeze}.
+   * Creates a checker for a run in which no message is held up for longer than {@code
+   * longestDelay}.
    */
-  InvariantChecker(Simulation simulation, Duration longestFreeze) {
+  InvariantChecker(Simulation simulation, RunHistory history, Duration longestDelay) {
+    this.history = history;
     this.simulation = simulation;
-    this.maxLatenessNanos = MAX_LATENESS.plus(longestFreeze).toNanos();
+    this.maxLatenessNanos = MAX_LATENESS.plus(longestDelay).toNanos();
   }
 
-  void violation(String what) {
-    if (violations.size() < MAX_VIOLATIONS) {
-      violations.add(RunHistory.line(simulation, what));
-    }
-  }
-
-  List<String> violations() {
-    return violations;
-  }
-
-  /** Returns the number of terms that have had a leader, summed over all partitions. */
-  int leadersElected() {
-    return leaders.size();
-  }
-
-  /** Returns how often replicas have restored their state from a snapshot. */
-  int snapshotsRestored() {
-    return restores;
+  private void violation(String what) {
+    history.violation(what);
   }
 
   /** Starts to observe a replica. Call this before the replica starts. */
@@ -93,26 +80,12 @@ final class InvariantChecker {
     Controller controller = replica.controller();
     NetworkView view = controller.network().view();
     view.subscribe(new Log(replica.id(), partition -> counts(view, partition))::onEvent);
-    controller.cluster().onLeadership(this::checkLeader);
   }
 
   private static Map<StateKey, Long> counts(NetworkView view, PartitionId partition) {
     return view.states(APP, StateKey.ofMap(ApiClients.MAP)).values().stream()
         .filter(entry -> view.partitionOf(entry.key()).equals(partition))
         .collect(Collectors.toMap(StateEntry::key, ApiClients::number));
-  }
-
-  private void checkLeader(Leadership leadership) {
-    leadership
-        .leader()
-        .ifPresent(
-            leader -> {
-              ReplicaId other =
-                  leaders.putIfAbsent(new Term(leadership.partition(), leadership.term()), leader);
-              if (other != null && !other.equals(leader)) {
-                violation("two leaders in a term: " + leadership + " and " + other);
-              }
-            });
   }
 
   /** Records that a client is about to request an update. */
@@ -174,6 +147,7 @@ final class InvariantChecker {
     private final ReplicaId replica;
     private final Map<PartitionId, LogPosition> positions = new HashMap<>();
     private final Map<PartitionId, Integer> hashes = new HashMap<>();
+    private final Table<PartitionId, MacAddress, Host> hosts = HashBasedTable.create();
     private final Map<PartitionId, Map<StateKey, Long>> values = new HashMap<>();
     private final Function<PartitionId, Map<StateKey, Long>> currentCounters;
 
@@ -187,12 +161,32 @@ final class InvariantChecker {
       this.currentCounters = currentCounters;
     }
 
+    /** Checks that a host which stays at its port keeps the addresses that nobody else claims. */
+    private void checkAddresses(PartitionId partition, NetworkEvent.HostChanged event) {
+      Host host = event.host();
+      Host before = hosts.remove(partition, host.mac());
+      if (event.change() != NetworkEvent.Change.REMOVED) {
+        hosts.put(partition, host.mac(), host);
+        if (before != null
+            && before.location().equals(host.location())
+            && before.sinceMillis() == host.sinceMillis()) {
+          before.addresses().stream()
+              .filter(it -> SimulatedHosts.isTemporary(it) && !host.addresses().contains(it))
+              .forEach(lost -> violation(replica + " has forgotten " + lost + " of " + host));
+        }
+      }
+    }
+
     void onEvent(PartitionId partition, long index, NetworkEvent event) {
       if (event instanceof NetworkEvent.PartitionRestored) {
-        restores++;
         positions.remove(partition);
+        hosts.clear();
         values.put(partition, new HashMap<>(currentCounters.apply(partition)));
         return;
+      }
+      if (event instanceof NetworkEvent.HostChanged changed
+          && simulation.now() < FIRST_AGING.toNanos()) {
+        checkAddresses(partition, changed);
       }
       LogPosition position = new LogPosition(partition, index);
       LogPosition before = positions.put(partition, position);

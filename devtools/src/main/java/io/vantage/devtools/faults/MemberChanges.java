@@ -14,7 +14,7 @@ import io.vantage.testbed.simulated.SimulatedReplica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,7 +30,7 @@ final class MemberChanges {
    */
   private static final Duration COMPLETION_TIMEOUT = Duration.ofSeconds(20);
 
-  /** The time that most changes take. Interruptions are injected within it. */
+  /** The time that most changes take. Cancellations happen within it. */
   private static final long DURATION_MILLIS = 3000;
 
   /** The time for which a replica keeps running after it has reported its removal. */
@@ -39,7 +39,6 @@ final class MemberChanges {
   private final World world;
   private final SimulatedCluster cluster;
   private final RunHistory history;
-  private final InvariantChecker checker;
   private final Consumer<ReplicaId> added;
 
   /**
@@ -47,23 +46,19 @@ final class MemberChanges {
    *
    * @param added is called for each new replica
    */
-  MemberChanges(
-      World world, RunHistory history, InvariantChecker checker, Consumer<ReplicaId> added) {
+  MemberChanges(World world, Consumer<ReplicaId> added) {
     this.world = world;
     this.cluster = world.cluster;
-    this.history = history;
-    this.checker = checker;
+    this.history = world.history;
     this.added = added;
   }
 
   /**
-   * Requests a change of the membership. Two out of three changes are interrupted, either by a
-   * cancellation or by killing a replica.
+   * Requests a change of the membership. Some changes are cancelled soon afterwards.
    *
    * @param leaving the replica to remove or replace
-   * @param kill kills a replica for a while
    */
-  void begin(Fault fault, ReplicaId leaving, BiConsumer<ReplicaId, Fault> kill) {
+  void begin(Fault fault, ReplicaId leaving) {
     List<SimulatedReplica> ready = ready();
     boolean adds = fault.kind() != Kind.REMOVE_REPLICA;
     if (ready.isEmpty() || (adds && cluster.ids().size() >= MAX_REPLICAS)) {
@@ -81,28 +76,34 @@ final class MemberChanges {
       retireOnceRemoved(leaving);
     }
     joining.ifPresent(replica -> retireOnceRemoved(replica.id()));
-    long delay = fault.millis() % DURATION_MILLIS;
-    if (fault.atMillis() + delay < Plan.LOAD_MILLIS) {
-      after(delay, () -> interrupt(fault, joining.map(Replica::id).orElse(leaving), kill));
+    if (fault.other() % 4 == 0) {
+      world.duringLoad(
+          fault.millis() % DURATION_MILLIS,
+          () -> ready().stream().findFirst().ifPresent(at -> ask(at, MemberChange.NONE)));
     }
   }
 
-  private void interrupt(Fault fault, ReplicaId subject, BiConsumer<ReplicaId, Fault> kill) {
-    switch (fault.other() % 6) {
-      case 0 -> cluster.leader(PartitionId.SYSTEM).ifPresent(id -> kill.accept(id, fault));
-      case 1 -> cluster.leader(PartitionId.data(1)).ifPresent(id -> kill.accept(id, fault));
-      case 2 -> kill.accept(subject, fault);
-      case 3 -> ready().stream().findFirst().ifPresent(at -> ask(at, MemberChange.NONE));
-      default -> {}
-    }
+  /** Returns whether a change has been requested in this run. */
+  boolean hasBegun() {
+    return history.has(Kind.ADD_REPLICA)
+        || history.has(Kind.REMOVE_REPLICA)
+        || history.has(Kind.REPLACE_REPLICA);
+  }
+
+  /** Returns whether no change is in progress, and exactly the replicas of the cluster run. */
+  boolean isSettled() {
+    return settled()
+        .filter(it -> Set.copyOf(it.ids()).equals(Set.copyOf(cluster.ids())))
+        .isPresent();
   }
 
   private void ask(SimulatedReplica replica, MemberChange change) {
     String what = change.equals(MemberChange.NONE) ? "cancelling" : "that " + change;
-    replica.call(
+    replica.execute(
         0,
-        api ->
-            api.cluster()
+        () ->
+            replica
+                .cluster()
                 .changeMembers(change)
                 .whenComplete(
                     (done, error) -> {
@@ -114,7 +115,7 @@ final class MemberChanges {
                         change
                             .joining()
                             .map(Replica::id)
-                            .ifPresent(id -> after(0, () -> retireUnlessListed(id)));
+                            .ifPresent(id -> world.after(0, () -> retireUnlessListed(id)));
                       }
                     }));
   }
@@ -127,21 +128,20 @@ final class MemberChanges {
 
   private void retireOnceRemoved(ReplicaId id) {
     if (cluster.replica(id).filter(it -> membership(it).removed().contains(id)).isPresent()) {
-      after(LINGER_MILLIS, () -> world.retire(id));
+      world.after(LINGER_MILLIS, () -> world.retire(id));
     } else if (cluster.ids().contains(id)) {
-      after(POLL_INTERVAL.toMillis(), () -> retireOnceRemoved(id));
+      world.after(POLL_INTERVAL.toMillis(), () -> retireOnceRemoved(id));
     }
   }
 
   /**
    * Waits until the current change is complete and the removed replicas know about it. Then this
-   * method stops all replicas that are not part of the cluster. Call this after the faults.
+   * method stops all replicas that are not part of the cluster. Call this after the faults. Returns
+   * whether there was no violation.
    */
-  void finish() {
-    if (!history.has(Kind.ADD_REPLICA)
-        && !history.has(Kind.REMOVE_REPLICA)
-        && !history.has(Kind.REPLACE_REPLICA)) {
-      return;
+  boolean finish() {
+    if (!hasBegun()) {
+      return true;
     }
     long end = world.simulation.now() + COMPLETION_TIMEOUT.toNanos();
     // Wait for requests that are still being retried.
@@ -155,18 +155,19 @@ final class MemberChanges {
           .running()
           .forEach(
               it ->
-                  checker.violation(
+                  history.violation(
                       "the membership change is not complete at "
                           + it.id()
                           + ": "
                           + membership(it)));
-      return;
+      return false;
     }
     cluster.ids().stream().filter(id -> membership.get().find(id).isEmpty()).forEach(world::retire);
     history.add("the replicas are " + membership.get().ids());
     if (!cluster.ids().containsAll(membership.get().ids())) {
-      checker.violation("the cluster includes a replica that was refused or removed");
+      history.violation("the cluster includes a replica that was refused or removed");
     }
+    return history.isClean();
   }
 
   private Optional<ClusterMembership> settled() {
@@ -181,7 +182,7 @@ final class MemberChanges {
   }
 
   private boolean isAwareOf(ReplicaId id, ClusterMembership membership) {
-    Optional<Cluster> view = cluster.replica(id).map(replica -> replica.controller().cluster());
+    Optional<Cluster> view = cluster.replica(id).map(SimulatedReplica::cluster);
     return membership.find(id).isPresent()
         ? view.map(Cluster::membership).equals(Optional.of(membership))
         : view.flatMap(Cluster::exclusionReason).isPresent() || !knowsAMember(view, membership);
@@ -196,14 +197,10 @@ final class MemberChanges {
   }
 
   private static ClusterMembership membership(SimulatedReplica replica) {
-    return replica.controller().cluster().membership();
+    return replica.cluster().membership();
   }
 
   private List<SimulatedReplica> ready() {
     return cluster.running().stream().filter(SimulatedReplica::isReady).toList();
-  }
-
-  private void after(long millis, Runnable what) {
-    world.simulation.at(world.simulation.now() + millis * 1_000_000, what);
   }
 }

@@ -38,7 +38,7 @@ final class ServiceChecks {
   private ServiceChecks() {}
 
   /** Returns a message for each problem, or an empty list if there is none. */
-  static List<String> problems(World world) {
+  static List<String> problems(World world, SwitchRing ring) {
     List<String> problems = new ArrayList<>();
     Optional<List<Object>> previousState = Optional.empty();
     for (SimulatedReplica replica : world.cluster.running()) {
@@ -51,7 +51,7 @@ final class ServiceChecks {
           problems.add(replica.id() + " knows no leader of " + log.id());
         }
       }
-      List<Object> state = state(world, replica.controller().network().view());
+      List<Object> state = state(ring, replica.controller().network().view());
       if (previousState.isPresent() && !previousState.get().equals(state)) {
         problems.add(replica.id() + " has a different state");
       }
@@ -59,12 +59,12 @@ final class ServiceChecks {
     }
     if (problems.isEmpty()) {
       NetworkView view = world.cluster.running().iterator().next().controller().network().view();
-      for (FaultySwitch sw : world.switches) {
+      for (FaultySwitch sw : ring.switches) {
         wrongMaster(sw, view, world).ifPresent(problems::add);
         differences(sw, view).forEach(what -> problems.add("switch " + sw.id() + ": " + what));
       }
-      difference("links", world.links(), view.topology().links()).ifPresent(problems::add);
-      problems.addAll(world.hosts.misplaced(view));
+      difference("links", ring.links(), view.topology().links()).ifPresent(problems::add);
+      problems.addAll(ring.hosts.misplaced(view));
       DampedPort.stored(view).forEach(each -> problems.add("port " + each.port() + " is damped"));
     }
     world.withoutDirectory.forEach(id -> problems.add(id + " runs without its directory"));
@@ -77,7 +77,7 @@ final class ServiceChecks {
         : ": " + String.join("; ", Health.of(replica.controller().cluster(), true).reasons());
   }
 
-  private static List<Object> state(World world, NetworkView view) {
+  private static List<Object> state(SwitchRing ring, NetworkView view) {
     return List.of(
         view.topology().switches(),
         view.topology().ports(),
@@ -87,7 +87,7 @@ final class ServiceChecks {
         view.configuration(),
         view.assignments(),
         view.states(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP)),
-        world.switches.stream().map(sw -> entries(sw.id(), view)).toList());
+        ring.switches.stream().map(sw -> entries(sw.id(), view)).toList());
   }
 
   private static List<DesiredEntry> entries(DatapathId dpid, NetworkView view) {

@@ -29,6 +29,7 @@ final class SimulatedHosts {
   private static final int PORT = 3;
   private static final int UDP_PORT = 1000;
   private static final int ATTACKER_HOST_NUMBER = 98;
+  private static final String TEMPORARY_PREFIX = "2001:db8:1::";
 
   /** IP addresses, in hexadecimal, that no host should use but an attacker can spoof. */
   private static final List<String> INVALID_ADDRESSES =
@@ -48,6 +49,7 @@ final class SimulatedHosts {
   private final List<PlainSwitch> locations;
   private final SplittableRandom random;
   private int datagrams;
+  private int temporaryAddresses;
 
   SimulatedHosts(List<PlainSwitch> switches, SplittableRandom random) {
     this.switches = switches;
@@ -101,6 +103,16 @@ final class SimulatedHosts {
             new Frames.Endpoint(addresses(host).get(0), UDP_PORT),
             new Frames.Endpoint(addresses(other).get(0), UDP_PORT),
             new byte[8]));
+  }
+
+  /** Makes a host announce a new temporary address (RFC 8981), which it never mentions again. */
+  void announceTemporaryAddress(int host) {
+    InetAddress address = InetAddresses.forString(TEMPORARY_PREFIX + ++temporaryAddresses);
+    locations.get(host).receive(PORT, Frames.announcement(mac(host), address, 0));
+  }
+
+  static boolean isTemporary(InetAddress address) {
+    return InetAddresses.toAddrString(address).startsWith(TEMPORARY_PREFIX);
   }
 
   /** Makes each of the initial hosts send traffic. */

@@ -4,41 +4,29 @@ import com.google.common.base.Throwables;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.model.DatapathId;
-import io.vantage.model.Link;
-import io.vantage.openflow.Southbound;
-import io.vantage.openflow.simulated.FaultySwitch;
-import io.vantage.server.Controller;
 import io.vantage.server.local.Scratch;
+import io.vantage.simulator.Disk;
+import io.vantage.simulator.Machine;
 import io.vantage.simulator.Simulation;
-import io.vantage.southbound.SwitchListener;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
-import io.vantage.testbed.simulated.SimulatedTransport;
+import io.vantage.testbed.simulated.SimulatedReplica.RaftLayer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/**
- * The system under test: replicas with random delays between them, and a ring of switches with
- * hosts.
- */
+/** The machines of a run, with their processes, their disks and the links between them. */
 final class World {
-  private static final int SWITCHES = 4;
-  private static final int PORTS = 3;
-  private static final int EAST = 1;
-  private static final int WEST = 2;
   private static final int CORES = 2;
   private static final long TASK_NANOS = 50_000;
-  private static final long RESTART_NANOS = 2_000_000_000;
+  private static final long RESTART_MILLIS = 2_000;
 
   /**
    * The maximum length of a task queue. It is five times the longest queue that was seen in
@@ -47,151 +35,153 @@ final class World {
   private static final int MAX_QUEUE = 1000;
 
   /**
-   * The size limits of the Raft logs. They keep files small, so that logs are compacted and
-   * snapshots are sent within seconds.
+   * The size limits of the Raft logs of whole controllers. They keep files small, so that logs are
+   * compacted and snapshots are sent within seconds.
    */
   private static final Limits LIMITS = new Limits(8, 20_000, 8 << 10, 32 << 10, 32 << 10);
 
+  /** The callbacks of a workload for the processes of the replicas. */
+  record Processes(
+      Optional<RaftLayer> raftOnly,
+      Consumer<SimulatedReplica> created,
+      Consumer<SimulatedReplica> killed) {}
+
   final Simulation simulation;
+  final Plan plan;
+  final RunHistory history;
   final SimulatedCluster cluster;
-  final List<FaultySwitch> switches = new ArrayList<>();
-  final SimulatedHosts hosts;
-  private final InvariantChecker checker;
-  private final RunHistory history;
-  private final List<MastershipChecker> masters = new ArrayList<>();
-  private final Map<SwitchListener, Controller> controllers = new HashMap<>();
-  private boolean noisy;
+  final Links links;
 
   /** The replicas that still run although their directories were deleted. */
   final Set<ReplicaId> withoutDirectory = new HashSet<>();
 
-  World(
-      Simulation simulation,
-      Plan plan,
-      Path directory,
-      InvariantChecker checker,
-      RunHistory history) {
+  /** The replicas whose disks have lost data, and that have not been ready since. */
+  private final Set<ReplicaId> damaged = new HashSet<>();
+
+  /**
+   * Those of the damaged replicas whose snapshots were corrupted, so that they may lose their
+   * state.
+   */
+  private final Set<ReplicaId> corrupted = new HashSet<>();
+
+  private final RaftChecker raft;
+  private final Map<Machine, SimulatedReplica> replicaByMachine = new IdentityHashMap<>();
+  private Processes processes;
+  private long loadEndNanos;
+
+  World(Simulation simulation, Plan plan, RunHistory history, Path directory) {
     this.simulation = simulation;
-    this.checker = checker;
+    this.plan = plan;
     this.history = history;
-    simulation.disk().track();
-    this.cluster =
+    raft = new RaftChecker(history);
+    Map<String, Object> settings =
+        Map.of(
+            "partitions",
+            Math.max(1, plan.partitions()),
+            "seer.strategy",
+            simulation.random("strategy").nextBoolean() ? "off" : "vantage",
+            "cluster.proposal-deadline",
+            "2s");
+    cluster =
         new SimulatedCluster(
             simulation,
-            new SimulatedCluster.Config(
-                plan.replicas(),
-                Map.of(
-                    "partitions", plan.partitions(),
-                    "seer.strategy", plan.strategy(),
-                    "cluster.proposal-deadline", "2s"),
-                LIMITS,
-                CORES,
-                thread -> TASK_NANOS),
+            new SimulatedCluster.Config(plan.replicas(), settings, LIMITS, CORES, it -> TASK_NANOS),
             directory);
-    setRandomDelays(simulation.random("distances"));
-    ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
-    SplittableRandom random = simulation.random("switches");
-    for (int number = 1; number <= SWITCHES; number++) {
-      MastershipChecker master =
-          new MastershipChecker(new DatapathId(number), controllers::get, checker::violation);
-      Duration distance = Duration.ofNanos(500_000L << random.nextInt(7));
-      masters.add(master);
-      switches.add(new FaultySwitch(time, number, PORTS, distance, random, master));
+    links = new Links(simulation, cluster, raft::onMessage);
+    simulation.disk().track();
+    simulation.disk().onOperation(this::onDiskOperation);
+    simulation.afterEachTask(this::afterTask);
+  }
+
+  /** Starts all replicas for the first time. */
+  void start(Processes given) {
+    processes = given;
+    cluster.ids().forEach(this::launch);
+  }
+
+  /** Starts the time in which the load runs and faults are injected. */
+  void beginLoad() {
+    loadEndNanos = simulation.now() + plan.layer().loadMillis * 1_000_000;
+    links.setNoise(plan.noisy());
+  }
+
+  /** Returns the milliseconds until the load ends. They are negative afterwards. */
+  long millisLeft() {
+    return Math.floorDiv(loadEndNanos - simulation.now(), 1_000_000);
+  }
+
+  void after(long millis, Runnable what) {
+    simulation.at(simulation.now() + millis * 1_000_000, what);
+  }
+
+  /** Runs an action later, unless the load has ended by then. */
+  void duringLoad(long afterMillis, Runnable what) {
+    if (afterMillis < millisLeft()) {
+      after(afterMillis, what);
     }
-    for (int i = 0; i < SWITCHES; i++) {
-      switches.get(i).wire(EAST, next(i), WEST);
+  }
+
+  /**
+   * Waits until there are no problems, and reports them as violations if they last for the given
+   * time. Returns whether the run is still free of violations.
+   */
+  boolean awaitNo(Supplier<List<String>> problems, Duration limit, Duration pollInterval) {
+    long end = simulation.now() + limit.toNanos();
+    List<String> left = problems.get();
+    while (!left.isEmpty() && simulation.now() < end && history.isClean()) {
+      simulation.sleep(pollInterval);
+      left = problems.get();
     }
-    hosts = new SimulatedHosts(List.copyOf(switches), simulation.random("sendSpoofedPacket"));
-  }
-
-  private FaultySwitch next(int number) {
-    return switches.get((number + 1) % switches.size());
-  }
-
-  /** Unplugs the cable from a switch to the next one, or plugs it in again. */
-  void cable(int number, boolean pluggedIn) {
-    switches.get(number).setPort(EAST, pluggedIn);
-    next(number).setPort(WEST, pluggedIn);
-  }
-
-  /** Brings one port of a switch up or down. The other end of its link does not notice. */
-  void port(int number, int port, boolean up) {
-    switches.get(number).setPort(1 + port % PORTS, up);
-  }
-
-  /** Makes the link from a switch to the next one drop all frames, or carry them again. */
-  void silence(int number, boolean bothWays, boolean silent) {
-    next(number).silence(WEST, silent);
-    switches.get(number).silence(EAST, silent && bothWays);
-  }
-
-  void restartSwitch(int number) {
-    masters.get(number).forget();
-    switches.get(number).restart();
-  }
-
-  /** Returns the links between the switches, in both directions. */
-  List<Link> links() {
-    List<Link> links = new ArrayList<>();
-    for (int number = 0; number < switches.size(); number++) {
-      Link link = new Link(switches.get(number).at(EAST), next(number).at(WEST));
-      links.add(link);
-      links.add(link.reversed());
+    if (history.isClean()) {
+      left.forEach(problem -> history.violation("after " + limit.toMillis() + " ms: " + problem));
     }
-    return links;
+    return history.isClean();
   }
 
-  /** Sets a random delay for each pair of replicas. */
-  private void setRandomDelays(SplittableRandom random) {
-    List<ReplicaId> ids = cluster.ids();
-    for (int i = 0; i < ids.size(); i++) {
-      for (ReplicaId other : ids.subList(i + 1, ids.size())) {
-        setRandomDelay(ids.get(i), other, random);
+  // ---- observation
+
+  private void afterTask(Machine machine) {
+    SimulatedReplica replica = replicaByMachine.get(machine);
+    if (replica != null && !withoutDirectory.contains(replica.id())) {
+      raft.observe(replica, corrupted.contains(replica.id()));
+      if (damaged.contains(replica.id()) && replica.isReady()) {
+        damaged.remove(replica.id());
+        corrupted.remove(replica.id());
       }
     }
   }
 
-  private void setRandomDelay(ReplicaId one, ReplicaId other, SplittableRandom random) {
-    Duration delay = Duration.ofMillis(random.nextInt(1, 41));
-    cluster.network().delay(one, other, delay);
-    cluster.network().delay(other, one, delay);
-  }
-
-  /** Turns the loss, duplication and jitter of messages on or off. */
-  void setNoise(boolean on) {
-    noisy = on;
-    SplittableRandom random = simulation.random("jitter");
-    SimulatedTransport network = cluster.network();
-    for (ReplicaId from : cluster.ids()) {
-      for (ReplicaId to : cluster.ids()) {
-        network.loss(from, to, on ? 0.02 : 0);
-        network.duplicates(from, to, on ? 0.05 : 0);
-        network.jitter(from, to, Duration.ofMillis(on ? random.nextInt(1, 20) : 0));
-      }
+  private void onDiskOperation(Disk.Operation operation) {
+    SimulatedReplica replica = replicaByMachine.get(simulation.here());
+    if (replica != null) {
+      history.reached(
+          switch (operation) {
+            case FLUSH -> RareSituation.FLUSHING;
+            case RENAME -> RareSituation.FILE_RENAMED;
+            case DELETE -> RareSituation.FILE_DELETED;
+          },
+          replica.id());
     }
   }
 
-  /** Sets the bandwidth of each link of a replica. */
-  void bandwidth(ReplicaId one, double bytesPerSecond) {
-    for (ReplicaId other : cluster.ids()) {
-      cluster.network().bandwidth(one, other, bytesPerSecond);
-      cluster.network().bandwidth(other, one, bytesPerSecond);
-    }
-  }
+  // ---- processes
 
   /** Starts the process of a replica, unless it is already running. */
   void launch(ReplicaId id) {
     if (!cluster.isRunning(id) && cluster.ids().contains(id)) {
-      cluster.launch(id, this::onCreated, error -> onExit(id, error));
+      Consumer<SimulatedReplica> created =
+          replica -> {
+            replicaByMachine.put(simulation.here(), replica);
+            processes.created.accept(replica);
+          };
+      cluster.launch(id, processes.raftOnly, created, error -> onExit(id, error));
     }
   }
 
   /** Starts a new replica, which waits to be added. */
   Replica add() {
     Replica added = cluster.add();
-    SplittableRandom random = simulation.random("distances of " + added.id());
-    cluster.ids().forEach(other -> setRandomDelay(added.id(), other, random));
-    setNoise(noisy);
+    links.connect(added.id());
     launch(added.id());
     return added;
   }
@@ -203,6 +193,7 @@ final class World {
       kill(id, true);
     }
     cluster.forget(id);
+    damaged.remove(id);
   }
 
   /**
@@ -210,58 +201,16 @@ final class World {
    * exit is a violation.
    */
   private void onExit(ReplicaId id, Throwable error) {
+    if (simulation.here().isKilled()) {
+      return; // the rest of a task in which the power has failed
+    }
     if (simulation.disk().isValid(cluster.disk(id)) && !withoutDirectory.contains(id)) {
-      checker.violation(id + " does not start: " + error);
+      history.violation(
+          id + " exits although its disk works: " + Throwables.getStackTraceAsString(error));
     } else if (cluster.isRunning(id)) {
       history.add(id + " exits: " + Throwables.getRootCause(error));
       kill(id, true);
-      simulation.at(simulation.now() + RESTART_NANOS, () -> launch(id));
-    }
-  }
-
-  private void onCreated(SimulatedReplica replica) {
-    checker.watch(replica);
-    controllers.put(replica.controller().southbound(), replica.controller());
-    switches.forEach(sw -> sw.connect(replica.controller().southbound(), replica.switchLoop()));
-  }
-
-  /** Returns whether a replica is running, and a majority would remain without it. */
-  boolean canStop(ReplicaId id) {
-    return cluster.isRunning(id) && cluster.running().size() - 1 > cluster.ids().size() / 2;
-  }
-
-  /**
-   * Returns whether every replica is up to date and has its directory. Only then may a fault
-   * destroy the data of one replica, because otherwise the last copy of a committed update could be
-   * lost.
-   */
-  boolean allReplicasHaveTheirData() {
-    return cluster.isComplete() && withoutDirectory.isEmpty();
-  }
-
-  /** Deletes the directory of a running replica. */
-  void deleteDirectory(ReplicaId id) {
-    withoutDirectory.add(id);
-    Scratch.delete(cluster.disk(id));
-  }
-
-  /** Flips a bit in each snapshot on the disk of a replica that is not running. */
-  void corruptSnapshots(ReplicaId id, int bit) {
-    Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
-    files.forEach(
-        (file, bytes) -> {
-          if (file.toString().endsWith(".snapshot") && bytes.length > 0) {
-            bytes[bit / Byte.SIZE % bytes.length] ^= (byte) (1 << bit % Byte.SIZE);
-          }
-        });
-    simulation.disk().restore(cluster.disk(id), files);
-  }
-
-  /** Checks that no task queue of a replica has grown beyond the limit. */
-  void checkQueues(ReplicaId id) {
-    int longest = cluster.machine(id).longestQueue();
-    if (longest > MAX_QUEUE) {
-      checker.violation(id + " had a queue of " + longest + " tasks");
+      after(RESTART_MILLIS, () -> launch(id));
     }
   }
 
@@ -273,13 +222,72 @@ final class World {
     checkQueues(id);
     withoutDirectory.remove(id);
     SimulatedReplica replica = cluster.kill(id);
-    if (replica.controller() != null) {
-      Southbound southbound = replica.controller().southbound();
-      switches.forEach(sw -> sw.disconnect(southbound));
-      controllers.remove(southbound);
+    if (replicaByMachine.remove(cluster.machine(id)) != null) {
+      processes.killed.accept(replica);
     }
     if (announced) {
       cluster.running().forEach(other -> other.notifyExit(id));
     }
+  }
+
+  /**
+   * Cuts the power of a machine. This may be called in the middle of its task. The rest of that
+   * task still runs, but its messages are not sent, and its changes to files are undone.
+   */
+  void losePower(ReplicaId id) {
+    Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
+    kill(id, false);
+    after(0, () -> simulation.disk().restore(cluster.disk(id), files));
+  }
+
+  /** Checks that no task queue of a replica has grown beyond the limit. */
+  void checkQueues(ReplicaId id) {
+    int longest = cluster.machine(id).longestQueue();
+    if (longest > MAX_QUEUE) {
+      history.violation(id + " had a queue of " + longest + " tasks");
+    }
+  }
+
+  // ---- disks
+
+  /**
+   * Returns whether every replica is up to date and has its data. Only then may a fault destroy the
+   * data of one replica, because otherwise the last copy of a committed update could be lost.
+   */
+  boolean allReplicasHaveTheirData() {
+    return cluster.isComplete() && !hasDamagedDisk();
+  }
+
+  boolean hasDamagedDisk() {
+    return !damaged.isEmpty();
+  }
+
+  /** Deletes the directory of a replica, which may be running. */
+  void deleteDirectory(ReplicaId id) {
+    if (cluster.isRunning(id)) {
+      withoutDirectory.add(id);
+    }
+    replaceFiles(id, Map.of());
+    Scratch.delete(cluster.disk(id));
+  }
+
+  /** Flips a bit in each snapshot on the disk of a replica that is not running. */
+  void corruptSnapshots(ReplicaId id, int bit) {
+    corrupted.add(id);
+    Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
+    files.forEach(
+        (file, bytes) -> {
+          if (file.toString().endsWith(".snapshot") && bytes.length > 0) {
+            bytes[bit / Byte.SIZE % bytes.length] ^= (byte) (1 << bit % Byte.SIZE);
+          }
+        });
+    replaceFiles(id, files);
+  }
+
+  /** Replaces the files of a replica with ones that may lack what it has acknowledged. */
+  void replaceFiles(ReplicaId id, Map<Path, byte[]> files) {
+    damaged.add(id);
+    raft.forgetDisk(id);
+    simulation.disk().restore(cluster.disk(id), files);
   }
 }

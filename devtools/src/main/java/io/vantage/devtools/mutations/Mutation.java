@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +112,12 @@ public record Mutation(String name, String description, List<Edit> edits) {
     return changed;
   }
 
+  /** Returns whether all changed files belong to the Raft layer. */
+  public boolean changesOnlyRaft(Path checkout) throws IOException {
+    return apply(checkout).keySet().stream()
+        .allMatch(file -> file.toString().contains("/cluster/raft/"));
+  }
+
   private static Path find(Path checkout, String name) throws IOException {
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> modules =
@@ -143,6 +151,25 @@ public record Mutation(String name, String description, List<Edit> edits) {
             .run(null, errors, errors, arguments.toArray(String[]::new));
     checkState(
         status == 0, "%s does not compile:\n%s", name, errors.toString(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the mutated class files by their internal names. */
+  public Map<String, byte[]> classFiles(Path checkout) throws IOException {
+    Path directory = Files.createTempDirectory("vantage-mutation");
+    try {
+      compile(checkout, directory);
+      Map<String, byte[]> byName = new HashMap<>();
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.filter(it -> it.toString().endsWith(".class")).toList()) {
+          byName.put(
+              directory.relativize(file).toString().replace(".class", ""),
+              Files.readAllBytes(file));
+        }
+      }
+      return byName;
+    } finally {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 
   /**

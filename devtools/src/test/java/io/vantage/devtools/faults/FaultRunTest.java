@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.devtools.mutations.Mutation;
+import io.vantage.devtools.Devtools;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class FaultRunTest {
   @TempDir private Path directory;
 
   private FaultRun.Outcome live(long seed) {
-    return live(Plan.of(seed, SIZES));
+    return live(Plan.of(seed, Plan.Layer.CONTROLLER, SIZES));
   }
 
   private FaultRun.Outcome live(Plan plan) {
@@ -71,17 +72,18 @@ class FaultRunTest {
    */
   @Test
   void shouldFindNothingWithoutFaults() {
-    assertThat(live(Plan.of(6, SIZES).with(List.of()).quiet()).violations()).isEmpty();
+    assertThat(live(Plan.of(6, Plan.Layer.CONTROLLER, SIZES).with(List.of()).quiet()).violations())
+        .isEmpty();
   }
 
   private static Plan everyKind() {
     Fault.Kind[] kinds = Fault.Kind.values();
-    long pause = Plan.LOAD_MILLIS / kinds.length;
+    long pause = Plan.Layer.CONTROLLER.loadMillis / kinds.length;
     List<Fault> faults =
         IntStream.range(0, kinds.length)
             .mapToObj(i -> new Fault(i * pause, kinds[i], 7 * i, 11 * i, pause / 2))
             .toList();
-    return Plan.of(1, SIZES).with(faults);
+    return Plan.of(1, Plan.Layer.CONTROLLER, SIZES).with(faults);
   }
 
   private Process runInAnotherJvm(long seed, Path answer) throws IOException {
@@ -92,65 +94,33 @@ class FaultRunTest {
         .forEach(command::add);
     command.addAll(
         List.of("-cp", System.getProperty("java.class.path"), "io.vantage.devtools.Devtools"));
-    command.addAll(List.of("fault-test", "--json", "--seed", Long.toString(seed)));
+    command.addAll(
+        List.of("fault-test", "--json", "--layer=controller", "--seed", Long.toString(seed)));
     return new ProcessBuilder(command)
         .redirectOutput(answer.toFile())
         .redirectError(directory.resolve("errors").toFile())
         .start();
   }
 
-  /**
-   * With this mutation, a replica whose disk was rolled back helps to elect a leader that lacks
-   * updates.
-   */
   @Test
-  void shouldFindAKnownDefect(@TempDir Path classes) throws IOException, InterruptedException {
-    Path checkout = Path.of(System.getProperty("vantage.home"));
-    Mutation.read(checkout, "empty-disk").compile(checkout, classes);
-    Path output = directory.resolve("output");
-
-    Mutation.java(classes, RollBack.class.getName(), List.of(directory.toString()))
-        .redirectErrorStream(true)
-        .redirectOutput(output.toFile())
-        .start()
-        .waitFor();
-
-    assertThat(output).content().contains(RollBack.FOUND);
+  void shouldFindNothingInTheRaftLayer() {
+    for (long seed = 1; seed <= 60; seed++) {
+      assertThat(live(Plan.of(seed, Plan.Layer.RAFT, SIZES)).violations())
+          .as("seed %d", seed)
+          .isEmpty();
+    }
   }
 
-  /** Runs faults that expose the mutation with about every third seed. */
-  static final class RollBack {
-    static final String FOUND = "a lost update was found";
-    private static final Pattern LOST_UPDATE =
-        Pattern.compile("has applied|acknowledged but not applied|is ready, but without");
+  /** Both defects show only after a power failure, and about every fifth seed finds them. */
+  @Test
+  void shouldFindKnownDefects() {
+    StringWriter table = new StringWriter();
 
-    public static void main(String[] args) throws Exception {
-      List<Fault> faults =
-          List.of(
-              new Fault(200, Fault.Kind.LOW_BANDWIDTH, 730, 378, 3731),
-              new Fault(720, Fault.Kind.LOSE_POWER, 880, 741, 3203),
-              new Fault(1630, Fault.Kind.FREEZE, 272, 468, 8958),
-              new Fault(2443, Fault.Kind.DRIFT, 722, 167, 282),
-              new Fault(3711, Fault.Kind.FREEZE, 485, 57, 3189),
-              new Fault(4246, Fault.Kind.PULL_CABLE, 68, 540, 144),
-              new Fault(4659, Fault.Kind.CPU_CONTENTION, 596, 508, 2440),
-              new Fault(6566, Fault.Kind.KILL_LEADER, 701, 761, 2160),
-              new Fault(8968, Fault.Kind.LOW_BANDWIDTH, 416, 672, 614),
-              new Fault(9662, Fault.Kind.ROLL_BACK, 576, 449, 2146),
-              new Fault(9739, Fault.Kind.FULL_DISK, 586, 190, 3158),
-              new Fault(10220, Fault.Kind.FULL_DISK, 458, 34, 1872),
-              new Fault(11841, Fault.Kind.FREEZE, 189, 71, 1780));
-      for (long seed = 4; seed <= 15; seed++) {
-        Plan plan = new Plan(seed, 3, 2, true, "vantage", faults);
-        List<String> violations =
-            FaultRun.run(plan, Path.of(args[0]), Optional.empty()).violations();
-        violations.forEach(System.out::println);
-        if (violations.stream().anyMatch(LOST_UPDATE.asPredicate())) {
-          System.out.println(FOUND);
-          break;
-        }
-      }
-      System.exit(0);
-    }
+    Devtools.commandLine()
+        .setOut(new PrintWriter(table))
+        .execute(
+            "find-defects", "--first-seed=1", "--minutes=10", "flush-entries", "flush-snapshot");
+
+    assertThat(table.toString()).contains("2 of 2 defects were found");
   }
 }

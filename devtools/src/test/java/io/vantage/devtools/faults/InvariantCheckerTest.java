@@ -18,7 +18,8 @@ class InvariantCheckerTest {
       new StateKey(InvariantChecker.APP, StateKey.ofMap(ApiClients.MAP), "r1-1-0");
 
   private final Simulation simulation = new Simulation(1);
-  private final InvariantChecker checker = new InvariantChecker(simulation, Duration.ZERO);
+  private final RunHistory history = new RunHistory(simulation);
+  private final InvariantChecker checker = new InvariantChecker(simulation, history, Duration.ZERO);
   private final InvariantChecker.Log one =
       checker.new Log(new ReplicaId("r1"), partition -> Map.of(KEY, 1L));
   private final InvariantChecker.Log other =
@@ -48,11 +49,11 @@ class InvariantCheckerTest {
     apply(one, 2, 2);
     checker.acknowledged(KEY, 2);
     apply(other, 1, 1);
-    assertThat(checker.violations()).isEmpty();
+    assertThat(history.violations()).isEmpty();
 
     apply(other, 2, 3);
 
-    assertThat(checker.violations()).singleElement().asString().endsWith("= 3, but not 2");
+    assertThat(history.violations()).singleElement().asString().endsWith("= 3, but not 2");
   }
 
   @Test
@@ -65,7 +66,7 @@ class InvariantCheckerTest {
     one.onEvent(PartitionId.data(1), 1, new NetworkEvent.PartitionRestored(PartitionId.data(1)));
     apply(one, 2, 3);
 
-    assertThat(checker.violations()).singleElement().asString().endsWith("= 3, but not 2");
+    assertThat(history.violations()).singleElement().asString().endsWith("= 3, but not 2");
   }
 
   @Test
@@ -74,13 +75,13 @@ class InvariantCheckerTest {
     apply(one, 1, 1);
     apply(one, 2, 3);
 
-    assertThat(checker.violations()).isEmpty();
+    assertThat(history.violations()).isEmpty();
   }
 
   @Test
   void shouldFindAnUpdateThatNobodyHasAskedFor() {
     apply(one, 1, 1);
 
-    assertThat(checker.violations()).singleElement().asString().contains("no client has requested");
+    assertThat(history.violations()).singleElement().asString().contains("no client has requested");
   }
 }

@@ -3,13 +3,14 @@ package io.vantage.devtools.mutations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,10 +24,16 @@ class MutationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void shouldApplyAndCompile(Mutation mutation, @TempDir Path classes) throws IOException {
-    mutation.compile(CHECKOUT, classes);
-
-    assertThat(classes).isDirectoryRecursivelyContaining("glob:**.class");
+  void shouldCompileAndChangeOnlyTheBodiesOfMethods(Mutation mutation) throws IOException {
+    Map<String, byte[]> classFiles = mutation.classFiles(CHECKOUT);
+    assertThat(classFiles).isNotEmpty();
+    if (!mutation.name().startsWith("other-")) {
+      try {
+        Simulation.patchClasses(classFiles);
+      } finally {
+        Simulation.patchClasses(Map.of());
+      }
+    }
   }
 
   @Test

@@ -1,0 +1,158 @@
+package io.vantage.devtools.faults;
+
+import com.google.common.base.Throwables;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.devtools.faults.Fault.Kind;
+import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkCommand;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.openflow.simulated.FaultySwitch.Defect;
+import io.vantage.server.Controller;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import io.vantage.testbed.simulated.SimulatedReplica;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Injects the faults that need whole controllers: those of switches and hosts, and operations. */
+final class ControllerFaults {
+  private static final int MAX_PARTITIONS = 5;
+
+  /** The approximate time that a switch takes to move to another partition. */
+  private static final long MOVE_MILLIS = 700;
+
+  private final World world;
+  private final SimulatedCluster cluster;
+  private final RunHistory history;
+  private final SwitchRing ring;
+  private final BackupChecks backups;
+
+  /** The number of partitions that are known to exist, not counting the system partition. */
+  private int partitions;
+
+  ControllerFaults(World world, SwitchRing ring, BackupChecks backups) {
+    this.world = world;
+    this.cluster = world.cluster;
+    this.history = world.history;
+    this.ring = ring;
+    this.backups = backups;
+    this.partitions = world.plan.partitions();
+  }
+
+  void inject(Fault fault, FaultInjector faults) {
+    ReplicaId one = faults.replica(fault.one());
+    ReplicaId other = faults.replica(fault.other());
+    PartitionId partition = PartitionId.data(1 + fault.other() % partitions);
+    int number = fault.one() % ring.switches.size();
+    FaultySwitch sw = ring.switches.get(number);
+    switch (fault.kind()) {
+      case BACKUP -> {
+        long later = fault.millis() % MOVE_MILLIS;
+        if (fault.millis() % 3 > 0) {
+          inject(fault.withKind(Kind.MOVE_SWITCH), faults);
+        }
+        world.duringLoad(later, () -> ifReady(other, fault.kind(), backups::backUp));
+      }
+      case RESTORE ->
+          ifReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
+      case ADD_PARTITION -> addPartition(one, fault, faults);
+      case RESTART_SWITCH -> {
+        history.add(fault.kind(), sw.id().toString());
+        ring.restartSwitch(number);
+      }
+      case PULL_CABLE -> faults.during(fault, "of " + sw.id(), on -> ring.cable(number, !on));
+      case SLOW_SWITCH -> defect(fault, faults, sw, Defect.SLOW);
+      case LATE_BARRIERS -> defect(fault, faults, sw, Defect.LATE_BARRIERS);
+      case STALLED_SWITCH -> defect(fault, faults, sw, Defect.DEAF);
+      case SWITCH_DROPS_RULES -> defect(fault, faults, sw, Defect.FORGETFUL);
+      case SILENT_LINK ->
+          faults.during(
+              fault, "from " + sw.id(), on -> ring.silence(number, fault.other() % 2 == 0, on));
+      case FLAP -> flap(fault, number, faults);
+      case MOVE_HOST -> {
+        history.add(fault.kind(), "to switch " + sw.id());
+        ring.hosts.move(fault.other(), fault.one());
+      }
+      case MOVE_SWITCH -> {
+        history.add(fault.kind(), sw.id() + " to " + partition);
+        NetworkCommand move = new NetworkCommand.BeginMove(sw.id(), partition);
+        call(one, it -> it.network().submit(move));
+      }
+      default ->
+          throw new IllegalArgumentException(fault.kind().text() + " is a fault of a replica");
+    }
+  }
+
+  private static void defect(Fault fault, FaultInjector faults, FaultySwitch sw, Defect defect) {
+    faults.during(fault, sw.id().toString(), on -> sw.set(defect, on));
+  }
+
+  private void flap(Fault fault, int number, FaultInjector faults) {
+    Consumer<Boolean> up =
+        fault.other() % 2 == 0
+            ? plugged -> ring.cable(number, plugged)
+            : plugged -> ring.port(number, fault.other(), plugged);
+    long period = 20L + fault.other() / 2;
+    long end = Math.min(fault.millis(), world.millisLeft());
+    for (long step = 1; step * period < end; step++) {
+      boolean isUp = step % 2 == 1;
+      world.after(step * period, () -> up.accept(isUp));
+    }
+    String what = "at " + ring.switches.get(number).id() + " every " + period + " ms";
+    faults.during(fault, what, on -> up.accept(!on));
+  }
+
+  private void addPartition(ReplicaId at, Fault fault, FaultInjector faults) {
+    PartitionId added = PartitionId.data(partitions + 1);
+    DatapathId dpid = ring.switches.get(fault.other() % ring.switches.size()).id();
+    Consumer<Controller> add =
+        api ->
+            api.cluster()
+                .addPartition(added)
+                .thenCompose(
+                    done -> {
+                      partitions = Math.max(partitions, added.number());
+                      return api.network().submit(new NetworkCommand.BeginMove(dpid, added));
+                    })
+                .whenComplete(
+                    (moving, error) ->
+                        history.add(
+                            error == null
+                                ? added + " serves, and " + dpid + " moves there"
+                                : "using " + added + " fails: " + Throwables.getRootCause(error)));
+    if (partitions < MAX_PARTITIONS && call(at, add)) {
+      history.add(fault.kind(), added + " at " + at);
+      long delay = fault.millis() % 1500;
+      if (fault.other() % 3 > 0) {
+        PartitionId victim = fault.other() % 3 == 1 ? PartitionId.SYSTEM : added;
+        world.duringLoad(
+            delay,
+            () ->
+                faults.inject(
+                    fault
+                        .withKind(Kind.LOSE_POWER)
+                        .withOne(
+                            Math.max(
+                                0, cluster.ids().indexOf(cluster.leader(victim).orElse(at))))));
+      }
+    }
+  }
+
+  private void ifReady(ReplicaId id, Kind kind, Consumer<SimulatedReplica> action) {
+    cluster
+        .replica(id)
+        .filter(SimulatedReplica::isReady)
+        .ifPresent(
+            replica -> {
+              history.add(kind, "at " + id);
+              action.accept(replica);
+            });
+  }
+
+  /** Calls the API of a replica if it is ready, and returns whether it was. */
+  private boolean call(ReplicaId at, Consumer<Controller> action) {
+    Optional<SimulatedReplica> ready = cluster.replica(at).filter(SimulatedReplica::isReady);
+    ready.ifPresent(replica -> replica.call(0, action));
+    return ready.isPresent();
+  }
+}
