@@ -180,6 +180,8 @@ class PageTest {
                 .getImageData(0, 0, map.width, map.height).data.buffer)).size > 20)(document.getElementById("map"))
         """
             .formatted(SWITCHES));
+    // The names come from the emulator, and can arrive after the switches.
+    browser.await("the names", TIMEOUT, "document.querySelector('#ends [value=Denver]') !== null");
   }
 
   /** Waits until the text of an element matches a regular expression. */

@@ -19,6 +19,9 @@ export class Search {
     this.#input.addEventListener("focus", () => this.#find());
     this.#input.addEventListener("blur", () => this.#close());
     this.#input.addEventListener("keydown", event => this.#key(event));
+    network.addEventListener("structure", () => {
+      if (!this.#list.hidden && this.#matches.length === 0) this.#find();
+    });
     // Keep the focus in the input: otherwise the list closes before the click arrives.
     this.#list.addEventListener("pointerdown", event => event.preventDefault());
   }
