@@ -10,6 +10,11 @@ from vantage_sdn import App, Hop, NotFound, VantageError
 from vantage_sdn.testing import Network
 
 H1, H2 = "00:00:00:00:00:01", "00:00:00:00:00:02"
+SYN_TO_UNKNOWN_MAC = bytes.fromhex(
+    "000000000063 000000000001 0800"  # Ethernet
+    "4500 0028 0000 0000 4006 66ce 0a000001 0a000002"  # IPv4
+    "c000 0050 00000000 00000000 5002 ffff 0000 0000"  # TCP
+)
 
 
 def frame(payload=b"hello".ljust(46), tag=b""):
@@ -21,13 +26,15 @@ def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
     app.on_packet_in(seen.append)
     with Network("single,2", app, built_in=["forwarding"]) as net:
         assert net.reaches("h1", "h2", "tcp/80", timeout=120)
+        net.send("h1", SYN_TO_UNKNOWN_MAC)  # The rules between h1 and h2 may have been faster than their first SYN.
         net.send("h1", frame(tag=struct.pack("!HH", 0x8100, 7)))
-        net.until(lambda: seen[-1].eth_type == 0x88B5)
+        net.until(lambda: any(p.tcp_dst for p in seen) and any(p.eth_type == 0x88B5 for p in seen))
     arp, tcp = seen[0], next(packet for packet in seen if packet.tcp_dst)
+    tagged = next(packet for packet in seen if packet.eth_type == 0x88B5)
     assert (arp.switch, arp.in_port, arp.eth_src, arp.arp_op, arp.arp_tpa) == (1, 1, H1, 1, "10.0.0.2")
     assert arp.is_multicast and arp.ip_src is None and arp.vlan_vid is None and arp.reason == "no-match"
     assert (tcp.eth_type, tcp.ip_src, tcp.ip_proto, tcp.tcp_dst, tcp.udp_dst) == (0x0800, "10.0.0.1", 6, 80, None)
-    assert (tcp.ipv4_dst, tcp.ipv6_dst, seen[-1].vlan_vid) == ("10.0.0.2", None, 7)
+    assert (tcp.ipv4_dst, tcp.ipv6_dst, tagged.vlan_vid) == ("10.0.0.2", None, 7)
 
 
 def test_tries_the_handlers_whose_filters_match_until_one_claims():

@@ -3,6 +3,7 @@ package io.vantage.concurrent;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -76,5 +77,12 @@ public final class Async {
    */
   public static CompletableFuture<Void> allOf(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  /** Returns the cause of a failure that a future has wrapped. */
+  public static Throwable unwrap(Throwable error) {
+    return error instanceof CompletionException && error.getCause() != null
+        ? error.getCause()
+        : error;
   }
 }

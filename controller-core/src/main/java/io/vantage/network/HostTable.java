@@ -2,6 +2,7 @@ package io.vantage.network;
 
 import com.google.common.base.Suppliers;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import java.net.InetAddress;
@@ -105,6 +106,16 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
 
   List<Host> at(ConnectPoint port) {
     return byLocation.getOrDefault(port, TreePSet.empty()).stream().map(byKey::get).toList();
+  }
+
+  /** Returns the keys of the hosts at any port of a switch. */
+  List<HostKey> keysAt(DatapathId dpid) {
+    return byLocation
+        .subMap(new ConnectPoint(dpid, 0), true, new ConnectPoint(dpid, -1), true)
+        .values()
+        .stream()
+        .flatMap(Set::stream)
+        .toList();
   }
 
   private List<Host> sort() {

@@ -8,13 +8,15 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** An immutable sorted set of links that can be searched by the switch at either end. */
 final class LinkTable extends ForwardingSortedSet<Link> {
-  private final SortedSet<Link> links;
-  private final Supplier<SortedSet<Link>> reversed;
+  private final NavigableSet<Link> links;
+  private final Supplier<NavigableSet<Link>> reversed;
 
   /**
    * Creates a table.
@@ -22,14 +24,14 @@ final class LinkTable extends ForwardingSortedSet<Link> {
    * @param reversed supplies the same links with their direction reversed, for searches by
    *     destination
    */
-  LinkTable(SortedSet<Link> links, Supplier<SortedSet<Link>> reversed) {
+  LinkTable(NavigableSet<Link> links, Supplier<NavigableSet<Link>> reversed) {
     this.links = links;
     this.reversed = reversed;
   }
 
   static LinkTable of(SortedSet<Link> links) {
     return new LinkTable(
-        links,
+        ImmutableSortedSet.copyOfSorted(links),
         Suppliers.memoize(
             () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
   }
@@ -40,6 +42,38 @@ final class LinkTable extends ForwardingSortedSet<Link> {
 
   List<Link> to(DatapathId dpid) {
     return from(dpid, reversed.get()).stream().map(Link::reversed).toList();
+  }
+
+  boolean hasLinkFrom(ConnectPoint port) {
+    return startsAt(port, links);
+  }
+
+  boolean hasLinkTo(ConnectPoint port) {
+    return startsAt(port, reversed.get());
+  }
+
+  private static boolean startsAt(ConnectPoint port, NavigableSet<Link> links) {
+    Link next = links.ceiling(firstFrom(port));
+    return next != null && next.from().equals(port);
+  }
+
+  /** Returns the port itself, and the other ends of the links that start or end there. */
+  SortedSet<ConnectPoint> portAndNeighbours(ConnectPoint port) {
+    SortedSet<ConnectPoint> ports = new TreeSet<>();
+    ports.add(port);
+    for (NavigableSet<Link> direction : List.of(links, reversed.get())) {
+      for (Link link = direction.ceiling(firstFrom(port));
+          link != null && link.from().equals(port);
+          link = direction.higher(link)) {
+        ports.add(link.to());
+      }
+    }
+    return ports;
+  }
+
+  /** Returns a value that sorts before all links from the port. */
+  private static Link firstFrom(ConnectPoint port) {
+    return new Link(port, ConnectPoint.NOWHERE);
   }
 
   private static SortedSet<Link> from(DatapathId dpid, SortedSet<Link> links) {

@@ -1,6 +1,7 @@
 package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkEvent.MoveChanged;
 import io.vantage.network.NetworkEvent.MoveEnded;
@@ -61,7 +62,7 @@ public final class MoveRequest implements NetworkListener {
         .whenComplete(
             (applied, error) -> {
               if (error != null) {
-                result.completeExceptionally(SwitchMoveCoordinator.unwrap(error));
+                result.completeExceptionally(Async.unwrap(error));
               } else if (lastChangeIndex < beginIndex) {
                 // The command changed nothing, or its event came before we knew its index.
                 completeFromView();

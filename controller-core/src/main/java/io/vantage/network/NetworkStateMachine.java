@@ -124,7 +124,7 @@ public final class NetworkStateMachine implements StateMachine {
         .bySwitch
         .values()
         .forEach(restoredMove -> copies.onMoveStateChanged(partition, restoredMove));
-    copies.changedHolders();
+    copies.changedAll();
     listeners.publish(partition, index, new NetworkEvent.PartitionRestored(partition));
   }
 }

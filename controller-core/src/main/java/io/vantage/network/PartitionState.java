@@ -248,7 +248,7 @@ final class PartitionState {
     return ImmutableList.copyOf(
         Iterables.concat(
             sw == null ? List.of() : sw.items(),
-            Iterables.filter(topology.hosts(), host -> host.location().dpid().equals(id)),
+            topology.hostsAt(id),
             flows.inOrder(id),
             groups.inOrder(id),
             meters.inOrder(id)));

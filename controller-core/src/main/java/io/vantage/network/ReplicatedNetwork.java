@@ -6,6 +6,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.CommandResult.Moving;
 import java.time.Duration;
@@ -95,7 +96,7 @@ public final class ReplicatedNetwork implements Network {
                 if (error == null) {
                   result.complete(receipt);
                 } else {
-                  result.completeExceptionally(SwitchMoveCoordinator.unwrap(error));
+                  result.completeExceptionally(Async.unwrap(error));
                 }
               });
       return result;

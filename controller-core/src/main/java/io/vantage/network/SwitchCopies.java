@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -28,11 +29,12 @@ import java.util.stream.Stream;
 final class SwitchCopies {
   private final AtomicLong changes = new AtomicLong();
 
-  /** Counts how often a {@link Holder} has changed. Such a change may affect any switch or host. */
+  /** Counts how often a {@link Holder} has changed. */
   private final AtomicLong holderChanges = new AtomicLong();
 
   private final Set<DatapathId> changedSwitches = new ConcurrentSkipListSet<>();
   private final Set<HostKey> changedHosts = new ConcurrentSkipListSet<>();
+  private final AtomicBoolean allChanged = new AtomicBoolean();
   private final ConcurrentHashMap<DatapathId, Holder> holders = new ConcurrentHashMap<>();
 
   // Guarded by this.
@@ -62,10 +64,15 @@ final class SwitchCopies {
   }
 
   /**
-   * Marks all switches and hosts as changed. Call it when readers must use another copy of a
-   * switch, or when a partition was restored from a snapshot.
+   * Marks all switches and hosts as changed. Call it when a partition was restored from a snapshot.
    */
-  void changedHolders() {
+  void changedAll() {
+    allChanged.set(true);
+    changedHolders();
+  }
+
+  /** Call this when readers must use another copy of a switch. */
+  private void changedHolders() {
     holderChanges.incrementAndGet();
     changes.incrementAndGet();
   }
@@ -101,11 +108,22 @@ final class SwitchCopies {
     long holderChangeCount = holderChanges.get();
     if (holderChangeCount != holderChangesApplied) {
       holderChangesApplied = holderChangeCount;
+      Map<DatapathId, Holder> before = appliedHolders;
       appliedHolders = Map.copyOf(holders);
       releasedCopies =
           appliedHolders.values().stream()
               .flatMap(holder -> holder.releasedCopy().stream())
               .toList();
+      for (DatapathId id : appliedHolders.keySet()) {
+        if (!appliedHolders.get(id).equals(before.get(id))) {
+          switches.add(id);
+          hosts.addAll(draft.hostsAt(id));
+          visible(machines, store -> store.hostsAt(id), SwitchCopies::switchOf)
+              .forEach(host -> hosts.add(HostKey.of(host)));
+        }
+      }
+    }
+    if (allChanged.getAndSet(false)) {
       hosts.addAll(draft.hosts());
       visible(machines, TopologyStore::hosts, SwitchCopies::switchOf)
           .forEach(host -> hosts.add(HostKey.of(host)));

@@ -4,6 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand.StageSwitch;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -144,7 +144,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
                 "Move of switch {} failed in phase {} and will be retried: {}",
                 move.dpid(),
                 move.phase(),
-                unwrap(error).toString());
+                Async.unwrap(error).toString());
           }
         });
   }
@@ -240,7 +240,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     return propose(move.to(), activation)
         .exceptionallyCompose(
             error ->
-                unwrap(error) instanceof CommandRejectedException
+                Async.unwrap(error) instanceof CommandRejectedException
                     ? stage(move).thenCompose(again -> propose(move.to(), activation))
                     : CompletableFuture.failedFuture(error));
   }
@@ -287,12 +287,5 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     return propose(partition, command)
         .thenCompose(
             receipt -> cluster.partition(partition).awaitApplied(receipt.index(), PREPARE_TIMEOUT));
-  }
-
-  /** Returns the cause of a failure that a future has wrapped. */
-  static Throwable unwrap(Throwable error) {
-    return error instanceof CompletionException && error.getCause() != null
-        ? error.getCause()
-        : error;
   }
 }

@@ -5,23 +5,21 @@ import static io.vantage.network.CommandRejectedException.rejectUnless;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.SwitchMove.Phase;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.pcollections.TreePMap;
 
 /**
  * Stores the global state: the partition of each switch, the moves in progress, the drained
- * replicas and the configuration. It is copied on write, because changes are rare and reads are
- * frequent. Only the apply thread of the system partition writes.
+ * replicas and the configuration. Its maps are persistent trees, so that readers get immutable
+ * values without a copy. Only the apply thread of the system partition writes.
  */
 final class SystemStore {
   private final Consumer<NetworkEvent> events;
-  private volatile Map<DatapathId, PartitionId> assignments = Map.of();
-  private volatile Map<String, String> configuration = Map.of();
-  private volatile Map<DatapathId, SwitchMove> moves = Map.of();
+  private volatile TreePMap<DatapathId, PartitionId> assignments = TreePMap.empty();
+  private volatile TreePMap<String, String> configuration = TreePMap.empty();
+  private volatile TreePMap<DatapathId, SwitchMove> moves = TreePMap.empty();
   private volatile DrainState drainState = DrainState.NONE;
   private long newestMove;
 
@@ -63,7 +61,7 @@ final class SystemStore {
   }
 
   private void assignTo(DatapathId dpid, PartitionId partition) {
-    assignments = with(new HashMap<>(assignments), dpid, Optional.of(partition));
+    assignments = assignments.plus(dpid, partition);
     events.accept(new NetworkEvent.SwitchAssigned(dpid, partition));
   }
 
@@ -108,12 +106,12 @@ final class SystemStore {
   void end(NetworkCommand.EndMove end) {
     SwitchMove move = ongoing(end.dpid(), end.moveId());
     rejectUnless(move.phase() != Phase.PREPARING, "move %s is not decided yet", move.id());
-    moves = with(new HashMap<>(moves), end.dpid(), Optional.empty());
+    moves = moves.minus(end.dpid());
     events.accept(new NetworkEvent.MoveEnded(move, end.pauseNanos()));
   }
 
   private void put(SwitchMove move) {
-    moves = with(new HashMap<>(moves), move.dpid(), Optional.of(move));
+    moves = moves.plus(move.dpid(), move);
     events.accept(new NetworkEvent.MoveChanged(move));
   }
 
@@ -126,7 +124,8 @@ final class SystemStore {
   /** Sets a configuration value, or removes the key if the value is empty. */
   void configure(String key, Optional<String> value) {
     if (!value.equals(Optional.ofNullable(configuration.get(key)))) {
-      configuration = with(new TreeMap<>(configuration), key, value);
+      configuration =
+          value.isPresent() ? configuration.plus(key, value.get()) : configuration.minus(key);
       events.accept(new NetworkEvent.ConfigurationChanged(key, value));
     }
   }
@@ -142,20 +141,14 @@ final class SystemStore {
     configure(key, replace.value());
   }
 
-  /** Changes a copy of a map: sets a value, or removes the key if there is none. */
-  private static <K, V> Map<K, V> with(Map<K, V> copy, K key, Optional<V> value) {
-    value.ifPresentOrElse(given -> copy.put(key, given), () -> copy.remove(key));
-    return Collections.unmodifiableMap(copy);
-  }
-
   /** Restores the values of a snapshot, without events. */
   void restore(
       Map<DatapathId, PartitionId> assigned,
       Map<String, String> configured,
       Map<DatapathId, SwitchMove> ongoing) {
-    assignments = Collections.unmodifiableMap(assigned);
-    configuration = Collections.unmodifiableMap(configured);
-    moves = Collections.unmodifiableMap(ongoing);
+    assignments = TreePMap.from(assigned);
+    configuration = TreePMap.from(configured);
+    moves = TreePMap.from(ongoing);
   }
 
   void restore(long newest) {

@@ -77,6 +77,21 @@ public record Topology(
     return ((LinkTable) links).to(dpid);
   }
 
+  /** Returns whether a link starts at the port. */
+  public boolean hasLinkFrom(ConnectPoint port) {
+    return ((LinkTable) links).hasLinkFrom(port);
+  }
+
+  /** Returns whether a link ends at the port. */
+  public boolean hasLinkTo(ConnectPoint port) {
+    return ((LinkTable) links).hasLinkTo(port);
+  }
+
+  /** Returns the port itself and all ports that it has links with, in either direction. */
+  public SortedSet<ConnectPoint> portAndNeighbours(ConnectPoint port) {
+    return ((LinkTable) links).portAndNeighbours(port);
+  }
+
   /** Returns the connected switches, in order. */
   public Set<DatapathId> connected() {
     return Maps.filterValues(switches, SwitchInfo::connected).keySet();

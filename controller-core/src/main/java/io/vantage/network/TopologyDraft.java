@@ -14,6 +14,7 @@ import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -99,6 +100,10 @@ final class TopologyDraft {
 
   Set<DatapathId> switches() {
     return switches.keySet();
+  }
+
+  List<HostKey> hostsAt(DatapathId dpid) {
+    return hosts.keysAt(dpid);
   }
 
   Set<HostKey> hosts() {

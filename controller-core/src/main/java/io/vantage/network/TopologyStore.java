@@ -23,7 +23,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Stores the switches, ports, links and hosts of one partition. Only the apply thread writes, and
@@ -38,6 +37,7 @@ final class TopologyStore {
   final Map<DatapathId, Long> generationOffsets = new ConcurrentHashMap<>();
 
   private final ConcurrentSkipListMap<HostKey, Host> hosts = new ConcurrentSkipListMap<>();
+  private final Map<DatapathId, Set<HostKey>> hostsBySwitch = new ConcurrentHashMap<>();
   private final SwitchCopies changes;
   private final Consumer<NetworkEvent> events;
 
@@ -49,6 +49,14 @@ final class TopologyStore {
   /** Returns the hosts by MAC address, then VLAN. */
   Collection<Host> hosts() {
     return hosts.values();
+  }
+
+  /** Returns the hosts at a switch, by MAC address, then VLAN. */
+  List<Host> hostsAt(DatapathId dpid) {
+    return hostsBySwitch.getOrDefault(dpid, Set.of()).stream()
+        .sorted()
+        .flatMap(key -> host(key).stream())
+        .toList();
   }
 
   /** Returns a collection with the host, or an empty one. */
@@ -122,7 +130,7 @@ final class TopologyStore {
     switches.remove(id);
     changes.changed(id);
     old.links().forEach(link -> events.accept(new NetworkEvent.LinkChanged(Change.REMOVED, link)));
-    removeHosts(host -> host.location().dpid().equals(id));
+    hostsAt(id).forEach(this::forget);
     old.ports().values().forEach(p -> events.accept(new PortChanged(Change.REMOVED, p)));
     events.accept(new NetworkEvent.SwitchChanged(Change.REMOVED, old.sw()));
   }
@@ -149,7 +157,9 @@ final class TopologyStore {
     rejectUnless(old.isPortUp(from), "link from port %s, which is down or unknown", from);
     replace(old, old.sw(), old.ports(), union(old.links(), Set.of(link)), Set.of());
     if (old.links().stream().noneMatch(other -> other.from().equals(from))) {
-      removeHosts(host -> host.location().equals(from));
+      hostsAt(from.dpid()).stream()
+          .filter(host -> host.location().equals(from))
+          .forEach(this::forget);
     }
   }
 
@@ -189,11 +199,32 @@ final class TopologyStore {
   }
 
   private void put(Host host) {
-    Host old = hosts.put(HostKey.of(host), host);
+    Host old = store(host);
     if (!host.equals(old)) {
       changes.changed(HostKey.of(host));
       ConnectPoint before = old == null ? host.location() : old.location();
       events.accept(new NetworkEvent.HostChanged(Change.PUT, host, before));
+    }
+  }
+
+  /** Stores a host without an event. Returns its previous entry, or null. */
+  private Host store(Host host) {
+    HostKey key = HostKey.of(host);
+    Host old = hosts.put(key, host);
+    hostsBySwitch
+        .computeIfAbsent(host.location().dpid(), first -> ConcurrentHashMap.newKeySet())
+        .add(key);
+    if (old != null && !old.location().dpid().equals(host.location().dpid())) {
+      removeFromIndex(old);
+    }
+    return old;
+  }
+
+  private void removeFromIndex(Host host) {
+    Set<HostKey> keys = hostsBySwitch.get(host.location().dpid());
+    keys.remove(HostKey.of(host));
+    if (keys.isEmpty()) {
+      hostsBySwitch.remove(host.location().dpid());
     }
   }
 
@@ -226,7 +257,8 @@ final class TopologyStore {
   void drop(DatapathId dpid) {
     switches.remove(dpid);
     generationOffsets.remove(dpid);
-    hosts.values().removeIf(host -> host.location().dpid().equals(dpid));
+    hostsBySwitch.getOrDefault(dpid, Set.of()).forEach(hosts::remove);
+    hostsBySwitch.remove(dpid);
   }
 
   /** Restores a value of a snapshot or of a copied switch, without checks or events. */
@@ -236,7 +268,10 @@ final class TopologyStore {
 
   /** Restores a host, unless it was seen later elsewhere. */
   void restore(Host host) {
-    hosts.merge(HostKey.of(host), host, (a, b) -> HostKey.BY_SIGHTING.compare(a, b) < 0 ? b : a);
+    Host known = hosts.get(HostKey.of(host));
+    if (known == null || HostKey.BY_SIGHTING.compare(known, host) < 0) {
+      store(host);
+    }
   }
 
   void restore(Snapshots.Generation generation) {
@@ -301,13 +336,9 @@ final class TopologyStore {
     }
   }
 
-  /** Removes hosts in order, so that every replica emits the same events. */
-  private void removeHosts(Predicate<Host> filter) {
-    hosts.values().stream().filter(filter).forEach(this::forget);
-  }
-
   private void forget(Host host) {
     hosts.remove(HostKey.of(host));
+    removeFromIndex(host);
     changes.changed(HostKey.of(host));
     events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
   }

@@ -136,7 +136,7 @@ public final class ConstrainedPaths {
     Set<ConnectPoint> endpoints = endpoints(path.from(), path.to());
     Mesh mesh = mesh(endpoints, constraints, kbps(constraints));
     return endpoints.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
-        && mesh.graph.edgeSet().containsAll(path.links())
+        && path.links().stream().allMatch(mesh::has)
         && meetsLatency(constraints, path.links().size());
   }
 

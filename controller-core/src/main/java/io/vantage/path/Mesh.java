@@ -1,24 +1,30 @@
 package io.vantage.path;
 
+import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jgrapht.Graph;
 import org.jgrapht.GraphPath;
 import org.jgrapht.alg.shortestpath.BellmanFordShortestPath;
 import org.jgrapht.graph.DefaultWeightedEdge;
-import org.jgrapht.graph.DirectedPseudograph;
 import org.jgrapht.graph.DirectedWeightedPseudograph;
-import org.jgrapht.traverse.BreadthFirstIterator;
 
 /**
  * The graph of the switches and links that paths may use. The shortest-path tree of a switch is
@@ -28,9 +34,15 @@ import org.jgrapht.traverse.BreadthFirstIterator;
  * among the shortest paths, the search always finds the one whose links come first in that order.
  */
 final class Mesh {
-  final Graph<DatapathId, Link> graph = new DirectedPseudograph<>(Link.class);
-  private final Map<DatapathId, Integer> positions = new HashMap<>();
+  private final Map<DatapathId, Integer> positions = new LinkedHashMap<>();
+
+  /** The links that start at each switch, by the switch's position. */
+  private final List<List<Edge>> edges = new ArrayList<>();
+
   private final ConcurrentHashMap<DatapathId, Link[]> trees = new ConcurrentHashMap<>();
+
+  /** A link with the position of the switch where it ends, so that a search needs no hash table. */
+  private record Edge(Link link, int target) {}
 
   /**
    * Creates a graph.
@@ -40,13 +52,21 @@ final class Mesh {
   Mesh(Collection<DatapathId> switches, Collection<Link> links) {
     for (DatapathId dpid : switches) {
       positions.put(dpid, positions.size());
-      graph.addVertex(dpid);
+      edges.add(new ArrayList<>());
     }
     for (Link link : links) {
-      if (has(link.from().dpid()) && has(link.to().dpid())) {
-        graph.addEdge(link.from().dpid(), link.to().dpid(), link);
+      Integer source = positions.get(link.from().dpid());
+      Integer target = positions.get(link.to().dpid());
+      if (source != null && target != null) {
+        edges.get(source).add(new Edge(link, target));
       }
     }
+  }
+
+  boolean has(Link link) {
+    return has(link.from().dpid())
+        && edges.get(positions.get(link.from().dpid())).stream()
+            .anyMatch(edge -> edge.link.equals(link));
   }
 
   boolean has(DatapathId dpid) {
@@ -82,12 +102,39 @@ final class Mesh {
    */
   private Link[] tree(DatapathId root) {
     Link[] lastLinks = new Link[positions.size()];
-    BreadthFirstIterator<DatapathId, Link> search = new BreadthFirstIterator<>(graph, root);
-    while (search.hasNext()) {
-      DatapathId reached = search.next();
-      lastLinks[positions.get(reached)] = search.getSpanningTreeEdge(reached);
-    }
+    search(positions.get(root), any -> true, new BitSet(), lastLinks);
     return lastLinks;
+  }
+
+  /**
+   * Returns the links of a spanning tree of each connected component, built breadth first from its
+   * first switch.
+   */
+  List<Link> spanningForest(Predicate<Link> isUsable) {
+    Link[] lastLinks = new Link[positions.size()];
+    BitSet reached = new BitSet();
+    for (int root = 0; root < lastLinks.length; root = reached.nextClearBit(root)) {
+      search(root, isUsable, reached, lastLinks);
+    }
+    return Arrays.stream(lastLinks).filter(Objects::nonNull).toList();
+  }
+
+  /**
+   * Searches breadth first. Each switch that it reaches is added to {@code reached}, and the link
+   * to it to {@code lastLinks}.
+   */
+  private void search(int root, Predicate<Link> isUsable, BitSet reached, Link[] lastLinks) {
+    Queue<List<Edge>> frontier = new ArrayDeque<>(List.of(edges.get(root)));
+    reached.set(root);
+    while (!frontier.isEmpty()) {
+      for (Edge edge : frontier.remove()) {
+        if (!reached.get(edge.target) && isUsable.test(edge.link)) {
+          reached.set(edge.target);
+          lastLinks[edge.target] = edge.link;
+          frontier.add(edges.get(edge.target));
+        }
+      }
+    }
   }
 
   /**
@@ -137,14 +184,15 @@ final class Mesh {
       boolean nodeDisjoint, Map<DefaultWeightedEdge, Link> links) {
     Graph<Vertex, DefaultWeightedEdge> steps =
         new DirectedWeightedPseudograph<>(DefaultWeightedEdge.class);
-    for (DatapathId dpid : graph.vertexSet()) {
+    for (DatapathId dpid : positions.keySet()) {
       steps.addVertex(new Vertex(dpid, false));
       if (nodeDisjoint) {
         steps.addVertex(new Vertex(dpid, true));
         connect(steps, new Vertex(dpid, false), new Vertex(dpid, true), 0);
       }
     }
-    for (Link link : graph.edgeSet()) {
+    for (Edge edge : Iterables.concat(edges)) {
+      Link link = edge.link;
       Vertex start = new Vertex(link.from().dpid(), nodeDisjoint);
       links.put(connect(steps, start, new Vertex(link.to().dpid(), false), 1), link);
     }

@@ -2,14 +2,12 @@ package io.vantage.path;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.Topology;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +16,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jgrapht.alg.util.UnionFind;
-import org.jgrapht.graph.MaskSubgraph;
-import org.jgrapht.traverse.BreadthFirstIterator;
 
 /**
  * Finds shortest paths and flood trees in the current topology. A shortest path has the fewest
- * links, and ties are broken by the smallest ports, so that every replica finds the same path.
- * Results are cached until a switch, port or link changes. Thread-safe.
+ * links, and ties are broken by the smallest ports, so that every replica finds the same path. They
+ * are computed on first use, and cached until a switch or link changes. Thread-safe.
  */
 public final class Paths {
   private final Supplier<Topology> topology;
@@ -41,7 +36,7 @@ public final class Paths {
    * paths.
    */
   public Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
-    return routes().mesh.shortest(from, to);
+    return routes().mesh.get().shortest(from, to);
   }
 
   /**
@@ -50,7 +45,7 @@ public final class Paths {
    * joins them.
    */
   public SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
-    return routes().portsOnSameLan(port);
+    return topology.get().portAndNeighbours(port);
   }
 
   /**
@@ -58,9 +53,9 @@ public final class Paths {
    * on the LAN are located at this port, and receive multicast frames from it.
    */
   public ConnectPoint designatedPort(ConnectPoint port) {
-    Routes routes = routes();
-    return routes.portsOnSameLan(port).stream()
-        .filter(each -> routes.mesh.has(each.dpid()))
+    Topology current = topology.get();
+    return current.portAndNeighbours(port).stream()
+        .filter(each -> current.connected().contains(each.dpid()))
         .findFirst()
         .orElse(port);
   }
@@ -68,8 +63,8 @@ public final class Paths {
   /** Returns a shortest path from a port to a host. It may end at any port of the host's LAN. */
   public Optional<Path> toHost(ConnectPoint from, ConnectPoint location) {
     Routes routes = routes();
-    return routes.portsOnSameLan(location).stream()
-        .flatMap(to -> routes.mesh.shortest(from, to).stream())
+    return routes.topology.portAndNeighbours(location).stream()
+        .flatMap(to -> routes.mesh.get().shortest(from, to).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
@@ -101,7 +96,7 @@ public final class Paths {
 
   /** Returns the path that a flooded frame takes between two ports, if it gets there. */
   public Optional<Path> flooded(ConnectPoint from, ConnectPoint to) {
-    return routes().floodTree.get().mesh.shortest(from, to);
+    return routes().floodMesh.get().shortest(from, to);
   }
 
   /** Returns the link ports that carry floods, as the same instance until the topology changes. */
@@ -120,7 +115,8 @@ public final class Paths {
 
   /** Returns whether no link starts or ends at the port. */
   public boolean isEdge(ConnectPoint port) {
-    return !routes().lansByPort.containsKey(port);
+    Topology current = topology.get();
+    return !current.hasLinkFrom(port) && !current.hasLinkTo(port);
   }
 
   Routes routes() {
@@ -137,9 +133,9 @@ public final class Paths {
   /** The paths of one topology. */
   static final class Routes {
     private final Topology topology;
-    private final Mesh mesh;
-    private final Map<ConnectPoint, SortedSet<ConnectPoint>> lansByPort = new HashMap<>();
-    private final Supplier<Routes> floodTree = Suppliers.memoize(this::floodTree);
+    private final Supplier<Mesh> mesh = Suppliers.memoize(this::mesh);
+    private final Supplier<List<Link>> floodLinks = Suppliers.memoize(this::floodLinks);
+    private final Supplier<Mesh> floodMesh = Suppliers.memoize(this::floodMesh);
     private final Supplier<SpanningTree> spanningTree = Suppliers.memoize(this::spanningTree);
 
     /** Maps each switch with a link to one representative switch of its connected component. */
@@ -148,34 +144,22 @@ public final class Paths {
 
     Routes(Topology topology) {
       this.topology = topology;
-      this.mesh = new Mesh(topology.connected(), topology.links());
-      for (Link link : topology.links()) {
-        join(link.from(), link.to());
-        join(link.to(), link.from());
-      }
     }
 
-    private void join(ConnectPoint port, ConnectPoint other) {
-      lansByPort.computeIfAbsent(port, one -> new TreeSet<>(Set.of(one))).add(other);
-    }
-
-    /** Returns a port and all ports that it has links with. */
-    SortedSet<ConnectPoint> portsOnSameLan(ConnectPoint port) {
-      SortedSet<ConnectPoint> known = lansByPort.get(port);
-      return known == null ? new TreeSet<>(Set.of(port)) : Collections.unmodifiableSortedSet(known);
-    }
-
-    /** Returns whether another topology has the same switches, ports and links. */
+    /** Returns whether another topology has the same switches and links. */
     boolean isValidFor(Topology other) {
-      return topology == other
-          || topology.links() == other.links()
-              && topology.ports() == other.ports()
-              && topology.switches() == other.switches();
+      return topology.links() == other.links() && topology.switches() == other.switches();
+    }
+
+    private Mesh mesh() {
+      return new Mesh(topology.connected(), topology.links());
     }
 
     private Map<DatapathId, DatapathId> components() {
-      Set<DatapathId> linked =
-          lansByPort.keySet().stream().map(ConnectPoint::dpid).collect(Collectors.toSet());
+      Set<DatapathId> linked = new HashSet<>();
+      topology
+          .links()
+          .forEach(link -> Collections.addAll(linked, link.from().dpid(), link.to().dpid()));
       UnionFind<DatapathId> components = new UnionFind<>(linked);
       topology.links().forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
       return Maps.toMap(linked, components::find);
@@ -186,40 +170,47 @@ public final class Paths {
      * SpanningTree#leaves}, because that switch may still flood.
      */
     private SpanningTree spanningTree() {
-      Set<ConnectPoint> tree = floodTree.get().lansByPort.keySet();
+      Set<ConnectPoint> ports = new HashSet<>();
+      floodLinks.get().forEach(link -> Collections.addAll(ports, link.from(), link.to()));
       Set<ConnectPoint> leaves = new HashSet<>();
-      lansByPort.forEach(
-          (port, lanPorts) -> {
-            List<ConnectPoint> managed =
-                lanPorts.stream().filter(each -> mesh.has(each.dpid())).toList();
-            if (managed.size() > 1
-                && managed.get(0).equals(port)
-                && Collections.disjoint(tree, lanPorts)) {
-              leaves.add(port);
-            }
-          });
-      return new SpanningTree(Sets.union(tree, leaves).immutableCopy(), Set.copyOf(leaves));
+      for (Link link : topology.links()) {
+        for (ConnectPoint port : List.of(link.from(), link.to())) {
+          if (!ports.contains(port) && isLeaf(port, ports)) {
+            leaves.add(port);
+          }
+        }
+      }
+      ports.addAll(leaves);
+      return new SpanningTree(
+          Collections.unmodifiableSet(ports), Collections.unmodifiableSet(leaves));
     }
 
     /**
-     * Returns the paths over the links that carry floods. They form a spanning tree of each
+     * Returns whether the port is the first of several managed ones on a LAN that the tree does not
+     * reach.
+     */
+    private boolean isLeaf(ConnectPoint port, Set<ConnectPoint> tree) {
+      SortedSet<ConnectPoint> lanPorts = topology.portAndNeighbours(port);
+      List<ConnectPoint> managed =
+          lanPorts.stream().filter(each -> mesh.get().has(each.dpid())).toList();
+      return managed.size() > 1
+          && managed.get(0).equals(port)
+          && Collections.disjoint(tree, lanPorts);
+    }
+
+    /**
+     * Returns one direction of each link that carries floods. They form a spanning tree of each
      * connected component, built breadth first from its smallest datapath ID. Only links that are
      * known in both directions are used.
      */
-    private Routes floodTree() {
-      Set<Link> links = new HashSet<>();
-      BreadthFirstIterator<DatapathId, Link> search =
-          new BreadthFirstIterator<>(
-              new MaskSubgraph<>(
-                  mesh.graph, dpid -> false, link -> !topology.links().contains(link.reversed())));
-      while (search.hasNext()) { // one component after the other
-        Link link = search.getSpanningTreeEdge(search.next());
-        if (link != null) {
-          links.add(link);
-          links.add(link.reversed());
-        }
-      }
-      return new Routes(topology.filterLinks(links::contains));
+    private List<Link> floodLinks() {
+      return mesh.get().spanningForest(link -> topology.links().contains(link.reversed()));
+    }
+
+    private Mesh floodMesh() {
+      SortedSet<Link> links = new TreeSet<>();
+      floodLinks.get().forEach(link -> Collections.addAll(links, link, link.reversed()));
+      return new Mesh(topology.connected(), links);
     }
   }
 }

@@ -42,11 +42,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-  private static final long RETRY_MILLIS = 100;
-  private static final long HOST_CHECK_MILLIS = 1_000;
+  private static final long TICK_MILLIS = 100;
+  private static final int TICKS_PER_SECOND = 10;
 
-  /** The interval at which packets that wait for a slow app are passed to the next app. */
-  private static final long RELEASE_MILLIS = 50;
+  /**
+   * A larger network gets its spanning tree updated less often, because each update visits all
+   * links.
+   */
+  private static final int SWITCHES_PER_TICK = 500;
 
   @VisibleForTesting final MasteredSwitches switches;
   @VisibleForTesting final PacketInterceptors interceptors = new PacketInterceptors();
@@ -63,6 +66,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final HostAging aging;
   private final Apps apps;
   private final ScheduledExecutorService timer;
+  private long ticks;
   private final MemoryGuard memory = MemoryGuard.ofHeap();
   private final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
@@ -146,12 +150,24 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     router.start();
     probes.start();
     flooder.unicastFloods().start();
-    every(RETRY_MILLIS, "follow the spanning tree", this::updateSpanningTree);
-    every(RETRY_MILLIS, "deliver waiting packets", router::retry);
-    every(RETRY_MILLIS, "check the memory", this::checkMemory);
-    every(RELEASE_MILLIS, "release the packets of late apps", apps::releaseLatePackets);
-    every(HOST_CHECK_MILLIS, "age out hosts", aging::tick);
-    every(HOST_CHECK_MILLIS, "limit the number of hosts per port", hosts::enforceHostLimit);
+    timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Runs all periodic tasks. They share one timer, because waking the thread costs more than they
+   * do.
+   */
+  private void tick() {
+    if (ticks % (1 + view.assignments().size() / SWITCHES_PER_TICK) == 0) {
+      attempt("follow the spanning tree", this::updateSpanningTree);
+    }
+    attempt("deliver waiting packets", router::retry);
+    attempt("check the memory", this::checkMemory);
+    attempt("release the packets of late apps", apps::releaseLatePackets);
+    if (++ticks % TICKS_PER_SECOND == 0) {
+      attempt("age out hosts", aging::tick);
+      attempt("limit the number of hosts per port", hosts::enforceHostLimit);
+    }
   }
 
   private boolean areAllPartitionsLed() {
@@ -171,17 +187,13 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     Egress.changedBy(event).map(switches.handles::get).ifPresent(SwitchHandle::egressChanged);
   }
 
-  private void every(long millis, String taskName, Runnable code) {
-    Runnable attempt =
-        () -> {
-          try {
-            code.run();
-          } catch (RuntimeException | Error e) {
-            // An exception would cancel the periodic task.
-            log.warn("cannot {}", taskName, e);
-          }
-        };
-    timer.scheduleWithFixedDelay(attempt, millis, millis, TimeUnit.MILLISECONDS);
+  private void attempt(String taskName, Runnable code) {
+    try {
+      code.run();
+    } catch (RuntimeException | Error e) {
+      // An exception would cancel the timer.
+      log.warn("cannot {}", taskName, e);
+    }
   }
 
   /** Handles a packet-in. Must be called on the event loop of the switch. */

@@ -1,9 +1,12 @@
 package io.vantage.runtime;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.path.SpanningTree;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -75,13 +78,12 @@ final class FloodTree {
   }
 
   private void blockPortsThatLeft(long now) {
-    for (ConnectPoint port : Set.copyOf(openSince.keySet())) {
-      if (!target.ports().contains(port)
-          && now - openSince.remove(port) >= MIN_AGE_IN_USE.toNanos()) {
+    for (ConnectPoint port : List.copyOf(Sets.difference(openSince.keySet(), target.ports()))) {
+      if (now - openSince.remove(port) >= MIN_AGE_IN_USE.toNanos()) {
         blockedAtNanos = now;
       }
     }
-    open = new SpanningTree(Set.copyOf(openSince.keySet()), target.leaves());
+    open = new SpanningTree(ImmutableSet.copyOf(openSince.keySet()), target.leaves());
   }
 
   /**

@@ -218,7 +218,7 @@ final class PacketRouter {
 
   /**
    * Sends a broadcast to another replica, unless too many are unanswered. Without this limit, a
-   * broadcast storm would delay Raft's messages, which use the same connection.
+   * broadcast storm would delay all other messages between the replicas.
    */
   private void broadcast(ReplicaId to, byte[] message, ConnectPoint from) {
     PortConcurrencyLimiter limiter =

@@ -72,6 +72,23 @@ public interface SwitchChannel {
   CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages);
 
   /**
+   * Returns whether the switch is known to accept {@link #sendBundle}. The first call asks the
+   * switch, and returns false. Call it on the event loop.
+   */
+  default boolean hasBundles() {
+    return false;
+  }
+
+  /**
+   * Like {@link #sendAndConfirm}, but sends the messages as one bundle (ONF extension 230 of
+   * OpenFlow 1.3), which a switch can install faster. If there is any error, it is unknown which of
+   * the messages have taken effect.
+   */
+  default CompletableFuture<Map<Integer, SwitchError>> sendBundle(List<SwitchMessage> messages) {
+    return sendAndConfirm(messages);
+  }
+
+  /**
    * Deletes rules by cookie like {@link SwitchMessage.ClearCookies}, but also works with OpenFlow
    * 1.0. It reads the rules and deletes them one by one. A rule with the same key that is installed
    * meanwhile is deleted too.

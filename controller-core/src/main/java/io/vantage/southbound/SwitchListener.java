@@ -16,6 +16,14 @@ public interface SwitchListener {
   void connected(
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports);
 
+  /**
+   * Returns a future that completes when the work for a switch that has just {@link #connected} is
+   * done. The server starts further handshakes only then.
+   */
+  default CompletableFuture<Void> whenSetUp(SwitchChannel channel) {
+    return CompletableFuture.completedFuture(null);
+  }
+
   void packetIn(SwitchChannel channel, PacketIn packet);
 
   /**

@@ -25,6 +25,7 @@ import io.vantage.openflow.reachability.SwitchRtt;
 import io.vantage.openflow.role.ConnectionKeeper;
 import io.vantage.openflow.role.Mastership;
 import io.vantage.openflow.session.MemoryLimit;
+import io.vantage.openflow.session.Pacer;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SouthboundListener;
@@ -74,6 +75,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   private final Reachability reachability;
   private final ConnectionKeeper connections;
   private final SwitchLoop timers;
+  private final Pacer pacer;
   private final Map<DatapathId, SwitchSession> sessions = new ConcurrentHashMap<>();
   private final NetworkView.Subscription subscription;
   private volatile SwitchRelays relays = SwitchRelays.NONE;
@@ -82,7 +84,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * The settings for switches.
    *
    * @param echoInterval time between two round-trip measurements of a switch. It is extended if
-   *     there would be more than 1,000 measurements a second in total.
+   *     there would be more than 100 measurements a second in total.
    * @param assignment how a new switch gets its partition
    */
   public record Settings(Duration echoInterval, Assignment assignment) {}
@@ -113,6 +115,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.listener = listener;
     this.packetInCounter = packetInCounter;
     this.timers = new SwitchLoop(environment.timers(), "all switches");
+    this.pacer = new Pacer(() -> view.assignments().size());
     this.reachability =
         new Reachability(cluster, timers, this::reconsiderMastership, this::connectedElsewhere);
     this.rtt =
@@ -144,9 +147,10 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.clock = environment.clock();
     this.subscription = view.subscribe(this::onEvent);
     cluster.onLeadership(leadership -> leadershipChanged(leadership.partition()));
-    timers.every(ConnectionKeeper.INTERVAL, connections::sweep);
-    timers.every(Reachability.INTERVAL, reachability::broadcast);
-    timers.every(CHECK_INTERVAL, this::check);
+    timers.every(Pacer.STEP, pacer::step);
+    pacer.every(() -> ConnectionKeeper.INTERVAL, 0, timers, connections::sweep);
+    pacer.every(() -> pacer.stretch(CHECK_INTERVAL), 0, timers, this::check);
+    pacer.every(() -> Reachability.INTERVAL, 0, timers, reachability::refresh);
   }
 
   private void check() {
@@ -201,9 +205,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   @Override
   public void connected(
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports) {
-    LOG.info("Switch {} connected, OpenFlow {}", channel.dpid(), channel.version());
+
     SwitchInfo sw = new SwitchInfo(channel.dpid(), channel.version(), description, tables, true);
-    SwitchContext context = new SwitchContext(channel, network, clock);
+    SwitchContext context = new SwitchContext(channel, network, clock, pacer);
     SwitchSession session = new SwitchSession(services, context, sw, ports);
     rtt.watch(context);
     SwitchSession previous = sessions.put(channel.dpid(), session);
@@ -214,7 +218,19 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (!channel.isRelayed()) {
       reachability.connected(channel.dpid());
     }
+    if (channel.isRelayed()) {
+      timers.run(() -> connections.watch(channel.dpid()));
+    }
     session.start();
+  }
+
+  /** Returns a future that completes when the switch has a master. */
+  @Override
+  public CompletableFuture<Void> whenSetUp(SwitchChannel channel) {
+    return session(channel.dpid())
+        .filter(session -> !hasMaster(channel.dpid()))
+        .map(session -> session.setUp)
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
   @Override
@@ -294,6 +310,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
           LOG.info("Switch {} disconnected: {}", channel.dpid(), reason);
           sessions.remove(channel.dpid(), session);
           session.end();
+          timers.run(() -> connections.connectionLost(channel.dpid()));
           reachability.gone(channel.dpid());
         });
   }
@@ -340,7 +357,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       notifyProgrammer(meter.entry().meter().dpid(), event);
     } else if (event instanceof NetworkEvent.SwitchAssigned assigned) {
       reconsiderMastership(assigned.dpid());
+    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
+      session(changed.sw().id())
+          .ifPresentOrElse(
+              session -> session.switchChanged(),
+              () -> timers.run(() -> connections.watch(changed.sw().id())));
     } else if (event instanceof NetworkEvent.PartitionRestored) {
+      timers.run(connections::watchAll);
       for (SwitchSession session : sessions.values()) {
         session.reconsiderRole();
         session.programmer.onEvent(event);

@@ -50,6 +50,10 @@ final class SwitchSession {
   final FlowProgrammer programmer;
   final FlowReconciler reconciler;
   final SwitchDiscovery discovery;
+
+  /** Completes when the switch's master, on any replica, has reported the switch. */
+  final CompletableFuture<Void> setUp = new CompletableFuture<>();
+
   private final List<FlowRule> baseRules;
   private final SwitchContext context;
   private final SwitchReporter reporter;
@@ -130,6 +134,15 @@ final class SwitchSession {
           reconciler.adjustInterval(rules);
           reconciler.tick(hasMasterNow, allHaveMasters);
         });
+  }
+
+  /**
+   * Called when the switch's entry has changed, which a former master may have done by mistake.
+   * Thread-safe.
+   */
+  void switchChanged() {
+    setUp.complete(null);
+    context.run(reporter::check);
   }
 
   /** Updates the role after leadership or assignment may have changed. Thread-safe. */

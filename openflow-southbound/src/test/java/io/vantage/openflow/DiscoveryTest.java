@@ -99,7 +99,7 @@ class DiscoveryTest {
     Link there = new Link(pair.get(0).at(1), pair.get(1).at(1));
 
     pair.get(0).breakOutgoing(1);
-    scenario.pass(Duration.ofSeconds(1));
+    scenario.pass(Duration.ofSeconds(4));
     assertThat(links(1)).containsExactly(there.reversed());
     scenario.pass(Duration.ofSeconds(10));
 
@@ -168,6 +168,18 @@ class DiscoveryTest {
     scenario.pass(Duration.ofSeconds(30));
 
     assertThat(links(1)).hasSize(2);
+  }
+
+  @Test
+  void shouldSendOneProbePerIntervalOutOfEachPortOfAnIdleSwitch() {
+    SimulatedSwitch sw = pair().get(0);
+    scenario.pass(Duration.ofSeconds(10));
+    List<byte[]> toHosts = new ArrayList<>();
+    sw.tap(2, toHosts::add);
+
+    scenario.pass(Duration.ofSeconds(20));
+
+    assertThat(toHosts).hasSize(10);
   }
 
   @Test

@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.openflow.fake.Scenario;
+import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
+import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 
 /** Rules that the switch refuses, for ever or for now. */
@@ -41,6 +46,30 @@ class RefusalTest {
     assertThat(refused.state()).isEqualTo(FlowState.FAILED);
     assertThat(refused.reason()).isEqualTo("OFPET_FLOW_MOD_FAILED/OFPFMFC_TABLE_FULL");
     assertThat(scenario.state(rule(sw, 7).key())).isEqualTo(added());
+  }
+
+  @Test
+  void shouldAddTheOtherRulesOfAFailedBundleInOrder() {
+    SimulatedChannel channel =
+        (SimulatedChannel) scenario.replica(1).channel(sw.id()).orElseThrow();
+    channel.acceptBundles(
+        message -> message instanceof SwitchMessage.FlowMod mod && mod.rule().priority() == 20);
+    List<Integer> written = new ArrayList<>();
+    sw.refuse(
+        rule -> {
+          written.add(rule.priority());
+          return Optional.of(TABLE_FULL).filter(error -> rule.priority() == 20);
+        });
+
+    scenario.desire(
+        sw, IntStream.range(10, 310).mapToObj(i -> rule(sw, i)).toArray(FlowRule[]::new));
+    scenario.until(() -> scenario.state(rule(sw, 309).key()).equals(added()));
+
+    assertThat(channel.bundles()).isGreaterThan(1);
+    assertThat(written.stream().distinct()).hasSize(300).isSorted();
+    assertThat(scenario.view(1).flows(sw.id(), entry -> entry.state() != FlowState.ADDED))
+        .extracting(entry -> entry.rule().priority(), entry -> entry.reason())
+        .containsExactly(Tuple.tuple(20, TABLE_FULL.text()));
   }
 
   @Test

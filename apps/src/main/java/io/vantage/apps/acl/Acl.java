@@ -148,7 +148,7 @@ public final class Acl implements App {
   @Override
   public void start(AppContext context) {
     RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
-    NamedHosts hosts = new NamedHosts(context);
+    NamedHosts hosts = new NamedHosts(context, reconciler::request);
     context.configure(
         Settings.DEFAULT,
         settings -> {

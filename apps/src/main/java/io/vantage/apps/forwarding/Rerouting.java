@@ -5,7 +5,6 @@ import io.vantage.apps.support.DesiredRules;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
@@ -13,6 +12,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Stage;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /**
@@ -51,11 +53,8 @@ public final class Rerouting {
    */
   private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
-  /**
-   * A check reads the rules of every switch. In a large network the check is delayed, so that one
-   * check handles many changes.
-   */
-  private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
+  /** If more hosts than this have changed since the last check, all rules are checked. */
+  private static final int MAX_CHANGED_HOSTS = 10_000;
 
   final Multipath multipath;
 
@@ -63,7 +62,9 @@ public final class Rerouting {
   private final String owner;
   private final int priority;
   private final CoalescingTask repairTask;
-  private volatile Duration delay = Duration.ZERO;
+  private final PairRules index;
+  private final Set<MacAddress> changedHosts = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean checksAll = new AtomicBoolean();
 
   /**
    * The delay of a check after a host has changed. An attacker with spoofed addresses can change
@@ -81,15 +82,28 @@ public final class Rerouting {
     this.owner = owner;
     this.priority = priority;
     this.multipath = new Multipath(context, owner, priority);
-    this.repairTask = new CoalescingTask(context, () -> delay, this::repair);
-    repairTask.runOn(Rerouting::mayBreakRules);
-    new CoalescingTask(context, () -> hostDelay, repairTask::request)
-        .runOn(NetworkEvent.HostChanged.class::isInstance);
-    context.every(CHECK_INTERVAL, this::repair);
+    this.index = new PairRules(context, this::isOurs);
+    this.repairTask = new CoalescingTask(context, Duration.ZERO, this::repair);
+    CoalescingTask hostTask = new CoalescingTask(context, () -> hostDelay, repairTask::request);
+    context.onEvent(
+        (partition, position, event) -> {
+          if (event instanceof NetworkEvent.HostChanged changed) {
+            if (changedHosts.size() < MAX_CHANGED_HOSTS) {
+              changedHosts.add(changed.host().mac());
+            } else {
+              checksAll.set(true);
+            }
+            hostTask.request();
+          } else if (mayBreakRules(event)) {
+            request();
+          }
+        });
+    context.every(CHECK_INTERVAL, this::request);
   }
 
   /** Requests a check of the rules soon. May be called on any thread. */
   void request() {
+    checksAll.set(true);
     repairTask.request();
   }
 
@@ -103,16 +117,16 @@ public final class Rerouting {
       return port.change() == Change.REMOVED || !port.port().up();
     }
     // A new link counts too, because it may allow a repair that was impossible before.
-    return CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged);
+    return CoalescingTask.isTopologyChange(event);
   }
 
   private void repair() {
     long start = context.nanoTime();
+    List<FlowRule> suspects = takeRulesToCheck();
     Topology topology = context.network().topology();
-    delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.switches().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
     Set<HostPair> changed = new HashSet<>();
-    for (HostPair pair : pairsWithInvalidRules(topology)) {
+    for (HostPair pair : pairsWithInvalidRules(suspects, topology)) {
       Optional<Host> destination =
           Neighbours.reachable(pair.dst(), pair.vlan(), topology, context.paths());
       Optional<Path> path = destination.flatMap(to -> path(pair, to, topology));
@@ -137,7 +151,7 @@ public final class Rerouting {
   private void removeLateRules(Set<HostPair> changed, DesiredRules desired) {
     Topology topology = context.network().topology();
     RuleCheck ruleCheck = new RuleCheck(topology);
-    RuleChanges difference = RuleChanges.between(requestedRules(changed, topology), desired);
+    RuleChanges difference = RuleChanges.between(requestedRules(changed), desired);
     Set<HostPair> movedAgain = pairsOf(difference.missing());
     Set<HostPair> routed = pairsOf(desired);
     List<FlowKey> late = new ArrayList<>();
@@ -164,7 +178,7 @@ public final class Rerouting {
   }
 
   private void replace(Set<HostPair> pairs, DesiredRules desired, Topology topology) {
-    RuleChanges changes = RuleChanges.between(requestedRules(pairs, topology), desired);
+    RuleChanges changes = RuleChanges.between(requestedRules(pairs), desired);
     if (changes.isEmpty()) {
       return;
     }
@@ -180,30 +194,30 @@ public final class Rerouting {
             });
   }
 
-  private Set<HostPair> pairsWithInvalidRules(Topology topology) {
+  /** Returns the rules that the changes since the last check may have broken. */
+  private List<FlowRule> takeRulesToCheck() {
+    List<MacAddress> hosts = List.copyOf(changedHosts);
+    hosts.forEach(changedHosts::remove);
+    return checksAll.getAndSet(false) ? index.all() : index.of(hosts);
+  }
+
+  private Set<HostPair> pairsWithInvalidRules(List<FlowRule> rules, Topology topology) {
     RuleCheck ruleCheck = new RuleCheck(topology);
     Set<HostPair> broken = new HashSet<>();
-    for (DatapathId dpid : topology.switches().keySet()) {
-      if (context.leads(dpid)) {
-        for (FlowRule rule : rulesOn(dpid)) {
-          HostPair.of(rule).filter(pair -> !ruleCheck.isValid(rule, pair)).ifPresent(broken::add);
-        }
+    for (FlowRule rule : rules) {
+      if (context.leads(rule.dpid())) {
+        HostPair.of(rule).filter(pair -> !ruleCheck.isValid(rule, pair)).ifPresent(broken::add);
       }
     }
     return broken;
   }
 
   /** Returns the rules for some pairs on all switches. */
-  private DesiredRules requestedRules(Set<HostPair> pairs, Topology topology) {
+  private DesiredRules requestedRules(Set<HostPair> pairs) {
     return DesiredRules.of(
-        topology.switches().keySet().stream()
-            .flatMap(dpid -> rulesOn(dpid).stream())
+        index.of(pairs.stream().map(HostPair::src).collect(Collectors.toSet())).stream()
             .filter(rule -> HostPair.of(rule).filter(pairs::contains).isPresent())
             .toList());
-  }
-
-  private List<FlowRule> rulesOn(DatapathId dpid) {
-    return DesiredRules.rulesOn(context.network(), dpid, this::isOurs).toList();
   }
 
   /**
@@ -237,16 +251,19 @@ public final class Rerouting {
   private final class RuleCheck {
     private final Topology topology;
     private final Paths paths = context.paths();
-    private final Set<ConnectPoint> linkPorts = new HashSet<>();
+
     private final Map<HostPair, DesiredRules> plans = new HashMap<>();
 
     RuleCheck(Topology topology) {
       this.topology = topology;
-      for (Link link : topology.links()) {
-        if (topology.connected().contains(link.to().dpid())) {
-          linkPorts.add(link.from());
-        }
-      }
+    }
+
+    private boolean leadsToConnectedSwitch(ConnectPoint out) {
+      return topology.portAndNeighbours(out).stream()
+          .anyMatch(
+              next ->
+                  topology.links().contains(new Link(out, next))
+                      && topology.connected().contains(next.dpid()));
     }
 
     boolean isValid(FlowRule rule, HostPair pair) {
@@ -305,7 +322,7 @@ public final class Rerouting {
     private boolean leadsToDestination(HostPair pair, ConnectPoint out) {
       Optional<Host> known = topology.host(pair.dst(), pair.vlan());
       if (known.isEmpty()) {
-        return linkPorts.contains(out);
+        return leadsToConnectedSwitch(out);
       }
       SortedSet<ConnectPoint> lanPorts = paths.portsOnSameLan(out);
       if (isDetour(pair, out, known.get())) {
@@ -313,7 +330,7 @@ public final class Rerouting {
       }
       ConnectPoint target = known.get().location();
       return lanPorts.contains(target)
-          || (linkPorts.contains(out)
+          || (leadsToConnectedSwitch(out)
               && lanPorts.stream()
                   .filter(next -> !next.equals(out))
                   .anyMatch(next -> leadsOnward(next, target, lanPorts) || hasRule(pair, next)));

@@ -14,6 +14,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PacketInterceptor;
@@ -41,7 +42,7 @@ public final class Fragments implements App {
 
   @Override
   public void start(AppContext context) {
-    new RuleReconciler(context, NAME, Fragments::isRelevant)
+    new RuleReconciler(context, NAME, event -> isRelevant(event, context.network()))
         .setDesired(
             (sw, topology) -> {
               if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
@@ -67,8 +68,9 @@ public final class Fragments implements App {
     return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;
   }
 
-  private static boolean isRelevant(NetworkEvent event) {
-    return event instanceof NetworkEvent.SwitchChanged
+  private static boolean isRelevant(NetworkEvent event, NetworkView view) {
+    return (event instanceof NetworkEvent.SwitchChanged sw
+            && !view.flows(sw.sw().id(), Fragments::needsFragmentRule).isEmpty())
         || event instanceof NetworkEvent.PartitionRestored
         || (event instanceof NetworkEvent.FlowChanged changed
             && needsFragmentRule(changed.entry()));

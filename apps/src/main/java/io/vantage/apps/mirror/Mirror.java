@@ -114,7 +114,7 @@ public final class Mirror implements App {
   @Override
   public void start(AppContext context) {
     RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
-    NamedHosts hosts = new NamedHosts(context);
+    NamedHosts hosts = new NamedHosts(context, reconciler::request);
     context.configure(
         Settings.DEFAULT,
         settings -> {

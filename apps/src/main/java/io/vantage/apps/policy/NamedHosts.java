@@ -1,10 +1,12 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.support.CoalescingTask;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
@@ -33,8 +35,16 @@ public final class NamedHosts {
   private final AppMap<List<MacAddress>> storedMacs;
   private final Set<InetAddress> searched = new HashSet<>();
   private volatile Map<String, InetAddress> addressesInSettings = Map.of();
+  private volatile List<Endpoint> named = List.of();
+  private List<Host> lastSeen = List.of();
 
-  public NamedHosts(AppContext context) {
+  /**
+   * Starts to follow the hosts.
+   *
+   * @param onChange called when a named host changes, or a host behind an unmanaged switch. Other
+   *     hosts have no effect on a policy's rules.
+   */
+  public NamedHosts(AppContext context, Runnable onChange) {
     this.context = context;
     this.storedMacs =
         context.map(
@@ -42,17 +52,64 @@ public final class NamedHosts {
             macs -> macs.stream().map(MacAddress::toString).collect(Collectors.joining(",")),
             text -> Stream.of(text.split(",")).map(MacAddress::parse).toList());
     context.every(CLEANUP_INTERVAL, this::cleanUpAndSearch);
+    CoalescingTask check =
+        new CoalescingTask(
+            context,
+            Duration.ZERO,
+            () -> {
+              if (haveChanged()) {
+                onChange.run();
+              }
+            });
+    context.onEvent(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.HostChanged changed) {
+            check.request();
+            if (!context.paths().isEdge(changed.host().location())
+                || !context.paths().isEdge(changed.before())) {
+              onChange.run();
+            }
+          }
+        });
+  }
+
+  /** Returns whether the entries of the named hosts differ from those at the last call. */
+  private boolean haveChanged() {
+    List<Host> before = lastSeen;
+    Topology topology = topology();
+    lastSeen = named.stream().flatMap(host -> entries(host, topology)).toList();
+    return !lastSeen.equals(before);
+  }
+
+  private Stream<Host> entries(Endpoint host, Topology topology) {
+    List<MacAddress> stored =
+        host.hostAddress()
+            .flatMap(address -> storedMacs.get(address.getHostAddress()))
+            .orElse(List.of());
+    return Stream.concat(
+        host.hosts(topology).stream(),
+        stored.stream().flatMap(mac -> topology.hostsWith(mac).stream()));
   }
 
   /** Sets the selectors whose hosts are tracked from now on. May be called on any thread. */
   public void track(Stream<TrafficSelector> selected) {
     Map<String, InetAddress> current = new TreeMap<>();
-    selected
-        .flatMap(traffic -> Stream.of(traffic.src(), traffic.dst()))
+    named =
+        selected
+            .flatMap(traffic -> Stream.of(traffic.src(), traffic.dst()))
+            .filter(Endpoint::isHost)
+            .distinct()
+            .toList();
+    named.stream()
         .flatMap(end -> end.hostAddress().stream())
         .forEach(address -> current.put(address.getHostAddress(), address));
     addressesInSettings = current;
-    context.schedule(Duration.ZERO, this::cleanUpAndSearch);
+    context.schedule(
+        Duration.ZERO,
+        () -> {
+          var unused = haveChanged();
+          cleanUpAndSearch();
+        });
   }
 
   Topology topology() {

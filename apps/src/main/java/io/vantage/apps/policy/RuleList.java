@@ -72,9 +72,13 @@ public final class RuleList {
     return rule.cookie() >>> COOKIE_TAG_SHIFT == COOKIE_TAG;
   }
 
-  /** Returns whether an event may change the rules of a policy. */
+  /**
+   * Returns whether an event may change the rules of a policy. Changes of hosts are left to {@link
+   * NamedHosts}.
+   */
   public static boolean isAffectedBy(NetworkEvent event) {
-    return CoalescingTask.isTopologyChange(event) || SecondPass.isAffectedBy(event);
+    return (CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged))
+        || SecondPass.isAffectedBy(event);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.vantage.apps.support;
 
+import com.google.common.collect.Comparators;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
@@ -24,6 +25,7 @@ import java.util.function.Predicate;
  *
  * <p>Shortly after each relevant event, the reconciler computes the desired rules again. Every five
  * seconds it also compares them with the replicated state, which retries anything that has failed.
+ * In a large network both happen less often, because they visit every switch.
  *
  * <p>A switch gets its next change only after it has confirmed the previous change, because the
  * safe order of {@link RuleChanges} holds only within one change. Runs on the app's thread.
@@ -39,6 +41,16 @@ public final class RuleReconciler {
   /** How long a switch may take to confirm a change. */
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * Reconciling after events takes at most a tenth of the thread's time, and the periodic check a
+   * hundredth.
+   */
+  private static final int PAUSE_FACTOR = 9;
+
+  private static final int FULL_CHECK_PAUSE_FACTOR = 99;
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+  private static final Duration MAX_FULL_CHECK_INTERVAL = Duration.ofMinutes(1);
+
   private final AppContext context;
   private final String owner;
   private final CoalescingTask reconcileTask;
@@ -46,6 +58,8 @@ public final class RuleReconciler {
   private final Map<DatapathId, Request> inFlight = new HashMap<>();
   private volatile Goal goal;
   private volatile boolean awaitsConfirmation;
+  private volatile Duration lastDuration = Duration.ZERO;
+  private long nextFullCheckNanos;
   private boolean wasLeader;
 
   private record Goal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {}
@@ -63,12 +77,29 @@ public final class RuleReconciler {
     this.context = context;
     this.owner = owner;
     this.reconcileTask =
-        new CoalescingTask(
-            context, DEBOUNCE_DELAY, () -> scheduleReconcile(/* fullCheck= */ false));
+        new CoalescingTask(context, this::delay, () -> scheduleReconcile(/* fullCheck= */ false));
+    this.nextFullCheckNanos = context.nanoTime();
     this.goal = new Goal(this::requested, () -> {});
     reconcileTask.runOn(event -> isRelevant.test(event) || (awaitsConfirmation && isOurs(event)));
-    context.every(FULL_CHECK_INTERVAL, () -> scheduleReconcile(/* fullCheck= */ true));
+    context.every(FULL_CHECK_INTERVAL, this::checkAllIfDue);
     context.every(LEADERSHIP_CHECK_INTERVAL, this::checkLeadership);
+  }
+
+  private Duration delay() {
+    return Comparators.max(
+        DEBOUNCE_DELAY, Comparators.min(MAX_DELAY, lastDuration.multipliedBy(PAUSE_FACTOR)));
+  }
+
+  private void checkAllIfDue() {
+    long now = context.nanoTime();
+    if (now - nextFullCheckNanos >= 0) {
+      nextFullCheckNanos =
+          now
+              + Comparators.min(
+                      MAX_FULL_CHECK_INTERVAL, lastDuration.multipliedBy(FULL_CHECK_PAUSE_FACTOR))
+                  .toNanos();
+      scheduleReconcile(/* fullCheck= */ true);
+    }
   }
 
   private boolean isOurs(NetworkEvent event) {
@@ -134,6 +165,7 @@ public final class RuleReconciler {
   }
 
   private void reconcile(boolean fullCheck) {
+    long start = context.nanoTime();
     Goal current = goal;
     Topology topology = context.network().topology();
     confirmed.keySet().retainAll(topology.switches().keySet());
@@ -144,6 +176,7 @@ public final class RuleReconciler {
       reached &= reconcile(sw, topology, current, fullCheck) || !sw.connected();
     }
     awaitsConfirmation = !inFlight.isEmpty();
+    lastDuration = Duration.ofNanos(context.nanoTime() - start);
     if (reached) {
       current.reached.run();
     }

@@ -43,7 +43,7 @@ class TrafficSelectorTest {
 
           @Override
           public void start(AppContext context) {
-            hosts.set(new NamedHosts(context));
+            hosts.set(new NamedHosts(context, () -> {}));
           }
         };
     try (Fabric fabric = new Fabric(app)) {

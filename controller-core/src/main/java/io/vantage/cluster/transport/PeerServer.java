@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.concurrent.Async;
 import io.vantage.concurrent.SharedLimit;
 import io.vantage.southbound.WarningLimiter;
 import java.io.IOException;
@@ -230,7 +231,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       PeerFrame frame =
           error == null
               ? new PeerFrame.Response(id, response)
-              : new PeerFrame.Failure(id, String.valueOf(error.getMessage()));
+              : new PeerFrame.Failure(id, String.valueOf(Async.unwrap(error).getMessage()));
       if (channel.eventLoop().inEventLoop()) {
         send(frame, cost);
       } else if (channel.isOpen()) {

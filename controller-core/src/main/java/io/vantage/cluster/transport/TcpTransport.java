@@ -5,6 +5,7 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -29,12 +30,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Implements {@link Transport} over TCP. Each replica opens one connection to every other replica
- * for its own requests. The first frame names both ends, and {@link PeerTls} verifies these names.
- * The client's address is never looked up in DNS, because that would block the event loop.
+ * Implements {@link Transport} over TCP. Each replica opens two connections to every other replica
+ * for its own requests, one for Raft and one for everything else. Each kind has its own thread too,
+ * so that forwarded packets or a slow handler cannot delay a heartbeat and cause an election. The
+ * first frame names both ends, and {@link PeerTls} verifies these names. The client's address is
+ * never looked up in DNS, because that would block the event loop.
  */
 public final class TcpTransport implements Transport {
-  private static final int THREADS = 2;
+
   private static final long CLOSE_SECONDS = 2;
 
   private final PeerTls tls;
@@ -51,7 +54,7 @@ public final class TcpTransport implements Transport {
   @Override
   public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
     EventLoopGroup loops =
-        new NioEventLoopGroup(THREADS, new DefaultThreadFactory("replica-net-" + local, true));
+        new NioEventLoopGroup(2, new DefaultThreadFactory("replica-net-" + local, true));
     TcpEndpoint endpoint = new TcpEndpoint(local, members, receiver, loops);
     try {
       endpoint.listen(
@@ -76,11 +79,27 @@ public final class TcpTransport implements Transport {
         : own;
   }
 
+  /** The outgoing connections to one replica. */
+  private record Connections(TcpPeer raft, TcpPeer user) {
+    void close() {
+      raft.close();
+      user.close();
+    }
+  }
+
   private final class TcpEndpoint implements Endpoint {
     private final ReplicaId local;
     private final Receiver receiver;
     private final EventLoopGroup loops;
-    private final Map<ReplicaId, TcpPeer> peers = new ConcurrentHashMap<>();
+
+    /**
+     * Runs Raft's requests in both directions. It also reads the other incoming requests, but does
+     * not handle them.
+     */
+    private final EventLoop raftLoop;
+
+    private final EventLoop userLoop;
+    private final Map<ReplicaId, Connections> peers = new ConcurrentHashMap<>();
     private final ChannelGroup openChannels =
         new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
@@ -88,6 +107,8 @@ public final class TcpTransport implements Transport {
       this.local = local;
       this.receiver = receiver;
       this.loops = loops;
+      this.raftLoop = loops.next();
+      this.userLoop = loops.next();
       update(members);
     }
 
@@ -96,33 +117,51 @@ public final class TcpTransport implements Transport {
       if (loops.isShuttingDown()) {
         return;
       }
-      for (TcpPeer peer : peers.values()) {
-        if (!members.contains(peer.remote)) {
-          peers.remove(peer.remote.id()).close();
+      for (Connections peer : peers.values()) {
+        if (!members.contains(peer.raft.remote)) {
+          peers.remove(peer.raft.remote.id()).close();
         }
       }
-      members.forEach(member -> peers.computeIfAbsent(member.id(), id -> peer(member)));
+      members.forEach(
+          member ->
+              peers.computeIfAbsent(
+                  member.id(),
+                  id ->
+                      new Connections(
+                          peer(member, raftLoop, () -> receiver.ended(id)),
+                          peer(member, userLoop, () -> {}))));
     }
 
-    private TcpPeer peer(Replica member) {
+    private TcpPeer peer(Replica member, EventLoop loop, Runnable onProcessEnded) {
       return new TcpPeer(
           local,
           member,
           replica -> new InetSocketAddress(replica.host(), replica.port()),
           tls,
-          loops.next(),
-          () -> receiver.ended(member.id()));
+          loop,
+          onProcessEnded);
     }
 
     private void onInboundClosed(ReplicaId caller) {
-      Optional.ofNullable(peers.get(caller)).ifPresent(TcpPeer::onInboundClosed);
+      Optional.ofNullable(peers.get(caller)).ifPresent(peer -> peer.raft.onInboundClosed());
+    }
+
+    /**
+     * Handles a request on the loop for its kind. {@link PeerServer} limits the number of
+     * unanswered ones.
+     */
+    private CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+      return subject.startsWith(USER_PREFIX)
+          ? CompletableFuture.completedFuture(payload)
+              .thenComposeAsync(same -> receiver.receive(from, subject, same), userLoop)
+          : receiver.receive(from, subject, payload);
     }
 
     void listen(Replica self) {
-      PeerServer port = new PeerServer(local, tls, receiver, this::onInboundClosed);
+      PeerServer port = new PeerServer(local, tls, this::receive, this::onInboundClosed);
       ServerBootstrap server =
           new ServerBootstrap()
-              .group(loops)
+              .group(raftLoop)
               .channel(NioServerSocketChannel.class)
               .option(ChannelOption.SO_REUSEADDR, true)
               .childOption(ChannelOption.TCP_NODELAY, true)
@@ -158,17 +197,18 @@ public final class TcpTransport implements Transport {
     @Override
     public CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration timeout) {
-      TcpPeer peer = peers.get(to);
+      Connections peer = peers.get(to);
       if (peer == null) {
         return CompletableFuture.failedFuture(
             new IllegalArgumentException(to + " is not in the cluster"));
       }
-      return peer.request(subject, payload, timeout);
+      return (subject.startsWith(USER_PREFIX) ? peer.user : peer.raft)
+          .request(subject, payload, timeout);
     }
 
     @Override
     public void close() {
-      peers.values().forEach(TcpPeer::close);
+      peers.values().forEach(Connections::close);
       openChannels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
       loops
           .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)

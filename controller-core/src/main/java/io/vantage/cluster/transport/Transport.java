@@ -11,6 +11,12 @@ import java.util.concurrent.CompletableFuture;
  * network.
  */
 public interface Transport {
+  /**
+   * The prefix of all subjects that do not belong to Raft. A transport must not let such requests
+   * delay those of Raft.
+   */
+  String USER_PREFIX = "user/";
+
   /** Connects a replica to the network. Blocks until other replicas can reach it. */
   Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver);
 

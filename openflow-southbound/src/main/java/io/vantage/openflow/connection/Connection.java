@@ -74,6 +74,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** Completes when the listener has received the last event of this connection. */
   final CompletableFuture<Void> gone = new CompletableFuture<>();
 
+  /** Completes when the listener has set the switch up (see {@link Admission}). */
+  final CompletableFuture<Void> setUp = new CompletableFuture<>();
+
   /** The negotiated version. The initial value is never used. */
   private OpenFlowVersion version = OpenFlowVersion.OF_1_3;
 
@@ -88,6 +91,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
   private boolean listenerNotified;
+  private boolean askedForBundles;
+  private boolean hasBundles;
 
   Connection(OpenFlowServer server, Channel channel) {
     this.server = server;
@@ -123,6 +128,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     listenerNotified = true;
     LOG.info("{} connected, OpenFlow {}, {} ports", this, version, ports.size());
     notifyListener(listener -> listener.connected(this, description, tables, ports));
+    notifyListener(listener -> listener.whenSetUp(this).thenRun(() -> setUp.complete(null)));
   }
 
   /** Calls the listener. An exception from the listener does not affect the connection. */
@@ -386,6 +392,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
     return transactions.confirm(version, messages);
+  }
+
+  @Override
+  public boolean hasBundles() {
+    if (!askedForBundles && version == OpenFlowVersion.OF_1_3) {
+      askedForBundles = true;
+      var unused = transactions.tryBundle().thenRun(() -> hasBundles = true);
+    }
+    return hasBundles;
+  }
+
+  @Override
+  public CompletableFuture<Map<Integer, SwitchError>> sendBundle(List<SwitchMessage> messages) {
+    return transactions.confirmBundle(messages);
   }
 
   @Override

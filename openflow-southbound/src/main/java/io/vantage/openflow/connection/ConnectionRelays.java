@@ -79,6 +79,11 @@ public final class ConnectionRelays implements SwitchRelays {
   }
 
   @Override
+  public boolean hasWaitingConnections() {
+    return server.admission.hasWaiting();
+  }
+
+  @Override
   public CompletableFuture<Void> open(DatapathId dpid, ReplicaId via) {
     if (via.equals(local)) {
       Optional.ofNullable(outgoing.get(dpid)).ifPresent(RelayHandler::endSoon);

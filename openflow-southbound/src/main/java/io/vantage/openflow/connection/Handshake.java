@@ -19,6 +19,7 @@ import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,8 +28,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -106,10 +105,8 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     connection.server.handshakes.addAndGet(isNew ? 1 : 0);
-    long timeoutMillis = connection.server.settings.timeouts().handshake().toMillis();
-    context
-        .executor()
-        .schedule(() -> checkTimeout(timeoutMillis), timeoutMillis, TimeUnit.MILLISECONDS);
+    Duration timeout = connection.server.settings.timeouts().handshake();
+    var unused = new Deadline(context.executor(), timeout, () -> checkTimeout(timeout.toMillis()));
   }
 
   private void checkTimeout(long timeoutMillis) {
@@ -241,14 +238,13 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
         () ->
             result.completeExceptionally(
                 new TimeoutException("no reply to multipart request " + type.number()));
-    List<Future<?>> timers =
+    List<Deadline> timers =
         List.of(
-            connection
-                .eventLoop()
-                .schedule(() -> sendRequest(type, result), millis, TimeUnit.MILLISECONDS),
-            connection.eventLoop().schedule(giveUp, 2 * millis, TimeUnit.MILLISECONDS));
+            new Deadline(
+                connection.eventLoop(), Duration.ofMillis(millis), () -> sendRequest(type, result)),
+            new Deadline(connection.eventLoop(), Duration.ofMillis(2 * millis), giveUp));
     sendRequest(type, result);
-    return result.whenComplete((items, failure) -> timers.forEach(timer -> timer.cancel(false)));
+    return result.whenComplete((items, failure) -> timers.forEach(Deadline::cancel));
   }
 
   private <T> void sendRequest(MultipartType<T> type, CompletableFuture<List<T>> result) {

@@ -1,11 +1,10 @@
 package io.vantage.openflow.connection;
 
+import com.google.common.collect.Comparators;
 import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;
 import io.vantage.openflow.protocol.MessageType;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Detects a dead switch (OpenFlow 1.3, section 6.3.3). If the switch has not answered anything for
@@ -17,9 +16,12 @@ import java.util.concurrent.TimeUnit;
  * data from that queue. Confined to the event loop.
  */
 final class Liveness {
+  /** Limits the echo requests to all switches together. */
+  private static final int MAX_ECHOES_PER_SECOND = 200;
+
   private final Connection connection;
   private final Timeouts timeouts;
-  private Optional<Future<?>> timer = Optional.empty();
+  private Optional<Deadline> timer = Optional.empty();
   private boolean answered;
   private boolean awaitingReply;
   private long drainedBytes;
@@ -32,7 +34,9 @@ final class Liveness {
   void start() {
     awaitingReply = false;
     answered = false;
-    after(timeouts.echoIdle(), this::checkIdle);
+    Duration rateLimited =
+        Duration.ofSeconds(connection.server.openConnections.get() / MAX_ECHOES_PER_SECOND);
+    after(Comparators.max(timeouts.echoIdle(), rateLimited), this::checkIdle);
   }
 
   /** Records that the switch has answered a request. Call it for every reply. */
@@ -75,12 +79,11 @@ final class Liveness {
 
   private void after(Duration delay, Runnable task) {
     end();
-    timer =
-        Optional.of(connection.eventLoop().schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS));
+    timer = Optional.of(new Deadline(connection.eventLoop(), delay, task));
   }
 
   /** Stops the timer, because the connection has ended or is now relayed. */
   void end() {
-    timer.ifPresent(running -> running.cancel(false));
+    timer.ifPresent(Deadline::cancel);
   }
 }

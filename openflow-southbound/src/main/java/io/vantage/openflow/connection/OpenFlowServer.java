@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -51,6 +52,7 @@ public final class OpenFlowServer implements AutoCloseable {
   /** The number of new connections whose handshake is in progress. */
   final AtomicInteger handshakes = new AtomicInteger();
 
+  final Admission admission = new Admission();
   final ConnectedSwitches switches = new ConnectedSwitches();
 
   /** Limits the memory for incomplete replies, handshakes and outbound queues. */
@@ -59,7 +61,7 @@ public final class OpenFlowServer implements AutoCloseable {
   final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
   private final EventLoopGroup acceptor = eventLoops("openflow-accept", 1);
   private final EventLoopGroup workers;
-  private final AtomicInteger openConnections = new AtomicInteger();
+  final AtomicInteger openConnections = new AtomicInteger();
 
   public OpenFlowServer(OpenFlowSettings settings, SwitchListener listener) {
     this(settings, listener, MemoryLimit.quarterOfHeap());
@@ -89,7 +91,8 @@ public final class OpenFlowServer implements AutoCloseable {
             .group(acceptor, workers)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, 1024)
+            .option(ChannelOption.SO_BACKLOG, settings.maxConnections())
+            .childOption(ChannelOption.AUTO_READ, false)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
@@ -129,21 +132,30 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
-    // From here on, the Handshake object updates this counter.
-    handshakes.decrementAndGet();
     channel.closeFuture().addListener(closed -> openConnections.decrementAndGet());
     if (openConnections.incrementAndGet() > settings.maxConnections()) {
       warnings.warn(
           "refusing {}: {} connections is the limit",
           channel.remoteAddress(),
           settings.maxConnections());
+      handshakes.decrementAndGet();
       channel.close();
       return;
     }
+    admission.add(channel, () -> begin(channel));
+  }
+
+  /** Starts the handshake of an admitted connection, and returns {@link Connection#setUp}. */
+  private CompletableFuture<Void> begin(Channel channel) {
+    // From here on, the Handshake object updates this counter.
+    handshakes.decrementAndGet();
+
     settings
         .tls()
         .ifPresent(tls -> channel.pipeline().addLast("tls", tls.get().newHandler(channel.alloc())));
-    serve(channel, Optional.empty());
+    Connection connection = serve(channel, Optional.empty());
+    channel.config().setAutoRead(true);
+    return connection.setUp;
   }
 
   /**
@@ -152,7 +164,7 @@ public final class OpenFlowServer implements AutoCloseable {
    * @param negotiatedVersion the version, if it has already been negotiated. If it is present, this
    *     method must be called on the event loop.
    */
-  private void serve(Channel channel, Optional<OpenFlowVersion> negotiatedVersion) {
+  private Connection serve(Channel channel, Optional<OpenFlowVersion> negotiatedVersion) {
     Connection connection = new Connection(this, channel);
     ChannelPipeline pipeline = channel.pipeline();
     boolean resumed = pipeline.get(FrameDecoder.class) != null;
@@ -160,9 +172,10 @@ public final class OpenFlowServer implements AutoCloseable {
       pipeline.addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true), new FrameDecoder());
     }
     pipeline.addLast(new Handshake(connection, negotiatedVersion), connection);
-    if (resumed) {
+    if (channel.isActive() && (resumed || negotiatedVersion.isEmpty())) {
       pipeline.context(FrameDecoder.class).fireChannelActive();
     }
+    return connection;
   }
 
   /** Starts to handle a connection that another replica relays to this one. */

@@ -26,8 +26,7 @@ public record OpenFlowSettings(
   /**
    * The timeouts for a switch.
    *
-   * @param handshake the time from accepting a connection until the handshake is complete,
-   *     including TLS
+   * @param handshake the time from the start of the handshake until it is complete, including TLS
    * @param echoIdle how long a switch may be silent before it is sent an echo request
    * @param echoTimeout how long to wait for the echo reply before closing the connection
    * @param request how long to wait for a reply. Barriers and statistics get 12 times as long.

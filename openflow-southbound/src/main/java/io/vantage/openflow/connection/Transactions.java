@@ -2,11 +2,13 @@ package io.vantage.openflow.connection;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Lists;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.openflow.protocol.Bundles;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.MessageType;
@@ -25,9 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -75,7 +75,7 @@ final class Transactions {
     final CompletableFuture<T> future = new CompletableFuture<>();
     final int replyType;
     final long beganNanos = System.nanoTime();
-    Future<?> timer;
+    Deadline timer;
 
     Pending(int replyType) {
       this.replyType = replyType;
@@ -254,13 +254,48 @@ final class Transactions {
    */
   CompletableFuture<Map<Integer, SwitchError>> confirm(
       OpenFlowVersion version, List<SwitchMessage> messages) {
+    return writeAndConfirm(
+        version,
+        Lists.transform(
+            messages, message -> (xid, out) -> Commands.write(version, message, xid, out)));
+  }
+
+  /** Sends messages as a bundle, followed by a barrier. */
+  CompletableFuture<Map<Integer, SwitchError>> confirmBundle(List<SwitchMessage> messages) {
+    int bundle =
+        nextXid.getAndIncrement(); // unique on this connection, even if another replica has used it
+    // before
+    List<Writer> writers = new ArrayList<>();
+    writers.add((xid, out) -> Bundles.write(Bundles.Control.OPEN, bundle, xid, out));
+    messages.forEach(
+        message -> writers.add((xid, out) -> Bundles.write(message, bundle, xid, out)));
+    writers.add((xid, out) -> Bundles.write(Bundles.Control.COMMIT, bundle, xid, out));
+    return writeAndConfirm(OpenFlowVersion.OF_1_3, writers);
+  }
+
+  /**
+   * Finds out whether the switch has bundles, by opening one and discarding it. The future fails if
+   * it has none.
+   */
+  CompletableFuture<?> tryBundle() {
+    int bundle = nextXid.getAndIncrement();
+    return request(
+            MessageType.EXPERIMENTER,
+            (xid, out) -> Bundles.write(Bundles.Control.OPEN, bundle, xid, out),
+            reply -> true)
+        .thenRun(
+            () -> send((xid, out) -> Bundles.write(Bundles.Control.DISCARD, bundle, xid, out)));
+  }
+
+  private CompletableFuture<Map<Integer, SwitchError>> writeAndConfirm(
+      OpenFlowVersion version, List<Writer> messages) {
     int first = reserveXids(messages.size() + 1);
     int barrier = first + messages.size();
     Batch batch = new Batch(first, version);
     ByteBuf out = channel.alloc().ioBuffer(TYPICAL_MESSAGE_BYTES * (messages.size() + 1));
     for (int i = 0; i < messages.size(); i++) {
       try {
-        Commands.write(version, messages.get(i), first + i, out);
+        messages.get(i).write(first + i, out);
       } catch (RuntimeException e) {
         batch.errors.put(i, Errors.notExpressible(e));
       }
@@ -345,17 +380,15 @@ final class Transactions {
     long timeoutNanos = timeout.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
     long remainingNanos = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
     request.timer =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> {
-                  // The request may not be registered yet.
-                  remove(xid);
-                  request.future.completeExceptionally(
-                      new TimeoutException("no answer from the switch in time"));
-                },
-                Math.min(timeoutNanos, remainingNanos),
-                TimeUnit.NANOSECONDS);
+        new Deadline(
+            channel.eventLoop(),
+            Duration.ofNanos(Math.min(timeoutNanos, remainingNanos)),
+            () -> {
+              // The request may not be registered yet.
+              remove(xid);
+              request.future.completeExceptionally(
+                  new TimeoutException("no answer from the switch in time"));
+            });
   }
 
   private void fail(int xid, Exception cause) {
@@ -366,7 +399,7 @@ final class Transactions {
     Optional<Pending<?>> request = Optional.ofNullable(pending.remove(xid));
     if (request.isPresent()) {
       pendingCount.decrementAndGet();
-      request.get().timer.cancel(false);
+      request.get().timer.cancel();
     }
     return request;
   }
@@ -414,7 +447,7 @@ final class Transactions {
     if (last) {
       remove(xid);
     } else if (message.readableBytes() > MULTIPART_HEADER_BYTES) {
-      request.timer.cancel(false);
+      request.timer.cancel();
       startTimeout(xid, request);
     }
   }

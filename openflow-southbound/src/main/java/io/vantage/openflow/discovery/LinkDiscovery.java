@@ -8,6 +8,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
+import io.vantage.openflow.session.Pacer;
 import io.vantage.runtime.DiscoveredPorts;
 import io.vantage.southbound.WarningLimiter;
 import java.time.Clock;
@@ -38,22 +39,25 @@ public final class LinkDiscovery implements DiscoveredPorts {
   static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
   /**
-   * The time between two heartbeats, which are the extra probes over a known link. It is longer in
-   * very large networks.
+   * The shortest round. Timeouts and flap damping count rounds, and must not become hasty with
+   * frequent probes.
    */
-  static final Duration HEARTBEAT = Duration.ofMillis(300);
+  private static final Duration MIN_ROUND = Duration.ofSeconds(2);
 
-  /** The maximum number of heartbeats in the whole cluster per probe interval. */
-  private static final int HEARTBEATS_PER_INTERVAL = 10_000;
+  /** At most this many ports of the whole network are probed in a second. */
+  private static final int PORTS_PER_SECOND = 1_000;
 
-  /** The approximate number of ports in the whole network that are probed in one interval. */
-  private static final int PORTS_PER_INTERVAL = 3000;
+  /**
+   * Limits the work for late probes, because a busy replica makes the probes of all its links late
+   * at once.
+   */
+  private static final int INVESTIGATIONS_PER_SECOND = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(LinkDiscovery.class);
 
   private final Network network;
   private final Clock clock;
-  final Duration interval;
+  private final Duration interval;
   private final RandomGenerator random;
   private final Set<ConnectPoint> settled = ConcurrentHashMap.newKeySet();
   private final Set<ConnectPoint> directlyCabled = ConcurrentHashMap.newKeySet();
@@ -61,6 +65,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
   private final ConcurrentMap<ConnectPoint, Long> upSince = new ConcurrentHashMap<>();
   private final Map<String, ProbeCodec> codecs = new ConcurrentHashMap<>();
+  private long investigationSecond;
+  private int investigations;
   private final AtomicBoolean proposing = new AtomicBoolean();
   private final WarningLimiter warnings = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
@@ -68,8 +74,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
    * Creates the shared state of link discovery.
    *
    * @param random the source of the key, which must be secure except in tests
-   * @param interval the time between two probes of a port. A link that misses three probes is
-   *     removed.
+   * @param interval the time between two probes of a port. It is extended in a large network.
    */
   public LinkDiscovery(Network network, Clock clock, RandomGenerator random, Duration interval) {
     this.network = network;
@@ -166,25 +171,30 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /**
-   * Returns the time between two probes over a known link. All replicas compute the same value. The
-   * time grows with the size of the network, up to the probe interval. At that size, there are no
-   * extra heartbeats.
+   * Returns the time between two probes of a port. It grows with the network, and is the same on
+   * all replicas.
    */
-  Duration heartbeat() {
-    Topology topology = network.view().topology();
-    long count = Math.max(topology.links().size(), topology.switches().size());
-    Duration rateLimited = Duration.ofMillis(interval.toMillis() * count / HEARTBEATS_PER_INTERVAL);
-    return Comparators.min(Comparators.max(HEARTBEAT, rateLimited), interval);
+  Duration probeInterval(Pacer pacer) {
+    int ports = network.view().topology().ports().size();
+    return Comparators.max(pacer.stretch(interval), Duration.ofSeconds(ports / PORTS_PER_SECOND));
   }
 
-  /** Returns how many intervals a probe round takes. It is one, except in very large networks. */
-  int intervalsPerRound() {
-    return 1 + network.view().topology().ports().size() / PORTS_PER_INTERVAL;
+  /** Returns the length of a round, in which every port is probed at least once. */
+  Duration round(Pacer pacer) {
+    return Comparators.max(probeInterval(pacer), MIN_ROUND);
   }
 
-  /** Returns false if the network is so large that links are probed only in rounds. */
-  boolean hasHeartbeats() {
-    return heartbeat().compareTo(interval) < 0;
+  /** Returns whether this replica may send extra probes for one more link whose probes are late. */
+  synchronized boolean mayInvestigate() {
+    long second = clock.millis() / 1000;
+    investigations = second == investigationSecond ? investigations + 1 : 1;
+    investigationSecond = second;
+    return investigations <= INVESTIGATIONS_PER_SECOND;
+  }
+
+  /** Returns whether the other end of the port's cable is known to be a managed switch. */
+  boolean isDirect(ConnectPoint port) {
+    return directlyCabled.contains(port);
   }
 
   /**

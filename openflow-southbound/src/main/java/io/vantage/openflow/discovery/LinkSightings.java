@@ -171,7 +171,7 @@ final class LinkSightings {
     if (confirmedRound > last) {
       // The confirmed probe has had a whole round to arrive.
       return isExpired(last) && round - confirmedRound > 1;
-    } else if (round - last >= ROUNDS_MISSED - 1) {
+    } else if (round - last >= ROUNDS_MISSED - 1 && discovery.mayInvestigate()) {
       // The echo proves that messages from this switch reach this replica.
       context.whenDone(
           requests.send(link.from()).thenCompose(sent -> context.channel().echo()),

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Quickly detects that a link into one switch has stopped carrying traffic. A late heartbeat is not
- * enough, because a replica, a switch or a control channel may just be slow. So a late heartbeat
- * starts an investigation, in which each step waits for the previous one (ADR 44):
+ * Quickly detects that a link into one switch has stopped carrying traffic. A late probe is not
+ * enough, because a replica, a switch or a control channel may just be slow. So a late probe starts
+ * an investigation, in which each step waits for the previous one (ADR 44):
  *
  * <ol>
  *   <li>A <i>loopback</i> probe is sent through this switch's own flow table. Its return proves
@@ -90,10 +90,8 @@ final class LinkWatch {
   }
 
   /** Records that a probe has arrived over a link, which ends any investigation of the link. */
-  void heard(Link link, Probe.Kind kind, long ageMillis) {
-    if (discovery.hasHeartbeats()) {
-      watched.computeIfAbsent(link, Watched::new).heard(kind, ageMillis);
-    }
+  void heard(Link link, long ageMillis) {
+    watched.computeIfAbsent(link, Watched::new).heard(ageMillis);
   }
 
   void forget(Predicate<Link> which) {
@@ -127,8 +125,8 @@ final class LinkWatch {
   /** A watched link. It always has exactly one timer or one step of an investigation pending. */
   private final class Watched {
     private final Link link;
-    private final Backoff backoff = new Backoff(LinkDiscovery.HEARTBEAT, Duration.ofSeconds(2));
-    private long heardMillis = context.clock().millis();
+    private final Backoff backoff = new Backoff(Duration.ofMillis(300), Duration.ofSeconds(2));
+    private long heardMillis = context.pacer().millis();
     private long crossingMillis = MIN_CROSSING_MILLIS;
 
     /**
@@ -139,35 +137,33 @@ final class LinkWatch {
     private long slackMillis;
 
     private boolean everHeard;
-    private boolean carriesLldp;
+
     private boolean isUnderInvestigation;
     private CompletableFuture<Long> receivedBefore;
 
     Watched(Link link) {
       this.link = link;
-      context.after(timeout(), this::check);
+      checkAfter(timeout());
     }
 
-    void heard(Probe.Kind kind, long ageMillis) {
-      long now = context.clock().millis();
+    void heard(long ageMillis) {
+      long now = context.pacer().millis();
       long lateMillis = isUnderInvestigation ? now - heardMillis - period().toMillis() : 0;
       slackMillis = Math.max(slackMillis * 7 / 8, Math.min(2 * lateMillis, MAX_SLACK_MILLIS));
       heardMillis = now;
       crossingMillis = Longs.constrainToRange(ageMillis, MIN_CROSSING_MILLIS, MAX_CROSSING_MILLIS);
       everHeard = true;
-      carriesLldp |= kind != Probe.Kind.BDDP;
+
       isUnderInvestigation = false;
       backoff.reset();
     }
 
-    /**
-     * Returns the expected time between probes. Heartbeats are LLDP, which most unmanaged switches
-     * drop, so a link across such a switch sees only the probe rounds.
-     */
     private Duration period() {
-      return everHeard && !carriesLldp
-          ? discovery.interval.multipliedBy(discovery.intervalsPerRound())
-          : discovery.heartbeat();
+      return discovery.probeInterval(context.pacer());
+    }
+
+    private void checkAfter(Duration delay) {
+      context.pacer().after(delay, context, this::check);
     }
 
     private Duration timeout() {
@@ -179,9 +175,11 @@ final class LinkWatch {
       if (watched.get(link) != this) {
         return;
       }
-      Duration remaining = timeout().minusMillis(Math.abs(context.clock().millis() - heardMillis));
+      Duration remaining = timeout().minusMillis(context.pacer().millis() - heardMillis);
       if (remaining.toMillis() > 0) {
-        context.after(remaining, this::check);
+        checkAfter(remaining);
+      } else if (!discovery.mayInvestigate()) {
+        checkAfter(backoff.next());
       } else {
         isUnderInvestigation = true;
         continueAfter(loopback(), this::investigate);
@@ -268,7 +266,7 @@ final class LinkWatch {
 
     private void giveUp() {
       if (context.network().view().topology().links().contains(link)) {
-        context.after(backoff.next(), this::check);
+        checkAfter(backoff.next());
       } else {
         watched.remove(link);
       }

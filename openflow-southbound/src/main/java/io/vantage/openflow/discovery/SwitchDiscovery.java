@@ -14,19 +14,21 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Runs link discovery on one switch while this replica is its master. It sends probes out of every
- * port in rounds, sends heartbeats over known links between the rounds, and processes the probes
- * that arrive. Confined to the switch's event loop.
+ * Runs link discovery on one switch while this replica is its master. It probes every port
+ * periodically, and processes the probes that arrive. Confined to the switch's event loop.
+ *
+ * <p>A port normally gets one probe per interval. That is {@link Probe.Kind#DIRECT} on a cable to a
+ * managed switch, and {@link Probe.Kind#BDDP} on a port without a link, because BDDP crosses
+ * everything. A switch that receives BDDP answers with all kinds, so both ends soon know what is
+ * between them.
  */
 public final class SwitchDiscovery {
   private static final List<Duration> EXTRA_PROBE_DELAYS =
@@ -42,10 +44,10 @@ public final class SwitchDiscovery {
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
   /**
-   * A port keeps sending this many heartbeats after its link is gone, so that the link is found
-   * quickly if it returns.
+   * A port whose link has gone silent does not become an edge port for this long, because the link
+   * may return.
    */
-  private static final int HEARTBEATS_WITHOUT_LINK = 200;
+  private static final Duration WAIT_FOR_SILENT_LINK = Duration.ofMinutes(1);
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
@@ -54,18 +56,9 @@ public final class SwitchDiscovery {
   private final FlapDamping damping;
   private final Map<Integer, UpPort> ports = new HashMap<>();
 
-  /** Number of heartbeats left, by port. */
-  private final Map<Integer, Integer> heartbeatsLeft = new HashMap<>();
-
-  /** The ports whose direct link has gone silent, and has not returned yet. */
-  private final Set<Integer> silentPorts = new HashSet<>();
-
-  private int mastershipCount;
-  private long intervals;
-
   /**
-   * The ports that this round still has to probe. Thousands of probes at once would fill the
-   * outbound queue.
+   * The ports that still have to be probed in this interval. Thousands of probes at once would fill
+   * the outbound queue.
    */
   private final Queue<UpPort> portsToProbe = new ArrayDeque<>();
 
@@ -75,6 +68,17 @@ public final class SwitchDiscovery {
    */
   private static final class UpPort {
     private Port port;
+
+    /**
+     * Whether the port has answered a probe in this interval. Two ports would otherwise answer each
+     * other forever.
+     */
+    private boolean hasAnswered;
+
+    /**
+     * The time on the pacer's clock until which a link that has gone silent is expected to return.
+     */
+    private long awaitsLinkUntilMillis;
 
     private UpPort(Port port) {
       this.port = port;
@@ -97,7 +101,8 @@ public final class SwitchDiscovery {
     this.watch =
         new LinkWatch(context, discovery, requests, this::onSilentLink, sightings::congested);
     this.damping = new FlapDamping(context);
-    context.every(context.dpid(), discovery.interval, this::round);
+    context.paced(() -> discovery.probeInterval(context.pacer()), this::probeAllPorts);
+    context.paced(() -> discovery.round(context.pacer()), this::round);
   }
 
   /**
@@ -116,16 +121,14 @@ public final class SwitchDiscovery {
         discovery.settle(port.connectPoint());
       }
     }
-    int mastership = ++mastershipCount;
-    context.run(() -> sendHeartbeats(mastership));
+    topology().linksTo(context.dpid()).forEach(watch::watch);
   }
 
   /** Called when this replica stops being the master. */
   public void stop() {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
-    heartbeatsLeft.clear();
-    silentPorts.clear();
+
     watch.forget(link -> true);
   }
 
@@ -157,8 +160,7 @@ public final class SwitchDiscovery {
     if (context.isMaster() && before != null) {
       discovery.unsettle(before.port.connectPoint());
       sightings.portDown(before.port.connectPoint());
-      heartbeatsLeft.remove(number);
-      silentPorts.remove(number);
+
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
     }
@@ -198,9 +200,11 @@ public final class SwitchDiscovery {
     } else {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
-      watch.heard(link, probe.kind(), age);
-      silentPorts.remove(to.port());
-      heartbeatsLeft.put(to.port(), HEARTBEATS_WITHOUT_LINK);
+      watch.heard(link, age);
+      up.awaitsLinkUntilMillis = 0;
+      if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
+        up.hasAnswered = send(up, ALL_KINDS);
+      }
       if (damped) {
         suspend(up);
       }
@@ -217,7 +221,7 @@ public final class SwitchDiscovery {
     UpPort up = ports.get(link.to().port());
     if (up != null && !discovery.isShared(link.to())) {
       // A shared port leads to an unmanaged switch. Suspending it would cut off the hosts there.
-      silentPorts.add(up.port.number());
+      up.awaitsLinkUntilMillis = context.pacer().millis() + WAIT_FOR_SILENT_LINK.toMillis();
       suspend(up);
     }
     if (wasHeard && !sightings.sharesPort(link)) {
@@ -232,36 +236,6 @@ public final class SwitchDiscovery {
   private void suspend(UpPort up) {
     if (discovery.suspend(up.port.connectPoint())) {
       context.after(RETRY_DELAY.multipliedBy(4), () -> settle(up));
-    }
-  }
-
-  /** Sends LLDP over known links, and all kinds of probes out of ports whose link may return. */
-  private void sendHeartbeats(int mastership) {
-    if (mastership != mastershipCount || !context.isMaster()) {
-      return;
-    }
-    // All switches send at the same moment, because waking a thread costs more than sending a
-    // probe. That moment is the next multiple of the period that is at least a quarter of a period
-    // away.
-    long period = discovery.heartbeat().toMillis();
-    long next = period - (context.clock().millis() + period / 4) % period + period / 4;
-    context.after(Duration.ofMillis(next), () -> sendHeartbeats(mastership));
-    if (!discovery.hasHeartbeats()) {
-      watch.forget(link -> true);
-      return;
-    }
-    Set<Integer> linked = new HashSet<>();
-    Topology topology = context.network().view().topology();
-    topology.linksTo(context.dpid()).forEach(watch::watch);
-    topology.linksFrom(context.dpid()).forEach(link -> linked.add(link.from().port()));
-    linked.forEach(port -> heartbeatsLeft.put(port, HEARTBEATS_WITHOUT_LINK));
-    heartbeatsLeft.replaceAll((port, left) -> left - 1);
-    heartbeatsLeft.values().removeIf(left -> left == 0);
-    for (int port : heartbeatsLeft.keySet()) {
-      if (!context.channel().isCongested()) {
-        probes(port, linked.contains(port) ? List.of(Probe.Kind.LLDP) : ALL_KINDS)
-            .forEach(context.channel()::send);
-      }
     }
   }
 
@@ -287,20 +261,21 @@ public final class SwitchDiscovery {
   }
 
   /**
-   * Runs a probe round. Without the cluster's signing key, probes can be neither sent nor checked,
-   * so all links then stay as they are.
+   * Ends a round. Without the cluster's signing key, probes can be neither sent nor checked, so all
+   * links then stay as they are.
    */
   private void round() {
     if (context.isMaster() && discovery.codec().isPresent()) {
-      // In a large network, a round takes several intervals. Each switch probes in one of them.
-      if (Math.floorMod(context.dpid().value() + intervals++, discovery.intervalsPerRound()) == 0) {
-        if (portsToProbe.isEmpty()) {
-          portsToProbe.addAll(ports.values());
-          probeRemainingPorts();
-        }
-        sightings.round();
-      }
+      topology().linksTo(context.dpid()).forEach(watch::watch);
+      sightings.round();
       damping.round();
+    }
+  }
+
+  private void probeAllPorts() {
+    if (portsToProbe.isEmpty()) {
+      portsToProbe.addAll(ports.values());
+      probeRemainingPorts();
     }
   }
 
@@ -310,11 +285,28 @@ public final class SwitchDiscovery {
       portsToProbe.clear();
     }
     while (!portsToProbe.isEmpty() && !context.channel().isCongested()) {
-      send(portsToProbe.remove());
+      UpPort up = portsToProbe.remove();
+      up.hasAnswered = false;
+      send(up, periodicKinds(up));
     }
     if (!portsToProbe.isEmpty()) {
       context.after(RETRY_DELAY, this::probeRemainingPorts);
     }
+  }
+
+  private List<Probe.Kind> periodicKinds(UpPort up) {
+    if (discovery.isDirect(up.port.connectPoint())) {
+      return List.of(Probe.Kind.DIRECT);
+    }
+    return hasOutgoingLink(up) ? ALL_KINDS : List.of(Probe.Kind.BDDP);
+  }
+
+  private boolean hasOutgoingLink(UpPort up) {
+    return topology().hasLinkFrom(up.port.connectPoint());
+  }
+
+  private Topology topology() {
+    return context.network().view().topology();
   }
 
   /**
@@ -322,11 +314,19 @@ public final class SwitchDiscovery {
    * first probe that is sent. That probe is delayed until the key that signs probes is known.
    */
   private void startProbing(UpPort up) {
-    if (send(up)) {
-      EXTRA_PROBE_DELAYS.forEach(delay -> context.after(delay, () -> send(up)));
-      context.after(LinkDiscovery.SETTLING_TIME, () -> settle(up));
+    if (send(up, ALL_KINDS)) {
+      if (!discovery.isSettled(up.port.connectPoint())) {
+        EXTRA_PROBE_DELAYS.forEach(delay -> context.after(delay, () -> probeUnlessLinked(up)));
+        context.after(LinkDiscovery.SETTLING_TIME, () -> settle(up));
+      }
     } else if (isStillUp(up)) {
       context.after(RETRY_DELAY, () -> startProbing(up));
+    }
+  }
+
+  private void probeUnlessLinked(UpPort up) {
+    if (!hasOutgoingLink(up) || !discovery.isDirect(up.port.connectPoint())) {
+      send(up, ALL_KINDS);
     }
   }
 
@@ -350,16 +350,16 @@ public final class SwitchDiscovery {
    * floods would loop if its ports were edge ports by then.
    */
   private boolean hasLostItsLink(UpPort up) {
-    return silentPorts.contains(up.port.number()) && heartbeatsLeft.containsKey(up.port.number());
+    return context.pacer().millis() < up.awaitsLinkUntilMillis;
   }
 
   private boolean isStillUp(UpPort up) {
     return context.isMaster() && ports.get(up.port.number()) == up;
   }
 
-  /** Sends all kinds of probes out of a port. Returns false if some could not be sent. */
-  private boolean send(UpPort up) {
-    List<SwitchMessage> probes = isStillUp(up) ? probes(up.port.number(), ALL_KINDS) : List.of();
+  /** Sends probes out of a port. Returns false if some could not be sent. */
+  private boolean send(UpPort up, List<Probe.Kind> kinds) {
+    List<SwitchMessage> probes = isStillUp(up) ? probes(up.port.number(), kinds) : List.of();
     return !probes.isEmpty() && probes.stream().allMatch(context.channel()::send);
   }
 

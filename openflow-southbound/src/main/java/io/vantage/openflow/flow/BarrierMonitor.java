@@ -40,11 +40,15 @@ final class BarrierMonitor {
     this.context = context;
   }
 
-  /** Sends a batch, as {@link SwitchChannel#sendAndConfirm} does. */
-  CompletableFuture<Map<Integer, SwitchError>> send(List<SwitchMessage> batch) {
+  /**
+   * Sends a batch, as {@link SwitchChannel#sendAndConfirm} or {@link SwitchChannel#sendBundle}
+   * does.
+   */
+  CompletableFuture<Map<Integer, SwitchError>> send(List<SwitchMessage> batch, boolean asBundle) {
     long number = sentBatches++;
     unconfirmed.put(number, Iterables.getLast(batch));
-    CompletableFuture<Map<Integer, SwitchError>> result = context.channel().sendAndConfirm(batch);
+    CompletableFuture<Map<Integer, SwitchError>> result =
+        asBundle ? context.channel().sendBundle(batch) : context.channel().sendAndConfirm(batch);
     context.whenDone(
         result,
         errors -> {
@@ -74,7 +78,7 @@ final class BarrierMonitor {
     unconfirmed.forEach(
         (number, last) -> {
           if (last instanceof FlowMod mod && isInEffect(mod, rules.get(mod.rule().key()))) {
-            context.after(GRACE_PERIOD, () -> distrustIfUnconfirmed(number));
+            context.pacer().after(GRACE_PERIOD, context, () -> distrustIfUnconfirmed(number));
           }
         });
   }

@@ -190,6 +190,10 @@ final class FlowLedger {
     return !pendingRules.isEmpty() || !pendingResourceKeys.isEmpty();
   }
 
+  int pendingRuleCount() {
+    return pendingRules.size();
+  }
+
   private boolean isInFlight(DesiredKey key) {
     return inFlight.containsKey(key);
   }

@@ -1,5 +1,7 @@
 package io.vantage.openflow.flow;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
@@ -19,6 +21,7 @@ import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchGoneException;
+import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -42,9 +46,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Messages are sent in batches that end with a barrier, as fast as the switch handles them. A
  * batch that is not confirmed is sent again after a pause.
+ *
+ * <p>Many rules at once go into a bundle, if the switch has bundles. One refused rule fails a whole
+ * bundle, so a failed bundle is repeated as an ordinary batch. Nothing else is in flight meanwhile,
+ * because it would overtake those rules.
  */
 public final class FlowProgrammer {
   private static final Logger LOG = LoggerFactory.getLogger(FlowProgrammer.class);
+
+  /** Fewer rules than this are not worth a bundle. */
+  private static final int MIN_BUNDLE = 64;
 
   final FlowLedger ledger;
   final RepairBackoff repairBackoff;
@@ -67,6 +78,13 @@ public final class FlowProgrammer {
   private final AtomicBoolean wakeScheduled = new AtomicBoolean();
 
   private boolean backingOff;
+  private boolean bundleInFlight;
+
+  /**
+   * Counts how often the ledger was cleared. A failed bundle is not repeated after that, because it
+   * may be outdated.
+   */
+  private int restarts;
 
   /**
    * Creates the programmer of one switch.
@@ -91,6 +109,7 @@ public final class FlowProgrammer {
    * sends all groups and meters, because their contents are never read from the switch.
    */
   void start() {
+    restarts++;
     ledger.clear();
     repairBackoff.clear();
     ledger.desiredResources().forEach(each -> ledger.markPending(each.key()));
@@ -112,6 +131,7 @@ public final class FlowProgrammer {
    * now on.
    */
   void stop() {
+    restarts++;
     outbox.clear();
     changed.clear();
     ledger.clear();
@@ -238,31 +258,57 @@ public final class FlowProgrammer {
 
   /** Sends as many pending changes as the window allows. */
   void sendPending() {
-    while (context.isMaster() && !backingOff && ledger.hasPending()) {
+    while (context.isMaster() && !backingOff && !bundleInFlight && ledger.hasPending()) {
       if (context.channel().isCongested()) {
         pause();
         return;
       }
-      List<FlowLedger.Change> changes = ledger.take(window.room());
+      boolean wantsBundle =
+          ledger.pendingRuleCount() >= MIN_BUNDLE && context.channel().hasBundles();
+      List<FlowLedger.Change> changes =
+          ledger.take(wantsBundle ? window.roomForBundle() : window.room());
       if (changes.isEmpty()) {
         return;
       }
-      send(changes);
+      send(changes, wantsBundle && changes.get(0).key() instanceof FlowKey);
     }
   }
 
-  private void send(List<FlowLedger.Change> changes) {
+  /**
+   * Sends a bundle, and repeats it as an ordinary batch if it fails. That shows which of the rules
+   * the switch refuses.
+   */
+  private CompletableFuture<Map<Integer, SwitchError>> sendBundle(List<SwitchMessage> messages) {
+    int restartsBefore = restarts;
+    return barriers
+        .send(messages, /* asBundle= */ true)
+        .thenComposeAsync(
+            errors -> {
+              if (errors.isEmpty()) {
+                return CompletableFuture.completedFuture(errors);
+              }
+              checkState(restarts == restartsBefore, "the bundle has failed, and is outdated");
+              return barriers.send(messages, /* asBundle= */ false);
+            },
+            context.channel().eventLoop());
+  }
+
+  private void send(List<FlowLedger.Change> changes, boolean asBundle) {
+    List<SwitchMessage> messages = changes.stream().map(FlowLedger.Change::message).toList();
+    bundleInFlight = asBundle;
     int size = changes.size();
     long sentAt = window.sent(size);
     context.whenDone(
-        barriers.send(changes.stream().map(FlowLedger.Change::message).toList()),
+        asBundle ? sendBundle(messages) : barriers.send(messages, /* asBundle= */ false),
         errors -> {
+          bundleInFlight = false;
           window.confirmed(size, sentAt);
           if (context.isMaster()) {
             confirmed(changes, errors);
           }
         },
         error -> {
+          bundleInFlight = false;
           window.lost(size);
           if (context.isMaster() && !(error instanceof SwitchGoneException)) {
             LOG.debug("Changes of switch {} not confirmed: {}", dpid, error.toString());

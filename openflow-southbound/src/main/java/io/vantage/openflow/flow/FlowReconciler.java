@@ -114,7 +114,7 @@ public final class FlowReconciler {
     this.programmer = programmer;
     this.ledger = programmer.ledger;
     this.repairBackoff = programmer.repairBackoff;
-    context.every(dpid, INTERVAL, this::onInterval);
+    context.paced(INTERVAL, this::onInterval);
   }
 
   /**
@@ -144,7 +144,8 @@ public final class FlowReconciler {
   }
 
   /**
-   * Counts how long the switch and the network have had masters. Call it every second.
+   * Counts how long the switch and the network have had masters. Call it every second, or less
+   * often in a large network, whose switches need longer to connect.
    *
    * @param hasMaster whether the switch has a master
    * @param allHaveMasters whether every partition has a leader, and every known switch has a master

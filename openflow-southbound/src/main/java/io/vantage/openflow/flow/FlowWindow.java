@@ -55,6 +55,11 @@ final class FlowWindow {
     return inFlight + batch <= limit ? batch : 0;
   }
 
+  /** Returns the maximum size of a batch that is sent alone, or 0 if it must wait. */
+  int roomForBundle() {
+    return inFlight == 0 && room() > 0 ? limit : 0;
+  }
+
   /**
    * Records that rules have been sent.
    *

@@ -49,6 +49,10 @@ final class RuleQueue {
     return ownerByRule.containsKey(key);
   }
 
+  int size() {
+    return ownerByRule.size();
+  }
+
   boolean isEmpty() {
     return ownerByRule.isEmpty();
   }

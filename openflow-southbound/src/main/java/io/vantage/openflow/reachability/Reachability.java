@@ -1,17 +1,24 @@
 package io.vantage.openflow.reachability;
 
-import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.session.SwitchLoop;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -26,26 +33,31 @@ import java.util.function.Consumer;
  * Tracks which replicas are directly connected to which switches, with the round-trip times.
  * Thread-safe, and never blocks.
  *
- * <p>Every replica reports all its connections to the others when they change, but at most once per
- * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, in case a report was lost.
- * The response contains the receiver's own connections, so a replica that has just started learns
- * them at once. The last report of a dead replica is kept.
+ * <p>Every replica reports the changes of its connections to the others, but at most once per
+ * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, to show that it is alive.
+ * Reports are numbered. A replica that has missed one, for example because it has just started,
+ * answers with a request for all connections. The last report of a dead replica is kept.
  */
 public final class Reachability {
-  /** The time between two calls of {@link #broadcast}. */
+  /** The time between two calls of {@link #refresh}. */
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
-  /**
-   * The minimum time between two reports. The time grows by this amount for every 250 switches,
-   * because each report lists all of them.
-   */
+  /** The minimum time between two reports. */
   private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(50);
 
   private static final String SUBJECT = "reachability";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Report.class);
+  private static final byte[] ACCEPTED = {1};
+  private static final byte[] SEND_ALL = {0};
 
-  /** Maximum number of switches that are reported, or accepted from another replica. */
-  private static final int MAX_SWITCHES = 10_000;
+  /**
+   * Each periodic report repeats this many connections, so that their round-trip times stay
+   * current.
+   */
+  private static final int REFRESHED_PER_REPORT = 250;
+
+  /** The maximum number of connections in one report. */
+  private static final int MAX_SWITCHES = 5_000;
 
   private static final long UNMEASURED = -1;
 
@@ -69,11 +81,26 @@ public final class Reachability {
     }
   }
 
-  /** All connections of a replica. */
-  private record Report(Map<DatapathId, ConnectionInfo> switches) {
-    Report {
-      switches = ImmutableMap.copyOf(Iterables.limit(switches.entrySet(), MAX_SWITCHES));
-    }
+  /**
+   * Changes of a replica's connections.
+   *
+   * @param number one more than that of the previous report to the same replica
+   * @param isFirst whether the receiver must forget what earlier reports have said
+   * @param needsAll whether the sender has no report of the receiver yet
+   */
+  private record Report(
+      long number,
+      boolean isFirst,
+      boolean needsAll,
+      Map<DatapathId, ConnectionInfo> changed,
+      List<DatapathId> gone) {}
+
+  /** What this replica still has to report to another one. */
+  private static final class Recipient {
+    final Set<DatapathId> unreported = new LinkedHashSet<>();
+    boolean needsAll = true;
+    boolean inFlight;
+    long lastNumber;
   }
 
   private record Listener(BiConsumer<DatapathId, Duration> measured, Consumer<DatapathId> gone) {}
@@ -89,8 +116,9 @@ public final class Reachability {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   // Confined to the thread of the timers.
-  private boolean inReportPause;
-  private boolean changedDuringPause;
+  private final Map<ReplicaId, Recipient> recipients = new HashMap<>();
+  private final Map<ReplicaId, Long> lastNumberFrom = new HashMap<>();
+  private Iterator<DatapathId> nextToRefresh = Collections.emptyIterator();
 
   /**
    * Starts to receive reports from other replicas immediately.
@@ -113,8 +141,10 @@ public final class Reachability {
         .handle(
             SUBJECT,
             (from, message) -> {
-              received(from, message);
-              return CompletableFuture.completedFuture(CODEC.encode(new Report(localConnections)));
+              CompletableFuture<byte[]> response = new CompletableFuture<>();
+              Report report = CODEC.decode(message, Report.class);
+              timers.run(() -> response.complete(received(from, report) ? ACCEPTED : SEND_ALL));
+              return response;
             });
   }
 
@@ -211,28 +241,77 @@ public final class Reachability {
     return unresponsive.contains(replica);
   }
 
-  /** Reports all connections to the other replicas. Call it every {@link #INTERVAL}. */
-  public void broadcast() {
+  /**
+   * Sends the periodic report to the other replicas. Call it every {@link #INTERVAL}, on the thread
+   * of the timers.
+   */
+  public void refresh() {
     for (ReplicaId id : List.copyOf(connectionsByReplica.keySet())) {
       if (!cluster.ids().contains(id)) {
         // The replica was removed from the cluster.
+        recipients.remove(id);
+        lastNumberFrom.remove(id);
         connectionsByReplica.remove(id).keySet().forEach(onChange);
       }
     }
-    byte[] message = CODEC.encode(new Report(localConnections));
-    for (ReplicaId id : cluster.others()) {
-      cluster
-          .messaging()
-          .request(id, SUBJECT, message, INTERVAL)
-          .whenComplete(
-              (response, error) -> {
-                if (error == null && !connectionsByReplica.containsKey(id)) {
-                  // This replica has just started.
-                  received(id, response);
-                }
-                setAlive(id, error == null);
-              });
+    if (!nextToRefresh.hasNext()) {
+      nextToRefresh = List.copyOf(localConnections.keySet()).iterator();
     }
+    report(
+        cluster.others(),
+        ImmutableList.copyOf(Iterators.limit(nextToRefresh, REFRESHED_PER_REPORT)));
+  }
+
+  private void report(Iterable<ReplicaId> to, List<DatapathId> changed) {
+    for (ReplicaId id : to) {
+      Recipient recipient = recipients.computeIfAbsent(id, added -> new Recipient());
+      recipient.unreported.addAll(changed);
+      send(id, recipient);
+    }
+  }
+
+  private void send(ReplicaId to, Recipient recipient) {
+    if (recipient.inFlight) {
+      return;
+    }
+    recipient.inFlight = true;
+    byte[] message = CODEC.encode(nextReport(recipient, !lastNumberFrom.containsKey(to)));
+    timers.whenDone(
+        cluster.messaging().request(to, SUBJECT, message, INTERVAL),
+        response -> {
+          setAlive(to, true);
+          recipient.needsAll |= Arrays.equals(response, SEND_ALL);
+          timers.after(MIN_REPORT_INTERVAL, () -> sendRemaining(to, recipient));
+        },
+        error -> {
+          setAlive(to, false);
+          recipient.needsAll = true;
+          recipient.unreported.clear();
+          timers.after(MIN_REPORT_INTERVAL, () -> recipient.inFlight = false);
+        });
+  }
+
+  private void sendRemaining(ReplicaId to, Recipient recipient) {
+    recipient.inFlight = false;
+    if (recipient.needsAll || !recipient.unreported.isEmpty()) {
+      send(to, recipient);
+    }
+  }
+
+  private Report nextReport(Recipient recipient, boolean needsAll) {
+    boolean isFirst = recipient.needsAll;
+    recipient.needsAll = false;
+    if (isFirst) {
+      recipient.unreported.addAll(localConnections.keySet());
+    }
+    Map<DatapathId, ConnectionInfo> changed = new HashMap<>();
+    List<DatapathId> gone = new ArrayList<>();
+    for (DatapathId dpid :
+        Iterables.limit(Iterables.consumingIterable(recipient.unreported), MAX_SWITCHES)) {
+      Optional.ofNullable(localConnections.get(dpid))
+          .ifPresentOrElse(connection -> changed.put(dpid, connection), () -> gone.add(dpid));
+    }
+    return new Report(++recipient.lastNumber, isFirst, needsAll, changed, gone);
   }
 
   private void setAlive(ReplicaId replica, boolean alive) {
@@ -242,41 +321,41 @@ public final class Reachability {
   }
 
   private void onLocalChange(DatapathId dpid) {
-    timers.run(this::broadcastSoon);
+    // A silent replica gets all connections once it answers again.
+    timers.run(
+        () -> report(Iterables.filter(cluster.others(), id -> !isSilent(id)), List.of(dpid)));
     onChange.accept(dpid);
   }
 
-  private void broadcastSoon() {
-    changedDuringPause = inReportPause;
-    if (!inReportPause) {
-      inReportPause = true;
-      timers.after(
-          MIN_REPORT_INTERVAL.multipliedBy(1 + localConnections.size() / 250),
-          () -> {
-            inReportPause = false;
-            if (changedDuringPause) {
-              broadcastSoon();
-            }
-          });
-      broadcast();
-    }
-  }
-
-  private void received(ReplicaId from, byte[] message) {
-    Map<DatapathId, ConnectionInfo> reported = CODEC.decode(message, Report.class).switches();
-    Map<DatapathId, ConnectionInfo> before =
-        Optional.ofNullable(connectionsByReplica.put(from, reported)).orElse(Map.of());
+  /** Applies a report. Returns false if earlier reports are missing. */
+  private boolean received(ReplicaId from, Report report) {
     setAlive(from, true);
-    Sets.union(reported.keySet(), before.keySet()).stream()
-        .filter(
-            dpid ->
-                !connectionWithoutRtt(before, dpid).equals(connectionWithoutRtt(reported, dpid)))
-        .forEach(onChange);
-    Sets.difference(reported.keySet(), before.keySet()).forEach(connectedElsewhere);
-  }
-
-  private static Optional<ConnectionInfo> connectionWithoutRtt(
-      Map<DatapathId, ConnectionInfo> switches, DatapathId dpid) {
-    return Optional.ofNullable(switches.get(dpid)).map(ConnectionInfo::withoutRtt);
+    Recipient recipient = recipients.computeIfAbsent(from, added -> new Recipient());
+    recipient.needsAll |= report.needsAll;
+    if (recipient.needsAll) {
+      send(from, recipient);
+    }
+    if (!report.isFirst && !Objects.equals(lastNumberFrom.get(from), report.number - 1)) {
+      return false;
+    }
+    lastNumberFrom.put(from, report.number);
+    Map<DatapathId, ConnectionInfo> known =
+        connectionsByReplica.computeIfAbsent(from, first -> new ConcurrentHashMap<>());
+    for (DatapathId dpid : report.isFirst ? List.copyOf(known.keySet()) : report.gone) {
+      if (!report.changed.containsKey(dpid) && known.remove(dpid) != null) {
+        onChange.accept(dpid);
+      }
+    }
+    report.changed.forEach(
+        (dpid, connection) -> {
+          ConnectionInfo before = known.put(dpid, connection);
+          if (before == null || !before.withoutRtt().equals(connection.withoutRtt())) {
+            onChange.accept(dpid);
+          }
+          if (before == null) {
+            connectedElsewhere.accept(dpid);
+          }
+        });
+    return true;
   }
 }

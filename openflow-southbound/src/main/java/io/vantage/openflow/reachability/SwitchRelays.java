@@ -31,6 +31,14 @@ public interface SwitchRelays {
     return false;
   }
 
+  /**
+   * Returns whether so many switches are connecting to this replica that some wait for their
+   * handshake.
+   */
+  default boolean hasWaitingConnections() {
+    return false;
+  }
+
   /** Returns the switch's address if this replica relays its connection to another replica. */
   default Optional<String> relayedAddress(DatapathId dpid) {
     return Optional.empty();

@@ -16,7 +16,12 @@ import java.util.random.RandomGenerator;
  */
 public final class SwitchRtt {
   /** The maximum rate of regular echo requests to all switches together. */
-  private static final int MAX_PER_SECOND = 1_000;
+  private static final int MAX_PER_SECOND = 100;
+
+  /**
+   * The rate limit never extends the interval beyond this, because SEER forgets older measurements.
+   */
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(20);
 
   /** The number of quick measurements after the round-trip time has changed. */
   private static final int CONFIRMATIONS = 2;
@@ -100,7 +105,8 @@ public final class SwitchRtt {
     synchronized (random) {
       factor = 0.8 + 0.4 * random.nextDouble();
     }
-    long minNanos = switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND);
+    long minNanos =
+        Math.min(MAX_INTERVAL.toNanos(), switches.getAsInt() * (1_000_000_000L / MAX_PER_SECOND));
     // Make no quick measurements once the rate limit is reached. On a busy machine every round-trip
     // time differs from the previous one, so they would never end.
     double nanos = minNanos > interval.toNanos() ? minNanos : interval.toNanos() * fraction;

@@ -38,8 +38,9 @@ import org.slf4j.LoggerFactory;
  *       time.
  * </ul>
  *
- * <p>A sweep is one periodic check of all switches. This class counts sweeps instead of reading a
- * clock, so that a replica that was paused does not report all switches as disconnected.
+ * <p>A sweep is one periodic check of the switches that need attention, which are normally none.
+ * This class counts sweeps instead of reading a clock, so that a replica that was paused does not
+ * report all switches as disconnected.
  */
 public final class ConnectionKeeper {
   /** Time between two calls of {@link #sweep}. */
@@ -50,6 +51,7 @@ public final class ConnectionKeeper {
   private static final int SWEEPS_AFTER_LOSS = 2;
   private static final int SWEEPS_AFTER_ELECTION = 6;
   private static final int SWEEPS_FOR_HANDSHAKE = 10;
+  private static final int MAX_SWEEPS_IN_QUEUE = 120;
 
   /**
    * The number of sweeps before a former leader closes its relay. By then, the new leader has
@@ -69,6 +71,9 @@ public final class ConnectionKeeper {
    */
   private static final int MAX_FAILURES = 6;
 
+  /** After this many sweeps, all switches are checked, in case an event was missed. */
+  private static final int SWEEPS_PER_FULL_CHECK = 60;
+
   private static final int MAX_MOVES = 3;
   private static final Duration UNKNOWN_RTT = Duration.ofDays(1);
 
@@ -78,7 +83,11 @@ public final class ConnectionKeeper {
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
   private final Supplier<SwitchRelays> relays;
   private final SwitchLoop timers;
+
+  /** The switches that need attention. */
   private final Map<DatapathId, SwitchState> states = new HashMap<>();
+
+  private long sweeps;
 
   /** The state of one switch. It is replaced when this replica gains or loses leadership. */
   private static final class SwitchState {
@@ -131,9 +140,49 @@ public final class ConnectionKeeper {
     this.timers = timers;
   }
 
-  /** Checks all switches once. */
+  /** Checks the switches that need attention, and forgets those that no longer do. */
   public void sweep() {
-    network.view().assignments().keySet().forEach(this::check);
+    if (sweeps++ % SWEEPS_PER_FULL_CHECK == 0) {
+      watchAll();
+    }
+    for (DatapathId id : List.copyOf(states.keySet())) {
+      if (needsAttention(id)) {
+        check(id);
+      } else {
+        states.remove(id);
+      }
+    }
+  }
+
+  /**
+   * Returns whether a switch is relayed to this replica, or lacks a connection that it should have.
+   */
+  private boolean needsAttention(DatapathId id) {
+    return channels
+        .apply(id)
+        .map(SwitchChannel::isRelayed)
+        .orElseGet(
+            () ->
+                mastership.ownLeadership(id).isPresent()
+                    && (network.view().topology().connected().contains(id)
+                        || !reachability.live(id).isEmpty()));
+  }
+
+  /** Makes the next sweep check a switch. */
+  public void watch(DatapathId id) {
+    var unused = stateOf(id, mastership.ownLeadership(id).isPresent());
+  }
+
+  /** Makes the next sweep check all switches. */
+  public void watchAll() {
+    network.view().assignments().keySet().forEach(this::watch);
+  }
+
+  /** Call this when a switch's connection to this replica has ended. */
+  public void connectionLost(DatapathId id) {
+    if (mastership.ownLeadership(id).isPresent()) {
+      stateOf(id, true).sweepsLeft = SWEEPS_AFTER_LOSS;
+    }
   }
 
   /**
@@ -198,8 +247,12 @@ public final class ConnectionKeeper {
       state.attempts = new Attempts();
       return false;
     }
-    if (state.sweepsConnectedElsewhere < SWEEPS_FOR_HANDSHAKE
-        && relays.get().hasHandshakes()
+    boolean mayBeConnecting =
+        relays.get().hasWaitingConnections()
+            || (state.sweepsConnectedElsewhere < SWEEPS_FOR_HANDSHAKE
+                && relays.get().hasHandshakes());
+    if (mayBeConnecting
+        && state.sweepsConnectedElsewhere < MAX_SWEEPS_IN_QUEUE
         && !network.view().topology().connected().contains(id)) {
       // The switch is probably connecting to this replica too, and a relay would double the work of
       // a busy replica.

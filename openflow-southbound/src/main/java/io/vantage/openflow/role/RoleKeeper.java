@@ -120,7 +120,7 @@ public final class RoleKeeper {
     this.onMastershipStarted = onMastershipStarted;
     this.onMastershipEnded = onMastershipEnded;
     this.lacksRoles = context.channel().version() == OpenFlowVersion.OF_1_0;
-    context.every(VERIFICATION_INTERVAL, this::verify);
+    context.paced(VERIFICATION_INTERVAL, this::verify);
   }
 
   /**

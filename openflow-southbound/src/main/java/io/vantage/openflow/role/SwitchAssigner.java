@@ -54,8 +54,8 @@ final class SwitchAssigner {
   }
 
   /**
-   * Proposes an assignment, unless the switch has one. The first committed proposal wins. Call it
-   * periodically, so that a failed proposal is retried with a back-off.
+   * Proposes an assignment, unless the switch has one. The first committed proposal wins. A failed
+   * proposal is retried with a back-off.
    */
   void assign() {
     if (proposed || context.network().view().partitionOf(dpid).isPresent()) {
@@ -72,7 +72,12 @@ final class SwitchAssigner {
         receipt -> proposed = false, // the view shows the assignment now or soon
         error -> {
           LOG.warn("Switch {} could not be assigned: {}", dpid, error.toString());
-          context.after(backoff.next(), () -> proposed = false);
+          context.after(
+              backoff.next(),
+              () -> {
+                proposed = false;
+                assign();
+              });
         });
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.openflow.session;
 
+import com.google.common.hash.Hashing;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -7,6 +8,7 @@ import io.vantage.southbound.SwitchChannel;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Gives the parts of a switch's session access to its event loop, its channel and the replicated
@@ -18,13 +20,15 @@ public final class SwitchContext extends SwitchLoop {
   private final SwitchChannel channel;
   private final Network network;
   private final Clock clock;
+  private final Pacer pacer;
   private volatile boolean master;
 
-  public SwitchContext(SwitchChannel channel, Network network, Clock clock) {
+  public SwitchContext(SwitchChannel channel, Network network, Clock clock, Pacer pacer) {
     super(channel.eventLoop(), "switch " + channel.dpid());
     this.channel = channel;
     this.network = network;
     this.clock = clock;
+    this.pacer = pacer;
   }
 
   public SwitchChannel channel() {
@@ -41,6 +45,26 @@ public final class SwitchContext extends SwitchLoop {
 
   public Clock clock() {
     return clock;
+  }
+
+  public Pacer pacer() {
+    return pacer;
+  }
+
+  /**
+   * Runs a task for this switch periodically, but less often in a large network or on a busy
+   * replica (see {@link Pacer}).
+   */
+  public void paced(Duration period, Runnable task) {
+    paced(() -> pacer.stretch(period), task);
+  }
+
+  /**
+   * Runs a task for this switch periodically, with a period that the caller adapts to the size of
+   * the network.
+   */
+  public void paced(Supplier<Duration> period, Runnable task) {
+    pacer.every(period, Hashing.murmur3_32_fixed().hashLong(dpid().value()).asInt(), this, task);
   }
 
   /** Records whether this replica is the switch's master from now on. */

@@ -1,7 +1,6 @@
 package io.vantage.openflow.session;
 
 import com.google.common.base.Throwables;
-import io.vantage.model.DatapathId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -38,6 +37,22 @@ public class SwitchLoop {
     guarded(() -> thread.execute(() -> guarded(task)));
   }
 
+  /**
+   * Runs a task, and then {@code done}. That also runs if the loop has ended, or the task has
+   * failed.
+   */
+  void run(Runnable task, Runnable done) {
+    try {
+      thread.execute(
+          () -> {
+            guarded(task);
+            done.run();
+          });
+    } catch (RejectedExecutionException stopped) {
+      done.run();
+    }
+  }
+
   public void after(Duration delay, Runnable task) {
     guarded(() -> thread.schedule(() -> guarded(task), delay.toNanos(), TimeUnit.NANOSECONDS));
   }
@@ -50,16 +65,6 @@ public class SwitchLoop {
   private void repeat(Duration interval, Runnable task) {
     guarded(task);
     every(interval, task);
-  }
-
-  /**
-   * Runs a task periodically, with an offset that depends on the switch. This spreads the tasks of
-   * many switches over the interval.
-   */
-  public void every(DatapathId dpid, Duration interval, Runnable task) {
-    // Multiplying by this constant (Fibonacci hashing) scatters consecutive datapath IDs.
-    long offset = Math.floorMod(dpid.value() * 0x9e3779b97f4a7c15L, interval.toMillis());
-    after(Duration.ofMillis(offset), () -> repeat(interval, task));
   }
 
   /**

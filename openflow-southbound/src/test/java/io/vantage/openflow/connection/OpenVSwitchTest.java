@@ -2,6 +2,7 @@ package io.vantage.openflow.connection;
 
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static io.vantage.Timeouts.resultOf;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
@@ -120,6 +121,7 @@ class OpenVSwitchTest {
       if (version == OpenFlowVersion.OF_1_3) {
         roles();
         groupAndMeter();
+        bundles();
       }
       rules();
       errors();
@@ -173,6 +175,23 @@ class OpenVSwitchTest {
         "meter flags in " + shown,
         shown.contains("kbps burst stats") && shown.contains("rate=1000"),
         true);
+  }
+
+  private void bundles() throws Exception {
+    await().until(() -> channel.eventLoop().submit(channel::hasBundles).get());
+    FlowRule first = FlowRule.on(channel.dpid()).priority(1).output(1).build();
+    FlowRule second = FlowRule.on(channel.dpid()).priority(2).output(1).build();
+    FlowRule bad = FlowRule.on(channel.dpid()).priority(3).output(0xffffff05).build();
+
+    check(
+        "errors of a bundle",
+        get(channel.sendBundle(List.of(add(first, false), add(second, false)))),
+        Map.of());
+    check("rules of a bundle", readRules(), Set.of(first.withoutOwner(), second.withoutOwner()));
+    check(
+        "a bundle with a bad rule succeeds",
+        get(channel.sendBundle(List.of(add(first, false), add(bad, false)))).isEmpty(),
+        false);
   }
 
   private void rules() throws Exception {

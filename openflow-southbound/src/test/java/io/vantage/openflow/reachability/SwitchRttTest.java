@@ -16,7 +16,7 @@ class SwitchRttTest {
   private static final long INTERVAL_MILLIS = Scenario.ECHO_INTERVAL.toMillis();
 
   /** Would be asked twice as often as is allowed in all. */
-  private static final long SWITCHES = 2 * INTERVAL_MILLIS;
+  private static final long SWITCHES = 100;
 
   private final Scenario scenario = new Scenario(1, 1);
   private final Samples samples = new Samples();
@@ -60,7 +60,7 @@ class SwitchRttTest {
 
     scenario.time().advance(Duration.ofSeconds(4));
 
-    assertThat(samples.measured).hasSizeBetween(3_200, 4_800);
+    assertThat(samples.measured).hasSizeBetween(320, 480);
   }
 
   private static final class Samples {

@@ -3,6 +3,7 @@ package io.vantage.openflow.simulated;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** A connection to a {@link SimulatedSwitch} that tests can make slow, full or relayed. */
 public final class SimulatedChannel extends PlainChannel {
@@ -32,6 +34,8 @@ public final class SimulatedChannel extends PlainChannel {
   private CompletableFuture<Void> barriersHeard = CompletableFuture.completedFuture(null);
   private String address = "";
   private boolean relayed;
+  private Predicate<SwitchMessage> failsBundle;
+  private int bundles;
   private Runnable whenClosed = () -> {};
 
   SimulatedChannel(SimulatedSwitch sw, SwitchListener listener, ScheduledExecutorService loop) {
@@ -144,6 +148,28 @@ public final class SimulatedChannel extends PlainChannel {
     mostOnTheWay = Math.max(mostOnTheWay, onTheWay);
     CompletableFuture<Void> heard = barriersHeard;
     return super.sendAndConfirm(messages).thenCombine(heard, (errors, now) -> errors);
+  }
+
+  /** Makes the switch accept bundles. A bundle with a message that matches has no effect at all. */
+  public void acceptBundles(Predicate<SwitchMessage> unlessOneMatches) {
+    failsBundle = unlessOneMatches;
+  }
+
+  public int bundles() {
+    return bundles;
+  }
+
+  @Override
+  public boolean hasBundles() {
+    return failsBundle != null;
+  }
+
+  @Override
+  public CompletableFuture<Map<Integer, SwitchError>> sendBundle(List<SwitchMessage> messages) {
+    bundles++;
+    return messages.stream().anyMatch(failsBundle)
+        ? sendAndConfirm(List.of()).thenApply(none -> Map.of(0, Errors.named("OFPFMFC_UNKNOWN")))
+        : sendAndConfirm(messages);
   }
 
   /** Makes the switch carry out changes, but confirm them only when it is asked in another way. */

@@ -25,9 +25,9 @@ import java.util.function.UnaryOperator;
 
 /**
  * Measures this replica, and sends the measurements to all replicas as telemetry (the component
- * "MC" in the SEER paper). The responses to these messages give the round-trip times over the
- * connections that Raft uses. The agent runs on its own thread. Its memory and message size are
- * limited, whatever the load.
+ * "MC" in the SEER paper). The responses to these messages give the round-trip times between the
+ * replicas. The agent runs on its own thread. Its memory and message size are limited, whatever the
+ * load.
  */
 public final class Agent {
   /** Subject of telemetry messages, which receivers answer at once. */

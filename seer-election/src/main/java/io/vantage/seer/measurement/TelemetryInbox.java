@@ -22,7 +22,8 @@ import java.util.Set;
 public final class TelemetryInbox {
   /**
    * A switch that a replica has not reported for this long counts as disconnected from it. Even an
-   * idle replica reports every switch within 5 seconds.
+   * idle replica reports every switch within 5 seconds, if all fit into the messages of one cycle.
+   * The time grows with the number of cycles that they need.
    */
   private static final double SWITCH_EXPIRY_MILLIS = 7_000;
 
@@ -87,7 +88,11 @@ public final class TelemetryInbox {
     for (SwitchReading reading : telemetry.switches()) {
       known.put(reading.dpid(), new TimedReading(reading, nowMillis));
     }
-    known.values().removeIf(timed -> nowMillis - timed.atMillis > SWITCH_EXPIRY_MILLIS);
+    int cycles =
+        1
+            + known.size()
+                / (SwitchReportSelector.MAX_SWITCHES * SwitchReportSelector.MESSAGES_PER_CYCLE);
+    known.values().removeIf(timed -> nowMillis - timed.atMillis > cycles * SWITCH_EXPIRY_MILLIS);
     return new Observation(
         from,
         nowMillis,

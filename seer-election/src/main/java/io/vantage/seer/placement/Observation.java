@@ -14,8 +14,7 @@ import java.util.Map;
  * dropped.
  *
  * @param atMillis when it was taken, on the reader's clock
- * @param replicaRtts the round-trip time in milliseconds to every other replica, over the
- *     connection that Raft uses
+ * @param replicaRtts the round-trip time in milliseconds to every other replica
  * @param switchRtts the round-trip time in milliseconds to every connected switch
  * @param commandRates the commands per second that entered the cluster at this replica, by
  *     partition

@@ -1,12 +1,13 @@
 package io.vantage.server.security;
 
 import com.google.common.collect.Lists;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,12 @@ public final class AuditFile {
   private final long maxBytes;
 
   /**
+   * The open file, or null before the first line. Opening it for each line would slow down every
+   * change.
+   */
+  private OutputStream out;
+
+  /**
    * Creates an audit file.
    *
    * @param maxBytes the size at which the file is rotated
@@ -39,20 +46,33 @@ public final class AuditFile {
   /** Appends a line. If the write fails, the line goes to the replica's log instead. */
   public synchronized void append(String line) {
     try {
-      if (file.toFile().length() >= maxBytes) {
+      // The length is also 0 if somebody has deleted the file.
+      long length = file.toFile().length();
+      if (length >= maxBytes) {
         for (int age = MAX_FILES - 2; age >= 0; age--) {
           if (Files.exists(file(age))) {
             Files.move(file(age), file(age + 1), StandardCopyOption.REPLACE_EXISTING);
           }
         }
       }
-      if (!Files.exists(file)) {
-        PrivateFiles.write(file, "");
+      if (out == null || length == 0 || length >= maxBytes) {
+        reopen();
       }
-      Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
+      out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       LOG.error("cannot write to {} ({}): {}", file, e, line);
     }
+  }
+
+  private void reopen() throws IOException {
+    if (out != null) {
+      out.close();
+      out = null;
+    }
+    if (!Files.exists(file)) {
+      PrivateFiles.write(file, "");
+    }
+    out = new FileOutputStream(file.toFile(), /* append= */ true);
   }
 
   private Path file(int age) {

@@ -70,7 +70,8 @@ class LinkFaultsTest {
 
   /** Port 1 of each switch leads to port 2 of the next; all delays are one way. */
   private void start(int count, int ports, long delayMillis) {
-    Map<String, ?> settings = Map.of("partitions", PARTITIONS, "seer.strategy", "off");
+    Map<String, ?> settings =
+        Map.of("partitions", PARTITIONS, "seer.strategy", "off", "discovery.interval", "300ms");
     cluster =
         new SimulatedCluster(
             simulation,

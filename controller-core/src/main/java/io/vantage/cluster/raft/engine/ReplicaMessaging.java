@@ -31,7 +31,7 @@ public final class ReplicaMessaging
     implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
 
   private static final String ENGINE = "raft/";
-  private static final String USER = "user/";
+  private static final String USER = Transport.USER_PREFIX;
 
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();

@@ -90,8 +90,21 @@ public final class EngineThread extends SingleThreadContext {
     }
   }
 
+  /**
+   * Runs a task once after the first delay, and then whenever the wall clock reaches a multiple of
+   * the period. So the heartbeats of all partitions leave together. They share the wake-up of the
+   * network thread, which costs more than the heartbeat, and usually one packet too.
+   */
   @Override
-  public Scheduled schedule(Duration first, Duration pause, Runnable task) {
-    return super.schedule(first, pause, logged(task));
+  public Scheduled schedule(Duration first, Duration period, Runnable task) {
+    long periodMillis = period.toMillis();
+    long toNextMultiple =
+        periodMillis - (System.currentTimeMillis() + first.toMillis()) % periodMillis;
+    Scheduled once = schedule(first, task);
+    Scheduled repeated = super.schedule(first.plusMillis(toNextMultiple), period, logged(task));
+    return () -> {
+      once.cancel();
+      repeated.cancel();
+    };
   }
 }
