@@ -1,7 +1,6 @@
 package io.vantage.devtools;
 
 import io.vantage.devtools.bench.BenchFailoverCommand;
-import io.vantage.devtools.bench.BenchScaleCommand;
 import io.vantage.devtools.bench.BenchTasksCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
@@ -23,7 +22,6 @@ import picocli.CommandLine.ScopeType;
       FindDefectsCommand.class,
       ReferenceCommand.class,
       BenchFailoverCommand.class,
-      BenchScaleCommand.class,
       BenchTasksCommand.class
     })
 public final class Devtools {

@@ -1,0 +1,118 @@
+"""The benchmarks that need no Open vSwitch. Each measures one program, and yields its figures with their names."""
+
+from __future__ import annotations
+
+import json
+import statistics
+import subprocess
+import time
+from collections.abc import Iterator
+
+from clients import write
+from programs import CHECKOUT, Etcd, Program, Switches, Vantage, until
+
+Figures = Iterator[tuple[str, float]]
+READY_SECONDS = 180
+HOSTS_AT_ONCE = 5_000
+
+
+def await_ring(vantage: Vantage, switches: int, pause: float = 0.5) -> float:
+    """Waits until every replica knows all switches and links, and all rules are confirmed. Returns the seconds."""
+    ready = {"switches_connected": switches, "links": 2 * switches, 'flows{state="PENDING_ADD"}': 0}
+    return until(f"{switches} switches", lambda: vantage.has(**ready), READY_SECONDS, pause)
+
+
+def idle_cost(vantage: Vantage, ring: Switches, seconds: float) -> tuple[float, float, float]:
+    """Returns the CPU time in percent of a core, and the messages and packet-outs to each switch per second."""
+    time.sleep(2 * seconds)
+    before, cpu, after = ring.execute(), vantage.cpu_percent(seconds), ring.execute()
+    return cpu, *((after[kind] - before[kind]) / seconds / ring.count for kind in ("messages", "packet_outs"))
+
+
+def idle(vantage: Vantage, seconds: float) -> Figures:
+    """one replica with 200 idle switches"""
+    with Switches(200, vantage.hosts) as ring:
+        await_ring(vantage, ring.count)
+        cpu, _, packet_outs = idle_cost(vantage, ring, seconds)
+    yield "one replica with 200 idle switches, % of a core", cpu
+    yield "packet-outs to each idle switch, per second", packet_outs
+
+
+def writes(store: Vantage | Etcd, seconds: float) -> Figures:
+    """three replicas, idle and with writes, beside etcd"""
+    time.sleep(2 * seconds)
+    yield "three idle replicas, % of a core", store.cpu_percent(seconds)
+    yield "memory of three idle replicas, MB", store.megabytes()
+    yield "writes per second just after the start, 16 clients", write(store, 16, seconds).per_second
+    write(store, 16, 4 * seconds)
+    yield "writes per second, 16 clients", write(store, 16, seconds).per_second
+    yield "memory of three loaded replicas, MB", store.megabytes()
+    yield "median write of one client, ms", statistics.median(write(store, 1, seconds / 2).millis)
+
+
+def overload(vantage: Vantage, seconds: float) -> Figures:
+    """writes of three times as many clients as the replicas can serve"""
+    write(vantage, 48, 4 * seconds)
+    elections = vantage.elections()
+    for name, clients in ("at full load", 48), ("at three times that load", 144), ("after the overload", 48):
+        result = write(vantage, clients, seconds)
+        yield f"writes per second {name} ({clients} clients)", result.per_second
+        yield f"refused writes {name}", result.refused
+    yield "elections during the overload", vantage.elections() - elections
+
+
+def _packet_ins(switches: int, window: int, seconds: float) -> float:
+    options = {"switches": switches, "window": window, "seconds": seconds, "warm-up": seconds, "hosts": 100}
+    command = [CHECKOUT / "vantage", "bench", "--json", *(f"--{name}={value}" for name, value in options.items())]
+    output = subprocess.run(command, check=True, stdout=subprocess.PIPE, timeout=2 * seconds + 120).stdout
+    return json.loads(output)["responsesPerSecond"]
+
+
+def packet_ins(_: Program, seconds: float) -> Figures:
+    """a learning switch with 16 switches, beside ovs-testcontroller"""
+    yield "packet-ins per second, 64 outstanding on each switch", _packet_ins(16, 64, seconds)
+    yield "packet-ins per second, one outstanding on each switch", _packet_ins(16, 1, seconds)
+
+
+def python_apps(_: Program, seconds: float) -> Figures:
+    """a learning switch in Python, beside os-ken"""
+    yield "packet-ins per second in Python, 8 switches, 16 outstanding", _packet_ins(8, 16, seconds)
+    yield "packet-ins per second in Python, one at a time", _packet_ins(1, 1, seconds)
+
+
+def hosts(vantage: Vantage, _: float) -> Figures:
+    """100,000 hosts announce themselves on 200 switches"""
+    with Switches(200, vantage.hosts) as ring:
+        await_ring(vantage, ring.count)
+        elections, began = vantage.elections(), time.monotonic()
+        for first in range(1, 100_001, HOSTS_AT_ONCE):
+            ring.execute(f"hosts {first} {HOSTS_AT_ONCE}")
+            until(f"host {first}", lambda f=first: vantage.metrics(0)["hosts"] >= f - 1, READY_SECONDS)
+        until("100,000 hosts", lambda: vantage.has(hosts=100_000), READY_SECONDS)
+        yield "100,000 hosts are learned, s", time.monotonic() - began
+        yield "elections while they are learned", vantage.elections() - elections
+
+
+def growth(vantage: Vantage, seconds: float, size: int) -> Figures:
+    """10 to 5,000 switches: the time to connect, and the cost of idling, a new host and a failed link"""
+    elections = vantage.elections()
+    with Switches(size, vantage.hosts) as ring:
+        yield f"{size} switches are ready, s", await_ring(vantage, size, pause=0.5 + size / 2500)
+        yield f"elections while {size} switches connect", vantage.elections() - elections
+        yield f"connections lost while {size} switches connect", ring.execute()["lost_connections"]
+        idle_percent, messages, _ = idle_cost(vantage, ring, seconds)
+        yield f"{size} switches: idle CPU time, % of a core", idle_percent
+        yield f"{size} switches: idle messages per second", messages * size
+
+        def cost_millis(commands: list[str]) -> float:
+            before, began = vantage.cpu_seconds(), time.monotonic()
+            for command in commands:
+                ring.execute(command)
+                time.sleep(seconds / len(commands))
+            used = vantage.cpu_seconds() - before - (time.monotonic() - began) * idle_percent / 100
+            return max(0.0, 1000 * used / len(commands))
+
+        cost_millis([f"hosts {number} 1" for number in range(1, 501)])  # Java compiles this code meanwhile.
+        yield f"{size} switches: CPU time of a new host, ms", cost_millis([f"hosts {n} 1" for n in range(501, 1001)])
+        changes = [f"link {1 + i % size} {state}" for i in range(10) for state in ("down", "up")]
+        yield f"{size} switches: CPU time of a link that fails or returns, ms", cost_millis(changes)

@@ -1,0 +1,239 @@
+"""Starts the programs that the benchmarks compare, and reads their CPU time and memory from /proc."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import json
+import os
+import re
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.request
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, Self
+
+HERE = Path(__file__).resolve().parent
+CHECKOUT = HERE.parent.parent
+HOSTS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
+OPENFLOW_PORT = 6653
+_NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+class BenchmarkError(Exception):
+    """A benchmark cannot finish. The message is one line."""
+
+
+def until(what: str, condition: Callable[[], Any], seconds: float = 120, pause: float = 0.2) -> float:
+    """Waits until a condition holds, and returns the seconds that this took. A failed request counts as false."""
+    began = time.monotonic()
+    while True:
+        with contextlib.suppress(OSError):
+            if condition():
+                return time.monotonic() - began
+        if time.monotonic() - began > seconds:
+            raise BenchmarkError(f"timed out after {seconds:.0f} s waiting for {what}")
+        time.sleep(pause)
+
+
+def listens(host: str, port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex((host, port)) == 0
+
+
+class Program:
+    """The processes of one program. Use it in a `with` block, which starts it and kills it."""
+
+    name: str
+    ports = [OPENFLOW_PORT]
+
+    def __enter__(self) -> Self:
+        for port in self.ports:
+            if listens(HOSTS[0], port):
+                raise BenchmarkError(f"another program listens on port {port}. Stop it first")
+        self._processes: list[subprocess.Popen[str]] = []
+        self._scratch = tempfile.TemporaryDirectory(prefix="vantage-bench-", dir="/var/tmp")  # /tmp may be in memory
+        self.directory = Path(self._scratch.name)
+        try:
+            self.start()
+        except BaseException:
+            self.__exit__()
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for process in self._processes:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+        until("the ports to be free", lambda: not any(listens(host, port) for host in HOSTS for port in self.ports))
+        self._scratch.cleanup()
+
+    def start(self) -> None:
+        """Starts the processes, and returns when they are ready."""
+        raise NotImplementedError
+
+    def spawn(self, *command: object, **options: Any) -> subprocess.Popen[str]:
+        with open(self.directory / "output.txt", "a") as log:
+            options = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log, **options}
+            self._processes.append(subprocess.Popen([*map(str, command)], start_new_session=True, text=True, **options))
+        return self._processes[-1]
+
+    def _statistics(self) -> list[list[str]]:
+        """Returns /proc/PID/stat of all processes and their children, from the third field on."""
+        found, sessions = [], {str(process.pid) for process in self._processes}
+        for file in Path("/proc").glob("[0-9]*/stat"):
+            with contextlib.suppress(OSError):
+                found.append(file.read_text().rpartition(")")[2].split())
+        return [fields for fields in found if fields[3] in sessions]
+
+    def cpu_seconds(self) -> float:
+        return sum(int(fields[11]) + int(fields[12]) for fields in self._statistics()) / os.sysconf("SC_CLK_TCK")
+
+    def megabytes(self) -> float:
+        """Returns the resident memory."""
+        return sum(int(fields[21]) for fields in self._statistics()) * os.sysconf("SC_PAGE_SIZE") / 1e6
+
+    def cpu_percent(self, seconds: float) -> float:
+        """Waits, and returns the share of one core that the program has used meanwhile."""
+        before = self.cpu_seconds()
+        time.sleep(seconds)
+        return 100 * (self.cpu_seconds() - before) / seconds
+
+
+class Vantage(Program):
+    """Replicas of a checkout, with the default settings and the JVM options of an installation."""
+
+    ports = [OPENFLOW_PORT, 8181, 5679]
+
+    def __init__(self, name: str, checkout: Path, replicas: int = 3, apps: str = "forwarding") -> None:
+        self.name, self.checkout, self.hosts, self.apps = name, checkout, HOSTS[:replicas], apps
+
+    def start(self) -> None:
+        members = [{"id": f"r{i}", "host": host, "port": 5679} for i, host in enumerate(self.hosts, 1)]
+        for member in members:
+            settings = {
+                "replica": member["id"],
+                "members": members,
+                "data-directory": member["id"],
+                "apps": self.apps.split(),
+                "openflow": {"bind": member["host"], "max-connections": 20_000},
+                "http": {"bind": member["host"]},
+            }
+            file = self.directory / f"{member['id']}.conf"
+            file.write_text(json.dumps({"vantage": settings}))
+            self.spawn(self.checkout / "vantage", "replica", "run", "--config", file)
+        for host in self.hosts:
+            until(f"the replica at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:8181/health", timeout=5), 300)
+        self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
+
+    def call(self, path: str, method: str = "GET", body: bytes | None = None, replica: int = 0) -> str:
+        headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.token}"}
+        request = urllib.request.Request(f"http://{self.hosts[replica]}:8181{path}", body, headers, method=method)
+        with _NO_PROXY.open(request, timeout=90) as response:
+            return response.read().decode()
+
+    def metrics(self, replica: int) -> dict[str, float]:
+        lines = re.findall(r"^vantage_(\S+) (\S+)$", self.call("/metrics", replica=replica), re.MULTILINE)
+        return {name: float(value) for name, value in lines}
+
+    def has(self, **expected: int) -> bool:
+        """Returns whether every replica reports these metrics, for example `has(links=20)`."""
+        return all(expected.items() <= self.metrics(replica).items() for replica in range(len(self.hosts)))
+
+    def elections(self) -> int:
+        """Returns the number of Raft terms so far, without those that SEER has started by moving a leader."""
+        metrics = self.metrics(0)
+        terms = sum(value for name, value in metrics.items() if name.startswith("term{"))
+        return round(terms - metrics.get("seer_moves_total", 0))
+
+    def write(self, key: str, value: str) -> tuple[int, bytes]:
+        """Returns the port and the HTTP request that stores a value."""
+        head = f"PUT /api/v1/configuration/{key} HTTP/1.1\r\nAuthorization: Bearer {self.token}"
+        return 8181, _http(head, {"value": value})
+
+
+class Etcd(Program):
+    """Three members of etcd. Like Vantage, they flush each write to disk and talk to each other over TLS."""
+
+    name, ports, hosts = "etcd", [12379, 12380], HOSTS
+
+    def start(self) -> None:
+        members = ",".join(f"e{i}=https://{host}:12380" for i, host in enumerate(HOSTS))
+        for i, host in enumerate(HOSTS):
+            clients, peers = f"http://{host}:12379", f"https://{host}:12380"
+            self.spawn(
+                *("etcd", "--name", f"e{i}", "--data-dir", self.directory / f"e{i}", "--initial-cluster", members),
+                *("--listen-client-urls", clients, "--advertise-client-urls", clients, "--peer-auto-tls"),
+                *("--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers),
+            )
+        for host in HOSTS:
+            until(f"etcd at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:12379/health", timeout=5))
+
+    def write(self, key: str, value: str) -> tuple[int, bytes]:
+        """Returns the port and the HTTP request that stores a value."""
+        fields = {"key": key, "value": value}
+        return 12379, _http("POST /v3/kv/put HTTP/1.1", {k: base64.b64encode(v.encode()).decode() for k, v in fields.items()})
+
+
+def _http(head: str, content: object) -> bytes:
+    body = json.dumps(content)
+    headers = f"Host: localhost\r\nContent-Type: application/json\r\nContent-Length: {len(body)}"
+    return f"{head}\r\n{headers}\r\n\r\n{body}".encode()
+
+
+class TestController(Program):
+    """The learning switch of Open vSwitch, which is written in C."""
+
+    name, hosts = "ovs-testcontroller", HOSTS[:1]
+
+    def start(self) -> None:
+        control = f"--unixctl={self.directory}/control"
+        self.spawn("ovs-testcontroller", "-O", "OpenFlow13", control, f"ptcp:{OPENFLOW_PORT}:{HOSTS[0]}")
+        until(self.name, lambda: listens(HOSTS[0], OPENFLOW_PORT))
+
+
+class OsKen(Program):
+    """A learning switch on os-ken, the successor of Ryu."""
+
+    name = "os-ken"
+
+    def start(self) -> None:
+        self.spawn("osken-manager", f"--ofp-listen-host={HOSTS[0]}", f"--ofp-tcp-listen-port={OPENFLOW_PORT}", HERE / "os_ken_switch.py")
+        until(self.name, lambda: listens(HOSTS[0], OPENFLOW_PORT))
+
+
+class PythonApp(Vantage):
+    """One replica with the same learning switch as `OsKen`, as a Python app."""
+
+    def start(self) -> None:
+        super().start()
+        python = self.checkout / "python"
+        environment = {**os.environ, "PYTHONPATH": str(python / "src"), "PYTHONUNBUFFERED": "1"}
+        self.spawn(sys.executable, python / "examples/learning_switch.py", env=environment)
+        until("the Python app", lambda: "my-switch" in self.call("/api/v1/apps"))
+
+
+class Switches(Program):
+    """A ring of emulated switches, which `switches.py` plays."""
+
+    name, ports = "switches", []
+
+    def __init__(self, count: int, controllers: list[str]) -> None:
+        self.count, self.controllers = count, controllers
+
+    def start(self) -> None:
+        command = sys.executable, HERE / "switches.py", self.count, *self.controllers
+        self._process = self.spawn(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=None)
+
+    def execute(self, command: str = "status") -> dict[str, int]:
+        """Runs a command of `switches.py`, and returns the counters."""
+        print(command, file=self._process.stdin, flush=True)
+        if not (line := self._process.stdout.readline()):
+            raise BenchmarkError("the emulated switches have ended")
+        return json.loads(line)
