@@ -51,6 +51,11 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   private static final int SWITCHES_PER_TICK = 500;
 
+  /**
+   * The rules of the old tree must be gone well before {@link FloodTree#FORWARD_DELAY} has passed.
+   */
+  private static final int MAX_TICKS_PER_TREE = 3;
+
   @VisibleForTesting final MasteredSwitches switches;
   @VisibleForTesting final PacketInterceptors interceptors = new PacketInterceptors();
   @VisibleForTesting final HostLearning hosts;
@@ -158,7 +163,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * do.
    */
   private void tick() {
-    if (ticks % (1 + view.assignments().size() / SWITCHES_PER_TICK) == 0) {
+    if (ticks % Math.min(MAX_TICKS_PER_TREE, 1 + view.assignments().size() / SWITCHES_PER_TICK)
+        == 0) {
       attempt("follow the spanning tree", this::updateSpanningTree);
     }
     attempt("deliver waiting packets", router::retry);

@@ -65,7 +65,8 @@ final class PairRules {
         mac -> {
           if (exists) {
             keysByMac.put(mac, rule.key());
-          } else {
+          } else if (view.flow(rule.key())
+              .isEmpty()) { // after a move, another partition may have it again
             keysByMac.remove(mac, rule.key());
           }
         };

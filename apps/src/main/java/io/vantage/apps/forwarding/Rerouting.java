@@ -53,6 +53,9 @@ public final class Rerouting {
    */
   private static final Duration SETTLE_TIME = Duration.ofSeconds(1);
 
+  /** In a large network a check is delayed, so that it handles many changes. */
+  private static final Duration DELAY_PER_100_SWITCHES = Duration.ofMillis(5);
+
   /** If more hosts than this have changed since the last check, all rules are checked. */
   private static final int MAX_CHANGED_HOSTS = 10_000;
 
@@ -62,6 +65,7 @@ public final class Rerouting {
   private final String owner;
   private final int priority;
   private final CoalescingTask repairTask;
+  private volatile Duration delay = Duration.ZERO;
   private final PairRules index;
   private final Set<MacAddress> changedHosts = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean checksAll = new AtomicBoolean();
@@ -83,7 +87,7 @@ public final class Rerouting {
     this.priority = priority;
     this.multipath = new Multipath(context, owner, priority);
     this.index = new PairRules(context, this::isOurs);
-    this.repairTask = new CoalescingTask(context, Duration.ZERO, this::repair);
+    this.repairTask = new CoalescingTask(context, () -> delay, this::repair);
     CoalescingTask hostTask = new CoalescingTask(context, () -> hostDelay, repairTask::request);
     context.onEvent(
         (partition, position, event) -> {
@@ -124,6 +128,7 @@ public final class Rerouting {
     long start = context.nanoTime();
     List<FlowRule> suspects = takeRulesToCheck();
     Topology topology = context.network().topology();
+    delay = DELAY_PER_100_SWITCHES.multipliedBy(topology.switches().size() / 100);
     List<DesiredRules> rules = new ArrayList<>();
     Set<HostPair> changed = new HashSet<>();
     for (HostPair pair : pairsWithInvalidRules(suspects, topology)) {

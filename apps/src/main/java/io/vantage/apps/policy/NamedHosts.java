@@ -12,11 +12,13 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +38,7 @@ public final class NamedHosts {
   private final Set<InetAddress> searched = new HashSet<>();
   private volatile Map<String, InetAddress> addressesInSettings = Map.of();
   private volatile List<Endpoint> named = List.of();
+  private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
   private List<Host> lastSeen = List.of();
 
   /**
@@ -57,20 +60,26 @@ public final class NamedHosts {
             context,
             Duration.ZERO,
             () -> {
-              if (haveChanged()) {
+              boolean isShared = hasSharedPortChanged();
+              if (haveChanged() || isShared) {
                 onChange.run();
               }
             });
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.HostChanged changed) {
+            // This may be an apply thread, which must not wait for the topology.
+            Collections.addAll(changedPorts, changed.host().location(), changed.before());
             check.request();
-            if (!context.paths().isEdge(changed.host().location())
-                || !context.paths().isEdge(changed.before())) {
-              onChange.run();
-            }
           }
         });
+  }
+
+  /** Returns whether the hosts at a port with a link have changed since the last call. */
+  private boolean hasSharedPortChanged() {
+    List<ConnectPoint> ports = List.copyOf(changedPorts);
+    ports.forEach(changedPorts::remove);
+    return !ports.stream().allMatch(context.paths()::isEdge);
   }
 
   /** Returns whether the entries of the named hosts differ from those at the last call. */

@@ -39,6 +39,8 @@ import java.util.concurrent.TimeUnit;
 public final class TcpTransport implements Transport {
 
   private static final long CLOSE_SECONDS = 2;
+  private static final String PING = "ping";
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
 
   private final PeerTls tls;
 
@@ -110,6 +112,22 @@ public final class TcpTransport implements Transport {
       this.raftLoop = loops.next();
       this.userLoop = loops.next();
       update(members);
+      long millis = PING_INTERVAL.toMillis();
+      var unused =
+          raftLoop.scheduleWithFixedDelay(this::ping, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Keeps Raft's connections open and tested. Two followers do not talk until their leader fails,
+     * and must not lose time then.
+     */
+    private void ping() {
+      peers.forEach(
+          (id, peer) -> {
+            if (!id.equals(local)) {
+              var unused = peer.raft.request(PING, new byte[0], PING_INTERVAL);
+            }
+          });
     }
 
     @Override
@@ -151,6 +169,9 @@ public final class TcpTransport implements Transport {
      * unanswered ones.
      */
     private CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+      if (subject.equals(PING)) {
+        return CompletableFuture.completedFuture(payload);
+      }
       return subject.startsWith(USER_PREFIX)
           ? CompletableFuture.completedFuture(payload)
               .thenComposeAsync(same -> receiver.receive(from, subject, same), userLoop)

@@ -171,7 +171,12 @@ final class LinkSightings {
     if (confirmedRound > last) {
       // The confirmed probe has had a whole round to arrive.
       return isExpired(last) && round - confirmedRound > 1;
-    } else if (round - last >= ROUNDS_MISSED - 1 && discovery.mayInvestigate()) {
+    } else if (round - last >= ROUNDS_MISSED - 1) {
+      if (!discovery.mayInvestigate()) {
+        // So many links are late that the cause is probably a busy replica.
+        lastDirectRound.replace(link.to().port(), round);
+        return false;
+      }
       // The echo proves that messages from this switch reach this replica.
       context.whenDone(
           requests.send(link.from()).thenCompose(sent -> context.channel().echo()),

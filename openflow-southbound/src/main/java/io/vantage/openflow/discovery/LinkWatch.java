@@ -178,8 +178,9 @@ final class LinkWatch {
       Duration remaining = timeout().minusMillis(context.pacer().millis() - heardMillis);
       if (remaining.toMillis() > 0) {
         checkAfter(remaining);
-      } else if (!discovery.mayInvestigate()) {
-        checkAfter(backoff.next());
+      } else if (!context.network().view().topology().connected().contains(link.from().dpid())
+          || !discovery.mayInvestigate()) {
+        giveUp();
       } else {
         isUnderInvestigation = true;
         continueAfter(loopback(), this::investigate);

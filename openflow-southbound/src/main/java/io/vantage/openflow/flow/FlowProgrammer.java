@@ -80,6 +80,9 @@ public final class FlowProgrammer {
   private boolean backingOff;
   private boolean bundleInFlight;
 
+  /** Whether the switch has refused a bundle although it accepted all of its rules. */
+  private boolean refusesBundles;
+
   /**
    * Counts how often the ledger was cleared. A failed bundle is not repeated after that, because it
    * may be outdated.
@@ -264,7 +267,9 @@ public final class FlowProgrammer {
         return;
       }
       boolean wantsBundle =
-          ledger.pendingRuleCount() >= MIN_BUNDLE && context.channel().hasBundles();
+          ledger.pendingRuleCount() >= MIN_BUNDLE
+              && !refusesBundles
+              && context.channel().hasBundles();
       List<FlowLedger.Change> changes =
           ledger.take(wantsBundle ? window.roomForBundle() : window.room());
       if (changes.isEmpty()) {
@@ -288,7 +293,10 @@ public final class FlowProgrammer {
                 return CompletableFuture.completedFuture(errors);
               }
               checkState(restarts == restartsBefore, "the bundle has failed, and is outdated");
-              return barriers.send(messages, /* asBundle= */ false);
+              return barriers
+                  .send(messages, /* asBundle= */ false)
+                  .whenComplete(
+                      (refused, failure) -> refusesBundles |= failure == null && refused.isEmpty());
             },
             context.channel().eventLoop());
   }
