@@ -84,6 +84,7 @@ def hosts(vantage: Vantage, _: float) -> Figures:
     """100,000 hosts announce themselves on 200 switches"""
     with Switches(200, vantage.hosts) as ring:
         await_ring(vantage, ring.count)
+        time.sleep(2)  # Hosts are learned only at ports that have been probed for a second.
         elections, began = vantage.elections(), time.monotonic()
         for first in range(1, 100_001, HOSTS_AT_ONCE):
             ring.execute(f"hosts {first} {HOSTS_AT_ONCE}")
