@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import re
 import selectors
 import socket
@@ -29,12 +30,15 @@ class Writes:
         return len(self.millis) / self.seconds
 
 
-def write(store: Vantage | Etcd, clients: int, seconds: float) -> Writes:
-    """Lets each client write small values, one at a time. The clients are spread over the replicas."""
+def write(store: Vantage | Etcd, clients: int, seconds: float, per_second: float = math.inf) -> Writes:
+    """Lets each client write small values, one at a time. The clients are spread over the replicas.
+
+    Together, they send at most `per_second` requests a second. They send fewer while all are waiting for an answer.
+    """
     # The numbers of keys and of requests have no common divisor, so that each write changes its key.
     requests = [store.write(f"bench.{i % KEYS}", f"{i:064}") for i in range(10 * KEYS + 1)]
     port, upcoming = requests[0][0], itertools.cycle(request for _, request in requests)
-    result, unanswered = Writes(seconds), {}
+    result, unanswered, idle, started = Writes(seconds), {}, [], 0
 
     def send(connection: socket.socket) -> None:
         unanswered[connection] = time.monotonic(), bytearray()
@@ -46,22 +50,25 @@ def write(store: Vantage | Etcd, clients: int, seconds: float) -> Writes:
                 connection = socket.create_connection((host, port), timeout=30)
                 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 selector.register(connection, selectors.EVENT_READ)
-                send(connection)
-            end = time.monotonic() + seconds
-            while time.monotonic() < end:
-                for key, _ in selector.select(0.1):
-                    sent, response = unanswered[key.fileobj]
+                idle.append(connection)
+            began = time.monotonic()
+            while (elapsed := time.monotonic() - began) < seconds:
+                while idle and started < elapsed * per_second:
+                    send(idle.pop(0))
+                    started += 1
+                for key, _ in selector.select(0.002 if idle else 0.1):
                     if not (received := key.fileobj.recv(1 << 16)):
                         raise BenchmarkError(f"{store.name} has closed a connection")
+                    sent, response = unanswered[key.fileobj]
                     response += received
                     if _is_complete(response):
                         if response.startswith(b"HTTP/1.1 200"):
                             result.millis.append(1000 * (time.monotonic() - sent))
                         else:
                             result.refused += 1
-                        send(key.fileobj)
+                        idle.append(key.fileobj)
         finally:
-            for connection in unanswered:
+            for connection in {*unanswered, *idle}:
                 connection.close()
     return result
 

@@ -14,6 +14,7 @@ from programs import CHECKOUT, Etcd, Program, Switches, Vantage, until
 Figures = Iterator[tuple[str, float]]
 READY_SECONDS = 180
 HOSTS_AT_ONCE = 5_000
+OVERLOAD_CLIENTS = 900
 
 
 def await_ring(vantage: Vantage, switches: int, pause: float = 0.5) -> float:
@@ -41,23 +42,28 @@ def idle(vantage: Vantage, seconds: float) -> Figures:
 def writes(store: Vantage | Etcd, seconds: float) -> Figures:
     """three replicas, idle and with writes, beside etcd"""
     time.sleep(2 * seconds)
-    yield "three idle replicas, % of a core", store.cpu_percent(seconds)
+    yield "three idle replicas just after the start, % of a core", store.cpu_percent(seconds)
     yield "memory of three idle replicas, MB", store.megabytes()
     yield "writes per second just after the start, 16 clients", write(store, 16, seconds).per_second
     write(store, 16, 4 * seconds)
     yield "writes per second, 16 clients", write(store, 16, seconds).per_second
     yield "memory of three loaded replicas, MB", store.megabytes()
     yield "median write of one client, ms", statistics.median(write(store, 1, seconds / 2).millis)
+    time.sleep(2 * seconds)
+    yield "three idle replicas after these writes, % of a core", store.cpu_percent(seconds)
 
 
 def overload(vantage: Vantage, seconds: float) -> Figures:
-    """writes of three times as many clients as the replicas can serve"""
-    write(vantage, 48, 4 * seconds)
+    """three times as many writes as the replicas can serve"""
+    write(vantage, 48, 5 * seconds)
     elections = vantage.elections()
-    for name, clients in ("at full load", 48), ("at three times that load", 144), ("after the overload", 48):
-        result = write(vantage, clients, seconds)
-        yield f"writes per second {name} ({clients} clients)", result.per_second
-        yield f"refused writes {name}", result.refused
+    capacity = write(vantage, 48, seconds).per_second
+    yield "writes per second at full load", capacity
+    overloaded = write(vantage, OVERLOAD_CLIENTS, 2 * seconds, per_second=3 * capacity)
+    yield "writes per second at three times that load", overloaded.per_second
+    yield "refused writes per second at three times that load", overloaded.refused / overloaded.seconds
+    yield "median write at three times that load, ms", statistics.median(overloaded.millis)
+    yield "writes per second after the overload", write(vantage, 48, seconds).per_second
     yield "elections during the overload", vantage.elections() - elections
 
 

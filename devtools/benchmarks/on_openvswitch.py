@@ -24,7 +24,7 @@ from echoes import EchoEngine, sweep
 from emulation import Emulation
 from topologies import topology
 
-SWITCHES, RULES_PER_SWITCH, ROUNDS = 16, 1250, 5
+SWITCHES, RULES_PER_SWITCH, ROUNDS = 16, 1250, 10
 OUR_RULES = "table=1,ip,ip_dst=10.9.0.0/16"
 MATCHES = [f"ip,ip_dst=10.9.{i >> 8}.{i & 255}" for i in range(RULES_PER_SWITCH)]
 
@@ -94,7 +94,7 @@ def rules(writer: Vantage | Ofctl, _: float) -> Figures:
                     ofctl("del-flows", name, OUR_RULES)
             time.sleep(3)
     yield "rules per second on Open vSwitch, first round", rates[0]
-    yield "rules per second on Open vSwitch, later rounds", statistics.median(rates[1:])
+    yield "rules per second on Open vSwitch, last five rounds", statistics.median(rates[-5:])
 
 
 def pingall(controller: Vantage | TestController, _: float) -> Figures:
