@@ -26,6 +26,7 @@ import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.Seer;
+import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
@@ -158,7 +159,8 @@ public final class Controller implements AutoCloseable {
             traffic,
             environment.load(),
             settings.seer(),
-            name -> apps().strategy(name, settings.seer().vantageStrategy()));
+            name -> apps().strategy(name, settings.seer().vantageStrategy()),
+            new SwitchMover(view, settings.assignment()::isRegional, uncounted::submit));
     southbound.reachability().listen(seer.agent::switchRtt, seer.agent::switchGone);
     this.moves = new SwitchMoveCoordinator(cluster, view, timers, System::nanoTime);
     this.drain = new Drain(cluster, uncounted, settings.seer().transferTimeout());

@@ -44,6 +44,7 @@ public final class Machine {
   private long diskIsSlowUntil;
   private long diskHangsUntil;
   private int longestQueue;
+  private long owedNanos;
 
   /**
    * Starts a process.
@@ -87,6 +88,19 @@ public final class Machine {
     limit = share;
   }
 
+  /** Returns the number of cores that the process may use. */
+  public double allowedCores() {
+    return Math.min(cores, limit);
+  }
+
+  /**
+   * Makes the current task more expensive. The next task of this machine waits for the additional
+   * CPU time.
+   */
+  public void spend(Duration cpuTime) {
+    owedNanos += cpuTime.toNanos();
+  }
+
   /**
    * Returns the CPU utilisation since the last call, from 0 to 1, including that of other
    * processes. The value is as imprecise as the kernel's, which counts in ticks of 10 ms.
@@ -97,7 +111,7 @@ public final class Machine {
       return contention;
     }
     double ownCores = (usedNanos - usedNanosAtLastSample) / elapsed;
-    ownShare = Math.min(1, ownCores / Math.min(cores, limit));
+    ownShare = Math.min(1, ownCores / allowedCores());
     sampledAt = simulation.now();
     usedNanosAtLastSample = usedNanos;
     double ticks = Math.max(1, (double) elapsed * cores / TICK_NANOS);
@@ -270,7 +284,8 @@ public final class Machine {
     if (mean == 0) {
       return 0;
     }
-    double work = mean * (0.5 + random.nextDouble());
+    double work = mean * (0.5 + random.nextDouble()) + owedNanos;
+    owedNanos = 0;
     usedNanos += work;
     usedInPeriod += work;
     return (long) (work / (1 - contention));

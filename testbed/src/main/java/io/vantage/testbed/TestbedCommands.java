@@ -4,8 +4,8 @@ import io.vantage.server.cli.CommandGroup;
 import io.vantage.server.cli.CommandProvider;
 import io.vantage.testbed.demo.DemoCommand;
 import io.vantage.testbed.emulation.SimulateCommand;
-import io.vantage.testbed.experiment.EvaluateCommand;
 import io.vantage.testbed.experiment.ExperimentCommand;
+import io.vantage.testbed.experiment.PlacementCommand;
 import io.vantage.testbed.load.BenchCommand;
 import io.vantage.testbed.topology.LocationsCommand;
 import io.vantage.testbed.wan.WanCommand;
@@ -20,8 +20,8 @@ public final class TestbedCommands implements CommandProvider {
       case NETWORK, OPERATIONS -> List.of();
       case EXPERIMENTS ->
           List.of(
-              EvaluateCommand.class,
               ExperimentCommand.class,
+              PlacementCommand.class,
               WanCommand.class,
               BenchCommand.class,
               LocationsCommand.class,

@@ -34,7 +34,7 @@ class HelpTest {
   void shouldFitOnOneScreen() {
     String help = Main.commandLine().getUsageMessage();
 
-    assertThat(help).contains("  demo ", "  flow ", "  evaluate ");
+    assertThat(help).contains("  demo ", "  flow ", "  experiment ");
     assertThat(help.lines()).hasSizeLessThanOrEqualTo(50).allMatch(line -> line.length() <= 100);
   }
 

@@ -10,7 +10,7 @@ import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.Scratch;
-import io.vantage.testbed.experiment.CalibrationLoad;
+import io.vantage.testbed.experiment.run.CalibrationLoad;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.TaskCosts;
 import java.lang.management.ManagementFactory;

@@ -33,38 +33,32 @@ class ExperimentTest {
   }
 
   @Test
-  void shouldCompareFixedLeadersAndAStrategyLiveAndInVirtualTime() throws IOException {
-    Path out = directory.resolve("out");
+  void shouldGetSimilarResultsFromTheSameFileLiveAndInSimulation() throws IOException {
+    Path file =
+        Files.writeString(
+            directory.resolve("my.conf"),
+            """
+      topology = abilene, at = [Chicago, Atlanta], cost = 0, duration = 8s, seeds = 1, strategies = []
+      events = [{ at = 0s, replica = r1, delay = 100ms }, { at = 1s, fail = [Denver, Seattle] }]
+      """);
     long before = replicaFiles();
 
-    String words = "run --topology ring,4 --at s1,s3 --injections 1 --out " + out;
-    assertThat(experiment(words)).as(said.toString()).isZero();
+    assertThat(experiment(file + " --live --out " + directory.resolve("live")))
+        .as(said.toString())
+        .isZero();
+    assertThat(experiment(file + " --out " + directory.resolve("simulated")))
+        .as(said.toString())
+        .isZero();
 
-    JsonNode runs = new ObjectMapper().readTree(out.resolve("results.json").toFile());
-    assertThat(runs)
-        .extracting(run -> run.path("leader").asText())
-        .containsExactly("r1", "r2", "vantage");
-    assertThat(runs)
-        .allMatch(run -> run.path("liveMs").asDouble() > 0 && run.path("httpMs").asDouble() > 0)
-        .allMatch(run -> run.path("simulatedMs").asDouble() > 0);
-    assertThat(said.toString())
-        .containsPattern("r1 +[0-9.]+ +[0-9.]+ ")
-        .containsPattern("The simulation differs by [0-9.]+ % on average");
-    assertThat(out.resolve("results.csv"))
-        .content()
-        .startsWith("leader,liveMs,httpMs,simulatedMs,");
-    assertThat(out.resolve("command.txt"))
-        .content()
-        .isEqualTo("vantage experiment " + words + "\n");
+    JsonNode live = new ObjectMapper().readTree(directory.resolve("live/results.json").toFile());
+    JsonNode simulated =
+        new ObjectMapper().readTree(directory.resolve("simulated/results.json").toFile());
+    assertThat(live).allMatch(row -> row.get("unanswered").asDouble() == 0);
+    // A busy machine makes the live times longer, so only their lower bound is certain.
+    assertThat(live.at("/0/meanMs").asDouble())
+        .isGreaterThan(0.9 * simulated.at("/0/meanMs").asDouble())
+        .isGreaterThan(100);
     assertThat(replicaFiles()).as("folders of replicas left behind").isEqualTo(before);
-  }
-
-  @Test
-  void shouldNameAnOptionThatIsWrong() {
-    assertThat(experiment("run --topology ring,4 --at s1,s9")).isEqualTo(2);
-    assertThat(said.toString()).contains("--at 's9': no site of that name");
-    assertThat(experiment("run --replicas 1")).isEqualTo(2);
-    assertThat(experiment("run --out /dev/null")).isEqualTo(2);
   }
 
   private static long replicaFiles() throws IOException {

@@ -82,6 +82,7 @@ public final class Seer implements AutoCloseable {
   private final NetworkView view;
   private final SeerSettings settings;
   private final Function<String, Strategy> strategies;
+  private final SwitchMover switchMover;
   private final TransferRequestHandler transferHandler;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
@@ -111,7 +112,9 @@ public final class Seer implements AutoCloseable {
       RequestCounters traffic,
       Load.Probe load,
       SeerSettings settings,
-      Function<String, Strategy> strategies) {
+      Function<String, Strategy> strategies,
+      SwitchMover switchMover) {
+    this.switchMover = switchMover;
     this.cluster = cluster;
     this.view = view;
     this.settings = settings;
@@ -139,6 +142,7 @@ public final class Seer implements AutoCloseable {
     cluster.messaging().handle(ElectorStateSync.SUBJECT, electorStateSync::received);
     cluster.onLeadership(
         leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
+    switchMover.start();
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
         failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
@@ -218,6 +222,7 @@ public final class Seer implements AutoCloseable {
       Placement.targetOf(decision)
           .ifPresent(to -> outgoingTransfers.request(term.getAsLong(), decision, to));
     }
+    switchMover.moveNext(placement);
     electorStateSync.broadcast(term.getAsLong(), nowMillis());
     reachability
         .betterElector(placement.observations(), Drain.mayLead(cluster, view), nowMillis())

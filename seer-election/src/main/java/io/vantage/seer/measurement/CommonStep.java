@@ -11,7 +11,8 @@ import java.util.List;
  *
  * <p>A stall of this machine also delays the responses on all paths. But after a stall the
  * responses arrive together, so the round-trip times are similar on all paths. After a real step,
- * the increases are similar instead.
+ * the increases are similar instead. In a data centre, where all paths are equally short, the two
+ * cases look the same, so an increase needs its usual samples.
  */
 final class CommonStep {
   /** Samples at most this far apart may show the same step. */
@@ -76,6 +77,7 @@ final class CommonStep {
     double[] shifts = paths.stream().mapToDouble(PathRtt::shift).sorted().toArray();
     double[] samples = paths.stream().mapToDouble(PathRtt::newestSample).sorted().toArray();
     int last = shifts.length - 1;
-    return samples[last] - samples[0] > MIN_SPREAD_FACTOR * (shifts[last] - shifts[0]);
+    return samples[last] - samples[0]
+        > Math.max(SIMILAR_MILLIS, MIN_SPREAD_FACTOR * (shifts[last] - shifts[0]));
   }
 }

@@ -36,6 +36,18 @@ record ControlGroup(Path proc, Path groups) {
     double usedNanos() {
       return ControlGroup.usedNanos(accounting);
     }
+
+    /**
+     * Returns a text that is the same for all processes under this limit, even in different
+     * containers.
+     */
+    String identity() {
+      try {
+        return Files.getAttribute(group, "unix:ino").toString();
+      } catch (IOException e) {
+        return group.toString(); // The group has just been deleted.
+      }
+    }
   }
 
   /** Returns the CPU limits of the process's own group and the groups above it. */

@@ -1,11 +1,14 @@
 package io.vantage.seer.measurement;
 
+import com.google.common.hash.Hashing;
 import io.vantage.seer.placement.Load;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -33,6 +36,7 @@ public final class MachineLoad implements Load.Probe {
   private BitSet cores = new BitSet();
   private List<ControlGroup.CpuLimit> cpuLimits = List.of();
   private double memory;
+  private long cpuPool;
   private long refreshedNanos;
   private long lastNanos;
   private long lastProcessNanos;
@@ -69,6 +73,7 @@ public final class MachineLoad implements Load.Probe {
       cores = cores();
       cpuLimits = group.cpuLimits();
       memory = memory();
+      cpuPool = cpuPool();
       refreshedNanos = now;
     }
     Map<Path, Double> usedNanos =
@@ -93,7 +98,24 @@ public final class MachineLoad implements Load.Probe {
     lastNanos = now;
     lastProcessNanos = process;
     lastUsedNanos = usedNanos;
-    return new Load(cpu, ownCpu, memory);
+    return new Load(cpu, ownCpu, memory, allowedCores, cpuPool);
+  }
+
+  /**
+   * Identifies the kernel, the cores and the tightest CPU limit. The limit is identified by the
+   * inode of its control group, because every container sees its own group under the same path.
+   */
+  private long cpuPool() {
+    Optional<String> limit =
+        cpuLimits.stream()
+            .min(Comparator.comparingDouble(ControlGroup.CpuLimit::cores))
+            .map(ControlGroup.CpuLimit::identity);
+    List<String> bootId = ControlGroup.lines(proc.resolve("sys/kernel/random/boot_id"));
+    // The lowest bit keeps the value from being 0.
+    return Hashing.farmHashFingerprint64()
+            .hashUnencodedChars(bootId + " " + cores + " " + limit)
+            .asLong()
+        | 1;
   }
 
   /**

@@ -21,7 +21,7 @@ import java.util.function.ToDoubleFunction;
  */
 final class Measurements {
   /** The load is averaged over this time. The latest sample is always included. */
-  private static final double LOAD_WINDOW_MILLIS = 1_000;
+  private static final double LOAD_WINDOW_MILLIS = 500;
 
   private static final int MAX_LOADS = 256;
   private static final int MAX_REPORTS = 128;
@@ -84,6 +84,8 @@ final class Measurements {
 
   /** Records a sample of the load of this replica. */
   void load(double nowMillis, Load load) {
+    // Shares of different limits cannot be averaged.
+    loads.removeIf(sample -> sample.load.cores() != load.cores());
     loads.addLast(new LoadSample(nowMillis, load));
     while (loads.size() > MAX_LOADS
         || nowMillis - loads.getFirst().atMillis >= LOAD_WINDOW_MILLIS) {
@@ -93,7 +95,9 @@ final class Measurements {
 
   /** Returns the mean load, or 0 if there are no samples. */
   Load load() {
-    return new Load(mean(Load::cpu), mean(Load::ownCpu), mean(Load::memory));
+    Load latest = loads.isEmpty() ? new Load(0, 0, 0) : loads.getLast().load;
+    return new Load(
+        mean(Load::cpu), mean(Load::ownCpu), mean(Load::memory), latest.cores(), latest.cpuPool());
   }
 
   private double mean(ToDoubleFunction<Load> share) {

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Linear regression on all terms of degree 1 and 2 with the Elastic Net penalty (paper, section
- * IV-B). Features and outputs are standardised, terms are formed from the standardised features,
+ * III-C). Features and outputs are standardised, terms are formed from the standardised features,
  * and each output is fitted separately with the objective of scikit-learn's ElasticNet.
  *
  * <p>All outputs share the same strength, L1 ratio and use of an intercept, selected by

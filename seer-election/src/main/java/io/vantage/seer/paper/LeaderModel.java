@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * Predicts the commit delays that one replica would give as a leader. The SEER paper calls this
- * performance model PPM (section IV-B).
+ * performance model PPM (section III-B).
  *
  * <p>It does not extrapolate. Features are clamped to the range that the last fit has seen, which
  * the paper does not specify. Otherwise, a change of the delay on a steady path would put its

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Computes the Local Outlier Factor (Breunig et al. 2000, and section IV-C of the paper). The
+ * Computes the Local Outlier Factor (Breunig et al. 2000, and section III-D of the paper). The
  * factor says how much sparser a point's surroundings are than those of its neighbours. It is near
  * 1 inside a cluster, and larger outside. Immutable.
  *

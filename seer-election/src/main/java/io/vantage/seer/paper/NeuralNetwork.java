@@ -8,7 +8,7 @@ import org.ejml.dense.row.CommonOps_DDRM;
 import org.ejml.dense.row.NormOps_DDRM;
 
 /**
- * A multi-layer perceptron with ELU units and a linear output (paper, section IV-B). It is trained
+ * A multi-layer perceptron with ELU units and a linear output (paper, section III-C). It is trained
  * with ADAM on the mean squared error of standardised inputs and outputs. The first fit starts from
  * random weights. Later fits continue from the last weights, with fewer epochs. Not thread-safe.
  */

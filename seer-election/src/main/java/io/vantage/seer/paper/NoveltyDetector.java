@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /**
  * Detects whether a replica is in a state that its performance model has not seen (called SSD in
- * the SEER paper, section IV-C). It drops the outliers from a new window of observation vectors,
+ * the SEER paper, section III-D). It drops the outliers from a new window of observation vectors,
  * and compares the rest with the state model (SSM), which is an earlier window. The state is novel
  * if more than 98.5 % of the rest deviate from the model.
  *
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * <p>Long windows are reduced to evenly spaced samples, which limits memory and time. Not
  * thread-safe.
  */
-final class NoveltyDetector {
+public final class NoveltyDetector {
   /** A window with fewer samples is not examined. */
   private static final int MIN_SAMPLES = 5;
 
@@ -53,7 +53,7 @@ final class NoveltyDetector {
    * @param window finite observation vectors of equal length
    * @return whether the state is novel
    */
-  boolean examine(List<double[]> window) {
+  public boolean examine(List<double[]> window) {
     if (window.size() < MIN_SAMPLES) {
       return false;
     }

@@ -5,9 +5,9 @@ import org.ejml.dense.row.CommonOps_DDRM;
 import org.ejml.dense.row.linsol.svd.SolvePseudoInverseSvd_DDRM;
 
 /**
- * Linear regression with an intercept (paper, section IV-B). With few samples or linearly dependent
- * features, the solution with the smallest norm is used (pseudo-inverse), so a fit always exists.
- * Not thread-safe.
+ * Linear regression with an intercept (paper, section III-C). With few samples or linearly
+ * dependent features, the solution with the smallest norm is used (pseudo-inverse), so a fit always
+ * exists. Not thread-safe.
  */
 public final class OrdinaryLeastSquares extends Predictor {
   /** Singular values below this share of the largest (times rows or columns) count as zero. */

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A bounded memory of old training samples. They are mixed with the new samples, so that a model
- * does not forget earlier states when it is fitted again (option H in section IV-B of the SEER
+ * does not forget earlier states when it is fitted again (option H in section III-E of the SEER
  * paper). Every sample ever added has the same chance of being in it (reservoir sampling, algorithm
  * R). A capacity of 0 switches rehearsal off. Not thread-safe.
  */

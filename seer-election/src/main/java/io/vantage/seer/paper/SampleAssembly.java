@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds training samples from commit reports (paper, section IV-B). A source is a replica at which
- * requests enter the cluster. A sample holds the mean commit delay of each source, and is complete
- * as soon as every source has reported. If a source has been silent for a while, the mean of the
- * other sources is used in its place.
+ * Builds training samples from commit reports (paper, section III-C). A source is a replica at
+ * which requests enter the cluster. A sample holds the mean commit delay of each source, and is
+ * complete as soon as every source has reported. If a source has been silent for a while, the mean
+ * of the other sources is used in its place.
  */
 final class SampleAssembly {
   private static final double SILENT_MILLIS = 5_000;

@@ -36,7 +36,7 @@ public final class SeerStrategy implements Strategy {
   private final SplittableRandom random;
   private final Map<ReplicaId, Observation> newest = new HashMap<>();
 
-  /** The novelty detector of each replica (SSD in the paper, section IV-C). */
+  /** The novelty detector of each replica (SSD in the paper, section III-D). */
   private final Map<ReplicaId, NoveltyDetector> noveltyDetectors = new HashMap<>();
 
   /** The features of each replica since the last search. */

@@ -45,28 +45,11 @@ final class ClusterMetrics {
   /** CPU load above which a replica has little time to spare. */
   private static final double BUSY_LOAD = 0.85;
 
-  /**
-   * The round-trip time between replicas on one overloaded machine can be this high. A higher value
-   * means that they are on different machines.
-   */
-  private static final double FAR_MILLIS = 10;
-
-  /** The measured CPU load lags behind the real load, with this time constant. */
-  private static final double CPU_LAG_MILLIS = 500;
-
-  /** A strategy may repeat the same decision for this long, until its transfer is complete. */
-  private static final double MOVING_MILLIS = 1_000;
-
   private static final double STEP_MILLIS = 1;
   private static final double STEP_SHARE = 0.1;
 
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
-
-  /** The load that recent leader transfers have added or removed, and that is not measured yet. */
-  private final double[] movedCpu;
-
-  private final Map<PartitionId, Double> movedAt = new HashMap<>();
 
   private final double[][] rtts;
   private final double[][] steppedAt;
@@ -76,7 +59,7 @@ final class ClusterMetrics {
   ClusterMetrics(List<ReplicaId> replicas) {
     this.replicas = List.copyOf(replicas);
     this.newest = new Observation[size()];
-    this.movedCpu = new double[size()];
+
     this.rtts = new double[size()][size()];
     this.steppedAt = new double[size()][size()];
     for (int i = 0; i < rtts.length; i++) {
@@ -119,8 +102,6 @@ final class ClusterMetrics {
     Observation before = newest[index];
     newest[index] = observation;
     newestAt = Math.max(newestAt, observation.atMillis());
-    double elapsed = before == null ? 0 : observation.atMillis() - before.atMillis();
-    movedCpu[index] *= Math.exp(-elapsed / CPU_LAG_MILLIS);
     recordSwitches(before, observation);
     for (int other = 0; other < newest.length; other++) {
       if (other != index) {
@@ -241,73 +222,22 @@ final class ClusterMetrics {
 
   /** Returns the share of the CPU in use, or 0 if it is unknown. */
   double cpu(int replica) {
-    return newest[replica] == null ? 0 : newest[replica].load().cpu();
+    return load(replica).cpu();
   }
 
-  /**
-   * Returns the CPU load that each replica would have as the leader of a partition. A value of 1 or
-   * more means overload. If the replicas are close together, all loads are 0, because such replicas
-   * may share a machine. Their loads would then differ only because they measure at different
-   * moments.
-   *
-   * @param leader the current leader, whose load includes the partition, or {@link #NO_REPLICA}
-   */
-  double[] loads(PartitionId partition, int leader) {
-    double[] loads = new double[size()];
-    if (isFarApart()) {
-      double leading = leader == NO_REPLICA ? 0 : leadingCpu(leader, partition);
-      Arrays.setAll(loads, i -> cpu(i) + movedCpu[i] + (i == leader ? 0 : leading));
-    }
-    return loads;
+  /** Returns the latest load of a replica, which is idle if it is unknown. */
+  Load load(int replica) {
+    return newest[replica] == null ? new Load(0, 0, 0) : newest[replica].load();
   }
 
-  /**
-   * Shifts the partition's CPU load from the old leader to the new one, until the measurements show
-   * the change. Repeated calls for the same transfer count once.
-   */
-  void moving(PartitionId partition, int from, int to) {
-    if (newestAt - movedAt.getOrDefault(partition, Double.NEGATIVE_INFINITY) > MOVING_MILLIS) {
-      double leading = leadingCpu(from, partition);
-      movedCpu[from] -= leading;
-      movedCpu[to] += leading;
-      movedAt.put(partition, newestAt);
-    }
-  }
-
-  /**
-   * Estimates the share of its CPU that a leader needs for a partition. It takes the leader's load
-   * above that of the least busy replica, and multiplies it by the partition's share of the
-   * leader's commits.
-   */
-  private double leadingCpu(int leader, PartitionId partition) {
-    if (isSilent(leader)) {
-      return 0;
-    }
-    double least =
-        IntStream.range(0, size())
-            .filter(i -> !isSilent(i))
-            .mapToDouble(i -> newest[i].load().ownCpu())
-            .min()
-            .orElseThrow();
-    Map<PartitionId, Double> rates = newest[leader].commitRates();
-    double all = rates.values().stream().mapToDouble(Double::doubleValue).sum();
-    double share = all > 0 ? rates.getOrDefault(partition, 0.0) / all : 0;
-    return share * (newest[leader].load().ownCpu() - least);
+  /** Returns whether a replica has little CPU time to spare. */
+  boolean isBusy(int replica) {
+    return cpu(replica) > BUSY_LOAD;
   }
 
   /** Returns whether no replica has much CPU time to spare, as on one overloaded machine. */
   boolean areAllBusy() {
-    return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || cpu(i) > BUSY_LOAD);
-  }
-
-  /**
-   * Returns whether the median {@link #majorityRtt} of the replicas exceeds {@link #FAR_MILLIS},
-   * which shows that the replicas run on different machines.
-   */
-  boolean isFarApart() {
-    double[] distances = IntStream.range(0, size()).mapToDouble(this::majorityRtt).toArray();
-    Arrays.sort(distances); // unknown ones last
-    return distances[distances.length / 2] > FAR_MILLIS;
+    return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || isBusy(i));
   }
 
   /**

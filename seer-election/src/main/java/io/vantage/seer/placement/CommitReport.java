@@ -5,7 +5,7 @@ import io.vantage.cluster.ReplicaId;
 
 /**
  * The commit delay of one request, measured at its source, which is the replica where the request
- * entered the cluster (paper, section III).
+ * entered the cluster (paper, section III-A).
  *
  * @param leader the leader of the partition when the request was answered
  * @param atMillis when the source learned of the commit, on the reader's clock. In a telemetry

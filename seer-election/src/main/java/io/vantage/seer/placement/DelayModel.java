@@ -1,6 +1,7 @@
 package io.vantage.seer.placement;
 
 import com.google.common.collect.ImmutableMap;
+import io.vantage.cluster.PartitionId;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
@@ -12,8 +13,8 @@ import java.util.stream.IntStream;
  * source (the replica at which the request enters the cluster) to the leader, one from the leader
  * to the follower that completes the majority, and a wait for the CPU on each of these replicas.
  *
- * <p>From measured delays, the model learns how much CPU time a request takes, and which leaders
- * are slow for no visible reason. Replicas are identified by their index.
+ * <p>From measured delays, the model learns which leaders are slow for no visible reason. Replicas
+ * are identified by their index.
  */
 final class DelayModel {
   /** The CPU time of a command on a replica that does not lead. */
@@ -22,7 +23,7 @@ final class DelayModel {
   private static final double MAX_LOAD = 0.9;
 
   /** Two waits for the CPU count as equal unless they differ by at least this factor. */
-  private static final double CLEAR_FACTOR = 5;
+  private static final double CLEAR_FACTOR = 2;
 
   /** Unexplained delay that is normal even for a healthy leader. */
   private static final double NORMAL_UNEXPLAINED_MILLIS = 10;
@@ -41,9 +42,10 @@ final class DelayModel {
 
   private final ClusterMetrics metrics;
   private final UnexplainedDelay[] unexplainedDelays;
-  private final ProcessorWait leaderCpuWait = new ProcessorWait();
+  private final CpuModel cpu;
 
-  DelayModel(ClusterMetrics metrics) {
+  DelayModel(ClusterMetrics metrics, CpuModel cpu) {
+    this.cpu = cpu;
     this.metrics = metrics;
     this.unexplainedDelays = new UnexplainedDelay[metrics.size()];
     Arrays.setAll(unexplainedDelays, i -> new UnexplainedDelay());
@@ -106,32 +108,28 @@ final class DelayModel {
   /**
    * Predicts the duration of a request, including all unexplained delay of its leader. It is NaN
    * until the paths are measured.
-   *
-   * @param loads the CPU loads, as in {@link Demand}
    */
-  double commitMillis(int source, int leader, double[] loads, double nowMillis) {
-    return commit(source, leader, loads, nowMillis).explained()
+  double commitMillis(PartitionId partition, int source, int leader, double nowMillis) {
+    return commit(partition, source, leader, nowMillis).explained()
         + unexplainedDelays[leader].millis();
   }
 
   /** Learns from a request that entered at the leader itself. */
-  void learn(int leader, double[] loads, double atMillis, double delayMillis) {
-    Response expected = commit(leader, leader, loads, atMillis);
-    if (expected.isKnown()) {
-      leaderCpuWait.learn(metrics.cpu(leader), delayMillis - expected.paths());
-      // If all replicas lack CPU time, that explains any delay, and says nothing about this leader.
-      if (!metrics.areAllBusy()) {
-        unexplainedDelays[leader].add(atMillis, delayMillis - expected.explained());
-      }
+  void learn(PartitionId partition, int leader, double atMillis, double delayMillis) {
+    Response expected = commit(partition, leader, leader, atMillis);
+    // A lack of CPU time explains any delay, and says nothing about how the replica will lead
+    // later.
+    if (expected.isKnown() && !metrics.isBusy(leader)) {
+      unexplainedDelays[leader].add(atMillis, delayMillis - expected.explained());
     }
   }
 
   /** Predicts one commit under a leader. */
-  private Response commit(int source, int leader, double[] loads, double nowMillis) {
+  private Response commit(PartitionId partition, int source, int leader, double nowMillis) {
     double[] sources = new double[metrics.size()];
     sources[source] = 1;
-    Demand one = new Demand(Set.of(), sources, new double[loads.length], 1, 0, loads);
-    return response(one, leader, ClusterMetrics.NO_REPLICA, nowMillis);
+    Demand one = new Demand(Set.of(), sources, new double[metrics.size()], 1, 0);
+    return response(partition, one, leader, ClusterMetrics.NO_REPLICA, nowMillis);
   }
 
   /**
@@ -140,10 +138,11 @@ final class DelayModel {
    * @param downReplica a replica that is assumed to be down. Its clients then use the nearest
    *     replica.
    */
-  Response response(Demand demand, int leader, int downReplica, double nowMillis) {
+  Response response(
+      PartitionId partition, Demand demand, int leader, int downReplica, double nowMillis) {
     int majorityFollower = majorityFollower(leader, downReplica);
     double paths = 0;
-    double load = demand.commits() * leaderCpuWait.millis(demand.loads()[leader]);
+    double load = cpu.waitMillis(partition, leader);
     for (int i = 0; i < metrics.size(); i++) {
       int source = i == downReplica ? nearest(downReplica) : i;
       double share = demand.sources()[i];

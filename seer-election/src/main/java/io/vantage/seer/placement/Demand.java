@@ -14,15 +14,13 @@ import java.util.Set;
  *     mean response time
  * @param commits the share of the requests that wait for a commit
  * @param perSecond the rate of all requests
- * @param loads the CPU load that each replica would have as the leader
  */
 record Demand(
     Set<DatapathId> switches,
     double[] sources,
     double[] switchMillis,
     double commits,
-    double perSecond,
-    double[] loads) {
+    double perSecond) {
   /**
    * The requests per second that are added to the measured ones, so that an idle partition has a
    * uniform demand.
@@ -59,10 +57,8 @@ record Demand(
       sources[i] /= sum;
       millis[i] /= sum;
     }
-    double commits = metrics.commitRate(partition);
-    double commitShare = commits > 0 ? Math.min(1, commits / sum) : 1;
-    double[] loads = metrics.loads(partition, leader);
-    return new Demand(switches, sources, millis, commitShare, sum, loads);
+    double commitShare = Math.min(1, (metrics.commitRate(partition) + 2 * BASE_RATE) / sum);
+    return new Demand(switches, sources, millis, commitShare, sum);
   }
 
   /**

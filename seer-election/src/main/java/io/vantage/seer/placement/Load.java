@@ -1,13 +1,17 @@
 package io.vantage.seer.placement;
 
 /**
- * The load of a replica. Each value is a share from 0 to 1, and larger values count as 1.
+ * The load of a replica. The first three values are shares from 0 to 1, and larger values count as
+ * 1.
  *
  * @param cpu the share of the replica's available CPU time that it or other processes use
  * @param ownCpu the share of that CPU time that the replica uses itself
  * @param memory the share of the replica's available memory that is in use
+ * @param cores the available CPU time in cores, for example 0.5 under a limit of half a core
+ * @param cpuPool identifies the cores and the limit. Replicas with the same value compete for the
+ *     same CPU time, as on one laptop. The value 0 means that this replica shares with no other.
  */
-public record Load(double cpu, double ownCpu, double memory) {
+public record Load(double cpu, double ownCpu, double memory, double cores, long cpuPool) {
   /** A replica with a higher load lacks CPU time. */
   private static final double STARVED_CPU = 0.9;
 
@@ -17,9 +21,24 @@ public record Load(double cpu, double ownCpu, double memory) {
     memory = Math.min(memory, 1);
   }
 
+  /** Creates the load of a replica that has one core of its own. */
+  public Load(double cpu, double ownCpu, double memory) {
+    this(cpu, ownCpu, memory, 1, 0);
+  }
+
   /** Returns whether the replica has no CPU time to spare. */
   public boolean isStarved() {
     return cpu > STARVED_CPU;
+  }
+
+  /** Returns the CPU time that the replica uses itself, in cores. */
+  double usedCores() {
+    return ownCpu * cores;
+  }
+
+  /** Returns whether two replicas compete for the same CPU time. */
+  boolean sharesCpuWith(Load other) {
+    return cpuPool != 0 && cpuPool == other.cpuPool;
   }
 
   /** Measures this replica. Not thread-safe. */

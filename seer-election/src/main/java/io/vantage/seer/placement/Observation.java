@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * The latest measurements of a replica: its load, its round-trip times and its request rates. It
- * contains the observation vector of the paper (section IV).
+ * contains the observation vector of the paper (section III-B).
  *
  * <p>The values come from another machine, so map entries that are NaN, negative or too large are
  * dropped.
@@ -57,7 +57,10 @@ public record Observation(
    */
   public boolean isValid() {
     double least = Math.min(load.cpu(), Math.min(load.ownCpu(), load.memory()));
-    return least >= 0 && Double.isFinite(atMillis);
+    return least >= 0
+        && load.cores() > 0
+        && Double.isFinite(load.cores())
+        && Double.isFinite(atMillis);
   }
 
   /**

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.Explanation.MoveReview;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Runs a {@link Strategy} that chooses the leaders of the partitions. It enforces limits that no
@@ -135,6 +137,18 @@ public final class Placement {
     }
     savings.count(situation, strategy, observations());
     return allowed;
+  }
+
+  /**
+   * Returns a switch that should move to another partition, if there is one. Call it after {@link
+   * #decide}.
+   *
+   * @param mayMove selects the switches that may move
+   */
+  public Optional<Reassignment> reassign(Predicate<DatapathId> mayMove) {
+    return isSuspended(lastSituation.nowMillis())
+        ? Optional.empty()
+        : strategy.reassign(withAllowedTargetsOnly(lastSituation), mayMove);
   }
 
   /**

@@ -10,16 +10,15 @@ import java.util.Optional;
 
 /**
  * A baseline strategy that places leaders by round-trip times alone. It adds the weighted round
- * trips to the sources of requests and the round trip to a majority. It ignores load, and learns
- * nothing.
+ * trips to the sources of requests and the round trip to a majority. It decides as often as {@link
+ * VantageStrategy}, but ignores load and learns nothing.
  */
 public final class RttOnlyStrategy implements Strategy {
-  private static final double PERIOD_MILLIS = 2_000;
+
   private static final double MIN_GAIN_MILLIS = 0.5;
 
   private final ClusterMetrics metrics;
   private final Map<PartitionId, Demand> demands = new HashMap<>();
-  private double decidedAt = Double.NEGATIVE_INFINITY;
 
   public RttOnlyStrategy(List<ReplicaId> replicas) {
     this.metrics = new ClusterMetrics(replicas);
@@ -32,10 +31,6 @@ public final class RttOnlyStrategy implements Strategy {
 
   @Override
   public List<Decision> decide(Situation situation) {
-    if (situation.nowMillis() - decidedAt < PERIOD_MILLIS) {
-      return List.of();
-    }
-    decidedAt = situation.nowMillis();
     demands.keySet().retainAll(situation.partitions().keySet());
     return situation.decideEach(this::decide);
   }

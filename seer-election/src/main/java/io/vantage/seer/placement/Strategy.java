@@ -2,8 +2,10 @@ package io.vantage.seer.placement;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Decides which replica leads each partition. A strategy must be deterministic: time is passed as
@@ -20,6 +22,16 @@ public interface Strategy {
    * Decision.Move} again while its transfer is in progress is harmless.
    */
   List<Decision> decide(Situation situation);
+
+  /**
+   * Returns a switch that should move to another partition, if there is one. It is called after
+   * {@link #decide}. Only built-in strategies are asked.
+   *
+   * @param mayMove selects the switches that may move
+   */
+  default Optional<Reassignment> reassign(Situation situation, Predicate<DatapathId> mayMove) {
+    return Optional.empty();
+  }
 
   /** Adds the latest observation of a replica. */
   default void observe(Observation observation) {}

@@ -70,7 +70,7 @@ final class TailBound {
     List<Path> paths = new ArrayList<>();
     for (int source = 0; source < metrics.size(); source++) {
       double rate = metrics.commandRate(source, partition);
-      double millis = model.commitMillis(source, leader, demand.loads(), nowMillis);
+      double millis = model.commitMillis(partition, source, leader, nowMillis);
       if (!Double.isNaN(millis)) {
         paths.add(new Path(millis, rate));
       }

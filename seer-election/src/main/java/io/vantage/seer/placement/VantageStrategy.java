@@ -2,25 +2,25 @@ package io.vantage.seer.placement;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Places the leader of each partition where its requests, including packet-ins, are expected to be
  * answered soonest. {@link DelayModel} predicts the delays of all candidates from their measured
  * paths and loads, so that even a replica that never led can be judged at once. A leader is
  * transferred when keeping it has cost as much time as a transfer would ({@link TransferDecider}).
+ * If no single leader suits a partition, {@link SwitchBalancer} moves switches.
  */
 public final class VantageStrategy implements Strategy {
   private static final double MINUTE_MILLIS = 60_000;
 
-  /**
-   * Smaller gains are ignored if all replicas are busy and close together, because they are then
-   * noise.
-   */
+  /** Smaller gains are ignored between replicas on one busy machine, because they are noise. */
   private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
   /**
@@ -31,7 +31,9 @@ public final class VantageStrategy implements Strategy {
 
   private final VantageSettings settings;
   private final ClusterMetrics metrics;
+  private final CpuModel cpu;
   private final DelayModel model;
+  private final SwitchBalancer balancer;
   private final TransferDecider decider;
   private final SiteSpread spread;
   private final TailBound tail;
@@ -45,7 +47,9 @@ public final class VantageStrategy implements Strategy {
   public VantageStrategy(List<ReplicaId> replicas, VantageSettings settings) {
     this.settings = settings;
     this.metrics = new ClusterMetrics(replicas);
-    this.model = new DelayModel(metrics);
+    this.cpu = new CpuModel(metrics);
+    this.model = new DelayModel(metrics, cpu);
+    this.balancer = new SwitchBalancer(metrics, cpu);
     this.decider = new TransferDecider(settings);
     this.spread = new SiteSpread(settings);
     this.tail = new TailBound(settings, metrics, model);
@@ -63,8 +67,7 @@ public final class VantageStrategy implements Strategy {
     if (source.equals(report.leader())) {
       int leader = metrics.indexOf(report.leader());
       if (leader != ClusterMetrics.NO_REPLICA) {
-        double[] loads = metrics.loads(report.partition(), leader);
-        model.learn(leader, loads, report.atMillis(), report.delayMillis());
+        model.learn(report.partition(), leader, report.atMillis(), report.delayMillis());
       }
     }
   }
@@ -73,13 +76,27 @@ public final class VantageStrategy implements Strategy {
   public List<Decision> decide(Situation situation) {
     lastDecisionMillis = situation.nowMillis();
     demands.keySet().retainAll(situation.partitions().keySet());
+    situation
+        .partitions()
+        .forEach(
+            (id, state) ->
+                demands.put(id, Demand.measured(metrics, id, state.switches(), leaderOf(state))));
+    cpu.update(situation, demands);
     spread.observe(situation);
     return situation.decideEach(this::decide);
   }
 
+  @Override
+  public Optional<Reassignment> reassign(Situation situation, Predicate<DatapathId> mayMove) {
+    return balancer.choose(situation, demands, mayMove);
+  }
+
+  private int leaderOf(Situation.Partition partitionState) {
+    return partitionState.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
+  }
+
   private Decision decide(PartitionId partition, Situation.Partition partitionState) {
-    int leader = partitionState.leader().map(metrics::indexOf).orElse(ClusterMetrics.NO_REPLICA);
-    demands.put(partition, Demand.measured(metrics, partition, partitionState.switches(), leader));
+    int leader = leaderOf(partitionState);
     if (leader == ClusterMetrics.NO_REPLICA) {
       return new Decision.Stay(partition, "no leader is known");
     }
@@ -97,7 +114,8 @@ public final class VantageStrategy implements Strategy {
             lastDecisionMillis);
     if (decision instanceof Decision.Move move) {
       spread.moving(partition, move.to(), lastDecisionMillis);
-      metrics.moving(partition, leader, metrics.indexOf(move.to()));
+      cpu.workOf(partition)
+          .ifPresent(work -> cpu.moving(partition, work, metrics.indexOf(move.to())));
     }
     return decision;
   }
@@ -138,10 +156,7 @@ public final class VantageStrategy implements Strategy {
         // A stalled follower slows its leader down, but would not be a faster leader itself.
         double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
         double gain = present.gain(other);
-        if (gain > 0
-            && gain < MIN_GAIN_IF_BUSY_MILLIS
-            && metrics.areAllBusy()
-            && !metrics.isFarApart()) {
+        if (gain > 0 && gain < MIN_GAIN_IF_BUSY_MILLIS && mayShareBusyMachine(leader, index)) {
           gain = 0;
         }
         others.put(
@@ -155,9 +170,19 @@ public final class VantageStrategy implements Strategy {
     return new TransferCandidates(from, present.millis(), demand, others);
   }
 
+  /**
+   * Virtual machines cannot see that they share a host. So busy replicas count as sharing one if
+   * their round trips are as short as the noise.
+   */
+  private boolean mayShareBusyMachine(int leader, int other) {
+    return metrics.areAllBusy()
+        && (metrics.load(leader).sharesCpuWith(metrics.load(other))
+            || metrics.majorityRtt(leader) <= MIN_GAIN_IF_BUSY_MILLIS);
+  }
+
   private DelayModel.Response response(PartitionId partition, int leader, int gone) {
     return metrics.isKnown(leader)
-        ? model.response(demands.get(partition), leader, gone, lastDecisionMillis)
+        ? model.response(partition, demands.get(partition), leader, gone, lastDecisionMillis)
         : DelayModel.Response.UNKNOWN;
   }
 
@@ -180,7 +205,7 @@ public final class VantageStrategy implements Strategy {
     int to = metrics.indexOf(leader);
     return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
-        : model.commitMillis(from, to, metrics.loads(partition, to), lastDecisionMillis);
+        : model.commitMillis(partition, from, to, lastDecisionMillis);
   }
 
   /**

@@ -108,7 +108,14 @@ final class SeerCluster implements AutoCloseable {
             raft, net, id -> traffic.counted(id, view.stateMachine(id)), failure -> {});
     Network network = traffic.fromOutside(new ReplicatedNetwork(cluster, view), cluster);
     Seer seer =
-        new Seer(cluster, view, traffic, () -> new Load(0.1, 0.1, 0.1), settings, strategies);
+        new Seer(
+            cluster,
+            view,
+            traffic,
+            () -> new Load(0.1, 0.1, 0.1),
+            settings,
+            strategies,
+            new SwitchMover(view, dpid -> false, command -> new CompletableFuture<>()));
     running.put(replica, new Node(cluster, network, traffic, seer));
     return cluster.start();
   }

@@ -53,15 +53,6 @@ class RttOnlyStrategyTest {
   }
 
   @Test
-  void shouldDecideOncePerPeriod() {
-    observe(0);
-    strategy.decide(cluster.ledBy(1, 0));
-
-    assertThat(strategy.decide(cluster.ledBy(1, 1_999))).isEmpty();
-    assertThat(strategy.decide(cluster.ledBy(1, 2_000))).hasSize(1);
-  }
-
-  @Test
   void shouldStayWhileTooLittleIsMeasured() {
     strategy.observe(new TestCluster(3).observation(1, 0));
 

@@ -25,6 +25,9 @@ public final class TestCluster {
   public final Map<ReplicaId, Double> cpu = new HashMap<>();
   public final Map<ReplicaId, Double> ownCpu = new HashMap<>();
 
+  /** The CPU time that all replicas share, or 0 if each has its own. */
+  public long cpuPool;
+
   public TestCluster(int size) {
     replicas = IntStream.rangeClosed(1, size).mapToObj(TestCluster::replica).toList();
     for (ReplicaId replica : replicas) {
@@ -65,7 +68,7 @@ public final class TestCluster {
     return new Observation(
         id,
         atMillis,
-        new Load(cpu.getOrDefault(id, 0.1), ownCpu.getOrDefault(id, 0.1), 0.3),
+        new Load(cpu.getOrDefault(id, 0.1), ownCpu.getOrDefault(id, 0.1), 0.3, 1, cpuPool),
         rtts.get(id),
         switchRtts.get(id),
         commandRates.get(id),

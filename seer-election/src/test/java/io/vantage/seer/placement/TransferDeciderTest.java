@@ -90,7 +90,7 @@ class TransferDeciderTest {
                     Map.Entry::getKey,
                     each -> new TransferCandidates.Benefit(each.getValue(), 0, 0)));
     double[] none = {};
-    Demand demand = new Demand(Set.of(), none, none, 1, perSecond, none);
+    Demand demand = new Demand(Set.of(), none, none, 1, perSecond);
     for (double end = now + millis; now < end; ) {
       TransferCandidates prospect = new TransferCandidates(replica(1), 30, demand, others);
       if (deliberation.decide(P1, prospect, now += STEP) instanceof Decision.Move move) {

@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Closed loop: what the strategy decides is done, and delays follow a law of the test's own. */
 class VantageStrategyTest {
@@ -428,6 +430,18 @@ class VantageStrategyTest {
     }
     run(20_000);
     assertThat(leader).isNotEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "7, false"})
+  void shouldLeaveABusyReplicaInADataCentreUnlessAllShareItsCpu(long cpuPool, boolean leaves) {
+    cluster.rtts(0.2).cpuPool = cpuPool;
+    cluster.cpu.put(replica(1), 0.9);
+    cluster.commandRates.get(replica(1)).put(P1, 50.0);
+
+    run(5_000);
+
+    assertThat(leader != 1).isEqualTo(leaves);
   }
 
   @Test

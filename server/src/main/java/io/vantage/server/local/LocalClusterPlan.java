@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * @param more further settings for all replicas, with keys such as {@code cluster.heartbeat}
  */
 public record LocalClusterPlan(
-    int replicas, int partitions, List<String> apps, boolean overWan, Map<String, String> more) {
+    int replicas, int partitions, List<String> apps, boolean overWan, Map<String, ?> more) {
   public LocalClusterPlan {
     checkArgument(
         replicas >= 1 && replicas <= LocalCluster.MAX_REPLICAS,
@@ -47,7 +47,7 @@ public record LocalClusterPlan(
 
   /** Returns this plan with another election timeout and heartbeat interval. */
   public LocalClusterPlan withTimers(int electionMillis, int heartbeatMillis) {
-    Map<String, String> settings = new HashMap<>(more);
+    Map<String, Object> settings = new HashMap<>(more);
     settings.put("cluster.election-timeout", electionMillis + "ms");
     settings.put("cluster.heartbeat", heartbeatMillis + "ms");
     return new LocalClusterPlan(replicas, partitions, apps, overWan, settings);
@@ -55,7 +55,7 @@ public record LocalClusterPlan(
 
   /** Returns this plan with replicas that accept switches only after a backup has been restored. */
   public LocalClusterPlan awaitingRestore() {
-    Map<String, String> settings = new HashMap<>(more);
+    Map<String, Object> settings = new HashMap<>(more);
     settings.put("openflow.await-restore", "true");
     return new LocalClusterPlan(replicas, partitions, apps, overWan, settings);
   }

@@ -28,6 +28,7 @@ import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.Strategies;
+import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.admin.Health;
@@ -142,7 +143,8 @@ class EventsClusterTest {
             new RequestCounters(),
             () -> new Load(0.25, 0.1, 0.5),
             served.seer(),
-            name -> Strategies.named(name, List.of(replica), served.seer().vantageStrategy(), 0));
+            name -> Strategies.named(name, List.of(replica), served.seer().vantageStrategy(), 0),
+            new SwitchMover(view, dpid -> false, network::submit));
     ReplicatedState state = new ReplicatedState(cluster, network);
     SwitchConnectivity nowhere =
         new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());

@@ -52,6 +52,7 @@ import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.Seer;
+import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.admin.Health;
@@ -206,7 +207,8 @@ public final class TestApi implements AutoCloseable {
             new RequestCounters(),
             () -> new Load(0.25, 0.1, 0.5),
             settings.seer(),
-            name -> apps().strategy(name, settings.seer().vantageStrategy()));
+            name -> apps().strategy(name, settings.seer().vantageStrategy()),
+            new SwitchMover(view, dpid -> false, network::submit));
     Paths paths = new Paths(view::topology);
     dispatcher =
         new Dispatcher(

@@ -34,6 +34,10 @@ public final class ControllerRoles<C> {
     return roles.get(controller) == Role.SLAVE;
   }
 
+  public List<C> all() {
+    return List.copyOf(roles.keySet());
+  }
+
   /** Returns the controllers that are not slaves. Only they receive asynchronous messages. */
   public List<C> listening() {
     return roles.keySet().stream().filter(each -> !isSlave(each)).toList();

@@ -1,7 +1,5 @@
 package io.vantage.testbed.emulation;
 
-import com.google.common.collect.Multimap;
-import com.google.common.collect.Multimaps;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -9,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
+import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
@@ -17,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,15 +97,7 @@ public final class EmulatedNetwork implements LabNetwork {
       Duration idleTimeout,
       Function<TopologySpec.SwitchNode, List<InetSocketAddress>> controllers) {
     this.topology = topology;
-    Multimap<Long, TopologySpec.End> ends =
-        Multimaps.index(
-            Stream.concat(
-                    topology.links().stream().flatMap(link -> Stream.of(link.a(), link.b())),
-                    topology.hosts().stream().map(TopologySpec.HostNode::attachedTo))
-                .distinct()
-                .iterator(),
-            TopologySpec.End::datapathId);
-    topology.switches().forEach(node -> addSwitch(node, ends.get(node.datapathId()), idleTimeout));
+    topology.switches().forEach(node -> addSwitch(node, idleTimeout));
     topology.hosts().forEach(this::addHost);
     for (TopologySpec.SwitchLink link : topology.links()) {
       wires.put(link.a(), wireTo(link.b()));
@@ -118,10 +108,9 @@ public final class EmulatedNetwork implements LabNetwork {
         .forEach(node -> switches.get(node.datapathId()).connect(controllers.apply(node)));
   }
 
-  private void addSwitch(
-      TopologySpec.SwitchNode node, Collection<TopologySpec.End> ends, Duration idleTimeout) {
+  private void addSwitch(TopologySpec.SwitchNode node, Duration idleTimeout) {
     long id = node.datapathId();
-    List<Port> ports = ends.stream().map(end -> port(node, end.port())).toList();
+    List<Port> ports = portsOf(node, topology);
     switches.put(
         id,
         new EmulatedSwitch(
@@ -133,6 +122,17 @@ public final class EmulatedNetwork implements LabNetwork {
             (port, frame) ->
                 Optional.ofNullable(wires.get(new TopologySpec.End(id, port)))
                     .ifPresent(wire -> sendOverWire(wire, frame))));
+  }
+
+  /** Returns the ports of a switch, which are those with a link or a host. */
+  public static List<Port> portsOf(TopologySpec.SwitchNode node, TopologySpec topology) {
+    return Stream.concat(
+            topology.links().stream().flatMap(link -> Stream.of(link.a(), link.b())),
+            topology.hosts().stream().map(TopologySpec.HostNode::attachedTo))
+        .filter(end -> end.datapathId() == node.datapathId())
+        .distinct()
+        .map(end -> port(node, end.port()))
+        .toList();
   }
 
   private static Port port(TopologySpec.SwitchNode at, int number) {
@@ -184,6 +184,12 @@ public final class EmulatedNetwork implements LabNetwork {
   /** Brings one port up or down, such as that of a host. */
   public void setPortState(TopologySpec.End port, boolean up) {
     switches.get(port.datapathId()).setPortState(port.port(), up);
+  }
+
+  /** Runs code with the datapath of a switch, on the event loop of that switch. */
+  public void atSwitch(long datapathId, Consumer<Datapath> code) {
+    EmulatedSwitch sw = switches.get(datapathId);
+    sw.loop.execute(() -> code.accept(sw.datapath));
   }
 
   public List<EmulatedHost> hosts() {

@@ -1,11 +1,257 @@
 package io.vantage.testbed.experiment;
 
-import picocli.CommandLine.Command;
+import static com.google.common.base.Preconditions.checkArgument;
 
-/** Implements {@code vantage experiment}, which only groups its subcommands. */
+import io.vantage.server.cli.base.ExitCode;
+import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.local.LocalCluster;
+import io.vantage.server.local.Scratch;
+import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.ExperimentFile;
+import io.vantage.testbed.experiment.report.ResultFolder;
+import io.vantage.testbed.experiment.report.ResultTable;
+import io.vantage.testbed.experiment.run.ExperimentResult;
+import io.vantage.testbed.experiment.run.LiveTestbed;
+import io.vantage.testbed.experiment.run.RunQueue;
+import io.vantage.testbed.experiment.run.SimulatedTestbed;
+import io.vantage.testbed.lab.ProgressLine;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * Implements {@code vantage experiment}, which compares strategies for leaders. The exit code is 1
+ * if a run failed.
+ */
 @Command(
     name = "experiment",
-    description = "Validates the simulation against a live cluster.",
-    footer = {"  vantage experiment run --replicas 3"},
-    subcommands = ExperimentRunCommand.class)
-public final class ExperimentCommand {}
+    description = {
+      "Compares strategies for placing leaders, in simulation or live.",
+      "Every strategy serves the same requests under the same disturbances. By default, the real code of the replicas runs on a simulated clock, so the same seed always gives the same result.",
+      "Baselines are always included. In 'native', the leaders are wherever Raft elects them. In 'nearest', each switch is served by its nearest replica. 'best-fixed' and 'oracle' choose the leaders in hindsight, for the whole run or between two disturbances.",
+      "A file can set more than the options, for example failures at given times. Options take precedence over it."
+    },
+    footer = {"  vantage experiment --replicas 5 --scenario cpu"},
+    subcommands = PaperCommand.class)
+public final class ExperimentCommand extends LocalCommand {
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "The experiment. See --example for its format.")
+  private Optional<Path> file = Optional.empty();
+
+  @Option(
+      names = "--example",
+      description = "Prints a file with all keys, their defaults and their meaning.")
+  private boolean example;
+
+  @Option(
+      names = "--live",
+      description =
+          "Runs the replicas as processes on this machine, in real time. Disturbances of the CPU then need root.")
+  private boolean live;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Folder for the data, the charts and the report (default: experiment-TIME).")
+  private Optional<Path> directory = Optional.empty();
+
+  @Option(
+      names = "--json",
+      description = "Prints a list with one object for each row of the tables.")
+  private boolean json;
+
+  @Option(
+      names = "--log",
+      paramLabel = "LEVEL",
+      description = "Log level of simulated replicas (default: ${DEFAULT-VALUE}).")
+  private SimulatedCluster.LogLevel log = SimulatedCluster.LogLevel.OFF;
+
+  /** The values of the options below, by their keys in the file. */
+  private final Map<String, Object> values = new HashMap<>();
+
+  @Option(
+      names = "--topology",
+      paramLabel = "NAME|FILE|DIR",
+      description =
+          "Network, such as internet2 (default), abilene, fattree,4 or ring,6, or a file in GraphML, GML or node-link JSON. It may be repeated.")
+  void topology(List<String> value) {
+    values.put("topology", value);
+  }
+
+  @Option(
+      names = "--replicas",
+      split = ",",
+      paramLabel = "N",
+      description = "Numbers of replicas (default: 3).")
+  void replicas(List<String> value) {
+    values.put("replicas", value);
+  }
+
+  @Option(
+      names = "--at",
+      split = ",",
+      paramLabel = "SITE",
+      description =
+          "Sites of the replicas by name, or k-median (default: the first choice of 'vantage placement').")
+  void at(List<String> value) {
+    values.put("at", value);
+  }
+
+  @Option(
+      names = "--scenario",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Disturbances: delay (default), cpu, limit, mixed, hot-spot, busy or quiet.")
+  void scenario(List<String> value) {
+    values.put("scenario", value);
+  }
+
+  @Option(
+      names = "--strategy",
+      split = ",",
+      paramLabel = "NAME|JAR",
+      description =
+          "Strategies, such as vantage, rtt-only, seer-en, all, or the jar of your own (default: rtt-only,vantage).")
+  void strategy(List<String> value) {
+    values.put("strategies", value);
+  }
+
+  @Option(
+      names = "--workload",
+      paramLabel = "NAME",
+      description = "The requests: flows (default), packet-ins, or clients as in the SEER paper.")
+  void workload(String value) {
+    values.put("workload", value);
+  }
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description = "Requests per second (default: 10 for each replica).")
+  void rate(String value) {
+    values.put("rate", value);
+  }
+
+  @Option(
+      names = "--cost",
+      paramLabel = "TIME",
+      description = "CPU time of a simulated request (default: 2ms).")
+  void cost(String value) {
+    values.put("cost", value);
+  }
+
+  @Option(
+      names = "--duration",
+      paramLabel = "TIME",
+      description = "Measured time of each run (default: 30s).")
+  void duration(String value) {
+    values.put("duration", value);
+  }
+
+  @Option(names = "--seeds", paramLabel = "N", description = "Number of repetitions (default: 4).")
+  void seeds(String value) {
+    values.put("seeds", value);
+  }
+
+  @Option(names = "--seed", paramLabel = "S", description = "The first seed (default: 1).")
+  void seed(String value) {
+    values.put("seed", value);
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (example) {
+      out().println(ExperimentFile.example().stripTrailing());
+      return ExitCode.OK;
+    }
+    SimulatedCluster.log(log);
+    List<Experiment> experiments = orUsageError(this::experiments);
+    Path path =
+        directory.orElse(
+            Path.of(
+                "experiment-"
+                    + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"))));
+    ResultFolder folder = orUsageError(() -> new ResultFolder(path, commandLineText()));
+    if (file.isPresent()) {
+      folder.write(
+          "experiment.conf", new String(Files.readAllBytes(file.get()), StandardCharsets.UTF_8));
+    }
+    int failures = run(experiments, folder);
+    if (failures < experiments.size()) {
+      out().println(json ? ResultFolder.json(folder.rows()) : ResultTable.LEGEND);
+      err().println("\nThe data and the charts are in " + path + ". Open report.html there.");
+    }
+    return failures == 0 ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private List<Experiment> experiments() {
+    List<Experiment> experiments =
+        ExperimentFile.read(file, values, warning -> err().println("warning: " + warning));
+    for (Experiment each : experiments) {
+      checkArgument(
+          !live || each.replicas() <= LocalCluster.MAX_REPLICAS,
+          "--live can run at most %s replicas",
+          LocalCluster.MAX_REPLICAS);
+      checkArgument(
+          !live || each.jars().isEmpty(),
+          "a strategy in a jar runs only in simulation. Leave out --live");
+    }
+    return experiments;
+  }
+
+  /**
+   * Prints and saves each result as soon as it is known. Returns the number of experiments in which
+   * a run failed.
+   */
+  private int run(List<Experiment> experiments, ResultFolder folder) throws IOException {
+    int threads = live ? 1 : Runtime.getRuntime().availableProcessors();
+    int failures = 0;
+    ProgressLine progress = new ProgressLine(err());
+    if (live) {
+      err()
+          .println(
+              "Each run starts new replicas, and takes its duration plus about half a minute.");
+    }
+    try (Scratch scratch = SimulatedCluster.scratch(threads);
+        RunQueue queue =
+            new RunQueue(
+                live ? LiveTestbed.runner() : SimulatedTestbed.runner(scratch.path()),
+                threads,
+                progress)) {
+      Queue<CompletableFuture<ExperimentResult>> results =
+          new ArrayDeque<>(experiments.stream().map(queue::add).toList());
+      while (!results.isEmpty()) {
+        try {
+          ExperimentResult result = results.remove().join();
+          folder.add(result);
+          progress.clear();
+          if (!json) {
+            out().println(ResultTable.of(result));
+          }
+        } catch (CompletionException e) {
+          failures++;
+          progress.clear();
+          err().println("no result, because a run failed: " + e.getCause().getMessage());
+        }
+      }
+    }
+    return failures;
+  }
+}

@@ -153,8 +153,13 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Restarts a killed replica and waits until it is ready. */
   public void restart(int replica) {
-    start(replicas.get(replica));
+    start(replica);
     awaitReady(replica);
+  }
+
+  /** Starts a killed replica, and returns at once. */
+  public void start(int replica) {
+    start(replicas.get(replica));
   }
 
   private void start(LocalReplica replica) {

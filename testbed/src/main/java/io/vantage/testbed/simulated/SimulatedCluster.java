@@ -106,7 +106,7 @@ public final class SimulatedCluster {
             .mapToObj(i -> Map.of("id", "r" + i, "host", "127.0.0.1", "port", 5000 + i))
             .toList());
     values.put("data-directory", name);
-    values.put("assignment.policy", "hash");
+    values.putIfAbsent("assignment.policy", "hash");
     return SettingsReader.read(values, directory);
   }
 

@@ -88,7 +88,8 @@ public final class SimulatedReplica {
     networkThread = thread("replica-net");
     openflowThread = thread("openflow");
     callers = Stream.generate(() -> thread("http")).limit(CALLERS).toList();
-    Load.Probe load = () -> new Load(machine.utilisation(), machine.ownShare(), 0.1);
+    Load.Probe load =
+        () -> new Load(machine.utilisation(), machine.ownShare(), 0.1, machine.allowedCores(), 0);
     try {
       if (raftOnly.isPresent()) {
         cluster = raftOnly.get().create(settings, this::open, failed);
@@ -126,6 +127,11 @@ public final class SimulatedReplica {
     readyListener = listener;
   }
 
+  /** Returns whether the replica has joined the cluster, even if it has lost contact since. */
+  public boolean isStarted() {
+    return started;
+  }
+
   public boolean isReady() {
     return started && cluster.isOperational();
   }
@@ -153,6 +159,10 @@ public final class SimulatedReplica {
   /** Runs a task on the thread of one of the {@link #CALLERS} clients. */
   public void execute(int caller, Runnable task) {
     callers.get(caller).execute(task);
+  }
+
+  boolean isKilled() {
+    return machine.isKilled();
   }
 
   /** Kills the process. Its files keep everything that it has written. */

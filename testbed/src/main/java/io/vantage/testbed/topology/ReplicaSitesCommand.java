@@ -20,7 +20,8 @@ public abstract class ReplicaSitesCommand extends LocalCommand {
       names = "--at",
       split = ",",
       paramLabel = "SITE",
-      description = "Sites of the replicas by name (default: the k-median of the network).")
+      description =
+          "Sites of the replicas by name, or k-median (default: the first choice of 'vantage placement').")
   private List<String> at = List.of();
 
   /** Reads the topology, prints its warnings, and returns its sites. */
@@ -38,7 +39,8 @@ public abstract class ReplicaSitesCommand extends LocalCommand {
    * @throws IllegalArgumentException if the number of replicas or a site is invalid
    */
   protected final int[] replicaSites(Sites sites, Optional<Integer> replicas, int defaultCount) {
-    int count = replicas.orElse(at.isEmpty() ? defaultCount : at.size());
+    int count =
+        replicas.orElse(at.isEmpty() || Sites.RULES.contains(at.get(0)) ? defaultCount : at.size());
     int max = LocalCluster.MAX_REPLICAS;
     checkArgument(
         count >= 1 && count <= max, "--replicas must be from 1 to %s, not %s", max, count);

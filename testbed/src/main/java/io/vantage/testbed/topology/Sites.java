@@ -3,11 +3,14 @@ package io.vantage.testbed.topology;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Iterables;
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jgrapht.Graph;
 import org.jgrapht.Graphs;
@@ -28,6 +31,9 @@ public final class Sites {
 
   /** Limits the time of {@link #median}: (first sites tried) x (pairs of sites) is at most this. */
   private static final int MAX_SEARCH_EFFORT = 1_000_000;
+
+  /** The words that choose sites by a rule instead of by name. */
+  public static final List<String> RULES = List.of("auto", "k-median");
 
   private final TopologySpec topology;
   private final double[][] delays;
@@ -54,20 +60,82 @@ public final class Sites {
     return topology.switches().get(site).label();
   }
 
+  /** Returns the names of some sites, separated by commas. */
+  public String labels(int[] sites) {
+    return Arrays.stream(sites).mapToObj(this::label).collect(joining(", "));
+  }
+
+  /** Returns the one-way delay between two sites in milliseconds. */
+  public double delay(int from, int to) {
+    return delays[from][to];
+  }
+
+  /** Returns the sites whose switches have hosts. Only those send packet-ins. */
+  public int[] withHosts() {
+    Set<Long> dpids =
+        topology.hosts().stream()
+            .map(host -> host.attachedTo().datapathId())
+            .collect(Collectors.toSet());
+    return IntStream.range(0, size()).filter(site -> dpids.contains(dpid(site))).toArray();
+  }
+
+  /** Returns the datapath ID of a site's switch. */
+  public long dpid(int site) {
+    return topology.switches().get(site).datapathId();
+  }
+
   /**
-   * Returns the sites for the replicas: the named ones, or else the {@link #median}.
+   * Returns the number of the first link between two sites.
    *
-   * @param at the names of the sites, or an empty list
+   * @throws IllegalArgumentException if there is none
+   */
+  public int linkBetween(int a, int b) {
+    int link =
+        Iterables.indexOf(
+            topology.links(), each -> a != b && each.joins(dpid(a)) && each.joins(dpid(b)));
+    checkArgument(link >= 0, "there is no link between %s and %s", label(a), label(b));
+    return link;
+  }
+
+  /**
+   * Returns the sites as they are when some links have failed.
+   *
+   * @param failed the numbers of these links
+   * @throws IllegalArgumentException if the network is then not connected
+   */
+  public Sites withoutLinks(Set<Integer> failed) {
+    List<SwitchLink> left =
+        IntStream.range(0, topology.links().size())
+            .filter(i -> !failed.contains(i))
+            .mapToObj(topology.links()::get)
+            .toList();
+    return new Sites(
+        new TopologySpec(
+            name() + " without the failed links",
+            topology.switches(),
+            left,
+            topology.hosts(),
+            List.of()));
+  }
+
+  /**
+   * Returns the sites for the replicas.
+   *
+   * @param at the names of the sites, or one of the {@link #RULES}. An empty list means {@code
+   *     auto}, which is the first choice of {@link SiteRanking}.
    * @throws IllegalArgumentException if a name is unknown, ambiguous or repeated, or if the number
    *     of names differs from the number of replicas
    */
   public int[] replicaSites(int replicas, List<String> at) {
+    if (at.equals(List.of("k-median"))) {
+      return median(replicas);
+    }
+    if (at.isEmpty() || at.equals(List.of("auto"))) {
+      return new SiteRanking(this, replicas).best(1, /* afterFailure= */ false).get(0);
+    }
     checkArgument(
-        at.isEmpty() || at.size() == replicas,
-        "--at names %s sites for %s replicas",
-        at.size(),
-        replicas);
-    return at.isEmpty() ? median(replicas) : named(at);
+        at.size() == replicas, "--at names %s sites for %s replicas", at.size(), replicas);
+    return named(at);
   }
 
   /**
@@ -79,12 +147,17 @@ public final class Sites {
     int[] found = names.stream().mapToInt(this::named).toArray();
     checkArgument(
         Arrays.stream(found).distinct().count() == found.length,
-        "--at %s: two replicas at the same site",
+        "%s: two replicas at the same site",
         String.join(",", names));
     return found;
   }
 
-  private int named(String name) {
+  /**
+   * Returns the site with this label or switch name.
+   *
+   * @throws IllegalArgumentException if the name is unknown or ambiguous
+   */
+  public int named(String name) {
     List<Integer> found = new ArrayList<>();
     for (int site = 0; site < size(); site++) {
       SwitchNode node = topology.switches().get(site);
@@ -94,7 +167,7 @@ public final class Sites {
     }
     checkArgument(
         found.size() == 1,
-        "--at '%s': %s in %s. Its sites include %s",
+        "'%s': %s in %s. Its sites include %s",
         name,
         found.isEmpty() ? "no site of that name" : "more than one such site",
         name(),

@@ -32,18 +32,18 @@ public final class Topologies {
   /**
    * Returns the network for a name such as {@code internet2}, {@code linear,3}, {@code tree,2,3} or
    * {@code tree,depth=2,fanout=3}, {@code fattree,4}, {@code ring,6}, {@code torus,3,3}, {@code
-   * single,4}, or for the path of a GraphML file, alone or after {@code zoo,}. Omitted numbers have
-   * Mininet's defaults.
+   * single,4}, or for the path of a file in GraphML, GML or node-link JSON, alone or after {@code
+   * zoo,}. Omitted numbers have Mininet's defaults.
    *
    * @throws IllegalArgumentException if the text does not describe a valid topology
    */
   public static TopologySpec of(String text) {
     String lower = text.toLowerCase(Locale.ROOT);
     if (lower.startsWith("zoo,")) {
-      return GraphMlTopology.read(Path.of(text.substring(4)));
+      return TopologyFile.read(Path.of(text.substring(4)));
     }
-    if (lower.endsWith(".graphml") || lower.endsWith(".xml") || text.contains("/")) {
-      return GraphMlTopology.read(Path.of(text));
+    if (isFile(text)) {
+      return TopologyFile.read(Path.of(text));
     }
     Topologies arguments = new Topologies(text);
     TopologySpec topology = arguments.topology();
@@ -51,10 +51,15 @@ public final class Topologies {
     return topology;
   }
 
+  /** Returns whether the text is the path of a file, and not the name of a built-in network. */
+  public static boolean isFile(String text) {
+    return !text.startsWith("zoo,") && text.matches("(?is).*(/.*|\\.(graphml|xml|gml|json))");
+  }
+
   private TopologySpec topology() {
     return switch (words.remove(0)) {
-      case "abilene" -> GraphMlTopology.builtIn("abilene");
-      case "internet2" -> GraphMlTopology.builtIn("internet2");
+      case "abilene" -> TopologyFile.builtIn("abilene");
+      case "internet2" -> TopologyFile.builtIn("internet2");
       case "minimal" -> single(2);
       case "single" -> single(nextNumber("k", 2, 1, MAX_NODES / 2));
       case "linear" -> linear(nextNumber("k", 2, 1, MAX_NODES / 2));
@@ -66,7 +71,7 @@ public final class Topologies {
       default ->
           throw invalid(
               "must be single,N linear,N ring,N tree,DEPTH,FANOUT fattree,K torus,X,Y"
-                  + " abilene internet2 or the path of a GraphML file");
+                  + " abilene internet2 or a file that ends in .graphml, .gml or .json");
     };
   }
 

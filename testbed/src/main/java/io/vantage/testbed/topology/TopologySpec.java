@@ -29,7 +29,12 @@ public record TopologySpec(
   public record End(long datapathId, int port) {}
 
   /** A link and its one-way delay, which is zero if unknown. */
-  public record SwitchLink(End a, End b, Duration delay) {}
+  public record SwitchLink(End a, End b, Duration delay) {
+    /** Returns whether one of the endpoints is at this switch. */
+    public boolean joins(long datapathId) {
+      return a.datapathId() == datapathId || b.datapathId() == datapathId;
+    }
+  }
 
   /**
    * A host. Host K has the MAC address K and the IPv4 address 10.0.0.0 + K, both given as numbers.

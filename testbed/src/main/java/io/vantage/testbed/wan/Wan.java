@@ -17,7 +17,7 @@ import org.jgrapht.alg.util.UnorderedPair;
  * <p>This class is thread-safe. Changes take effect at once, and do not reorder messages in flight.
  */
 public final class Wan {
-  private final double[][] toReplicas;
+  private volatile double[][] toReplicas;
   private final double[] extraMillis;
   private final Map<UnorderedPair<Integer, Integer>, Disturbance> disturbances = new HashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
@@ -28,7 +28,7 @@ public final class Wan {
    * @param cut whether nothing gets through. Messages then wait, because TCP would retransmit them.
    * @param bytesPerSecond the bandwidth, which is infinite unless limited
    */
-  record Conditions(long delayNanos, boolean cut, double bytesPerSecond) {}
+  public record Conditions(long delayNanos, boolean cut, double bytesPerSecond) {}
 
   /**
    * The changes to the path between two endpoints, in both directions.
@@ -49,7 +49,7 @@ public final class Wan {
    * @param toReplicas the one-way propagation delays in milliseconds, from every endpoint (row) to
    *     every replica (column)
    */
-  Wan(double[][] toReplicas) {
+  public Wan(double[][] toReplicas) {
     this.toReplicas = toReplicas;
     this.extraMillis = new double[toReplicas[0].length];
   }
@@ -75,7 +75,7 @@ public final class Wan {
   }
 
   /** Returns the current conditions. */
-  synchronized Conditions conditions(int from, int to) {
+  public synchronized Conditions conditions(int from, int to) {
     Disturbance pair = disturbance(from, to);
     double millis =
         baseMillis(from, to) + (isReplica(to) ? extraMillis[to] : 0) + pair.extraMillis();
@@ -87,6 +87,21 @@ public final class Wan {
   /** Adds a delay to everything that is sent to a replica. A delay of 0 removes it. */
   public synchronized void delay(int replica, double millis) {
     extraMillis[replica] = millis;
+    listeners.forEach(Runnable::run);
+  }
+
+  /** Sets the delay that is added to the path between two endpoints, in both directions. */
+  public synchronized void delay(int a, int b, double millis) {
+    Disturbance before = disturbance(a, b);
+    disturb(a, b, new Disturbance(millis, before.cut(), before.megabitsPerSecond()));
+  }
+
+  /**
+   * Replaces the propagation delays, for example because a link has failed. They have the same form
+   * as in the constructor.
+   */
+  public synchronized void reroute(double[][] newDelays) {
+    toReplicas = newDelays;
     listeners.forEach(Runnable::run);
   }
 
@@ -118,7 +133,7 @@ public final class Wan {
   }
 
   /** Adds a listener, which is called after every change and must not block. */
-  synchronized void listen(Runnable listener) {
+  public synchronized void listen(Runnable listener) {
     listeners.add(listener);
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.testbed.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 import static org.assertj.core.data.Offset.offset;
 
 import java.util.Arrays;
@@ -68,10 +69,31 @@ class SitesTest {
   @Test
   void shouldSayWhichPlaceIsNotThere() {
     assertThatThrownBy(() -> internet2.named(List.of("Chicago", "Atlantis")))
-        .hasMessageContaining("--at 'Atlantis': no site of that name in internet2");
+        .hasMessageContaining("'Atlantis': no site of that name in internet2");
     assertThatThrownBy(() -> internet2.named(List.of("Chicago", "chicago")))
         .hasMessageContaining("two replicas at the same site");
     assertThatThrownBy(() -> new Sites(Topologies.of("linear,3")).median(5))
         .hasMessageContaining("has only 3 switches");
+  }
+
+  @Test
+  void shouldPredictARingByHand() {
+    // Each hop takes 0.05 ms. The six switches are 0, 0, 0, 1, 1 and 2 hops from a replica, and a
+    // majority is one hop away.
+    SiteRanking ranking = new SiteRanking(new Sites(Topologies.of("ring,6")), 3);
+
+    assertThat(ranking.millis(new int[] {0, 1, 2})).isCloseTo(0.1 * (4 / 6.0 + 1), within(1e-9));
+    assertThat(ranking.millisAfterFailure(new int[] {0, 1, 2})).isGreaterThan(0.2);
+  }
+
+  @Test
+  void shouldSearchLocallyIfThereAreTooManyPlacements() {
+    SiteRanking ranking = new SiteRanking(internet2, 7);
+
+    List<int[]> best = ranking.best(2, false);
+
+    assertThat(ranking.isExhaustive()).isFalse();
+    assertThat(best.get(0)).doesNotHaveDuplicates().isNotEqualTo(best.get(1));
+    assertThat(ranking.millis(best.get(0))).isLessThan(0.9 * ranking.millis(internet2.median(7)));
   }
 }

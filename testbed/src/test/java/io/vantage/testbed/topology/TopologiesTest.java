@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.testbed.topology.TopologySpec.End;
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -223,6 +225,56 @@ class TopologiesTest {
     Path binary = Files.write(directory.resolve("b.graphml"), new byte[] {(byte) 0xff, 1, 2});
 
     assertThatThrownBy(() -> Topologies.of(directory + "/")).hasMessageContaining("cannot be read");
-    assertThatThrownBy(() -> Topologies.of(binary.toString())).hasMessageContaining("not UTF-8");
+    assertThatThrownBy(() -> Topologies.of(binary.toString()))
+        .hasMessageContaining("not text in UTF-8");
+  }
+
+  @Test
+  void shouldReadTheSameNetworkFromGmlAndNodeLinkJson(@TempDir Path folder) throws IOException {
+    Path gml =
+        Files.writeString(
+            folder.resolve("two.gml"),
+            """
+      graph [
+        multigraph 1
+        node [ id 0 label "New York" Longitude -74.00597 Latitude 40.71427 ]
+        node [ id 1 label "Chicago" Longitude -87.65005 Latitude 41.85003 ]
+        edge [ source 0 target 1 LinkType "OC-192" ]
+      ]
+      """);
+    Path json =
+        Files.writeString(
+            folder.resolve("two.json"),
+            """
+      {"nodes": [{"id": "New York", "pos": [-74.00597, 40.71427]},
+                 {"id": 7, "name": "Chicago", "lat": 41.85003, "lon": -87.65005}],
+       "edges": [{"source": "New York", "target": 7}]}
+      """);
+
+    for (Path file : List.of(gml, json)) {
+      TopologySpec read = Topologies.of(file.toString());
+      assertThat(read.switches())
+          .extracting(TopologySpec.SwitchNode::label)
+          .containsExactly("New York", "Chicago");
+      assertThat(read.links().get(0).delay().toNanos())
+          .as("1,146 km")
+          .isBetween(5_720_000L, 5_740_000L);
+    }
+  }
+
+  @Test
+  void shouldNameTheLineOfASyntaxError(@TempDir Path folder) throws IOException {
+    for (var file :
+        Map.of(
+                "a.gml",
+                "graph [\n node [ id ]\n]",
+                "a.json",
+                "{\n nodes }",
+                "a.graphml",
+                "<graphml>\n<a></b>")
+            .entrySet()) {
+      Path path = Files.writeString(folder.resolve(file.getKey()), file.getValue());
+      assertThatThrownBy(() -> Topologies.of(path.toString())).hasMessageContaining("line 2");
+    }
   }
 }

@@ -114,10 +114,18 @@ public final class EngineMembers {
    * A stub of the membership service that the engine requires. The engine only asks it for the
    * local replica's name.
    */
-  record LocalMembershipService(ReplicaId local) implements ClusterMembershipService {
+  record LocalMembershipService(Member local) implements ClusterMembershipService {
+    /**
+     * Builds the member once, because the engine asks for it with every message, and building one
+     * draws a UUID.
+     */
+    LocalMembershipService(ReplicaId id) {
+      this(Member.builder(idOf(id)).withAddress(Address.from("127.0.0.1", 1)).build());
+    }
+
     @Override
     public Member getLocalMember() {
-      return Member.builder(idOf(local)).withAddress(Address.from("127.0.0.1", 1)).build();
+      return local;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -73,6 +74,7 @@ public final class NonVotingRejoin {
   private final VoteGuard guard;
   private final ClusterSettings settings;
   private final Voters voters;
+  private final Random random = new Random();
   private final Peers peers;
   private final Map<ReplicaId, LogStatus> statuses = new HashMap<>();
 
@@ -170,6 +172,15 @@ public final class NonVotingRejoin {
     }
   }
 
+  /**
+   * Varies the interval, because the polls of all partitions at once would hold up requests for a
+   * moment.
+   */
+  private Duration nextPollDelay() {
+    long millis = POLL_INTERVAL.toMillis();
+    return Duration.ofMillis(random.nextLong(millis * 3 / 4, millis));
+  }
+
   private void pollOthers() {
     if (replica.isClosed()) {
       return;
@@ -181,7 +192,7 @@ public final class NonVotingRejoin {
             : settings.timing().election();
     replica
         .getThreadContext()
-        .schedule(isWaitingForTerm ? retryDelay : POLL_INTERVAL, this::pollOthers);
+        .schedule(isWaitingForTerm ? retryDelay : nextPollDelay(), this::pollOthers);
     // The stored members may all have been replaced while this replica was away.
     for (Replica each : isWaitingForTerm ? peers.addresses() : peers.members()) {
       ReplicaId other = each.id();

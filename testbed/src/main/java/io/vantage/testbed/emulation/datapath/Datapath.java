@@ -45,6 +45,13 @@ public final class Datapath {
     void flowRemoved(FlowRemoved removed);
   }
 
+  /** Watches a datapath for an experiment, on the event loop of the switch. */
+  public interface Observer {
+    default void transmitted(byte[] frame) {}
+
+    default void ruleAdded(FlowRule rule) {}
+  }
+
   /** A port with its receive and send counters. */
   private record CountedPort(
       Port port, LongSummaryStatistics received, LongSummaryStatistics sent) {}
@@ -55,6 +62,7 @@ public final class Datapath {
   private final Map<Integer, CountedPort> countedPorts = new TreeMap<>();
   private final List<RuleTable> tables;
   private final Groups groups = new Groups();
+  private Observer observer = new Observer() {};
   private final Map<Integer, TokenBucket> meters = new TreeMap<>();
 
   /**
@@ -74,6 +82,10 @@ public final class Datapath {
                 new CountedPort(port, new LongSummaryStatistics(), new LongSummaryStatistics())));
   }
 
+  public void observe(Observer newObserver) {
+    observer = newObserver;
+  }
+
   // ---- ports and frames
 
   public List<Port> ports() {
@@ -84,6 +96,11 @@ public final class Datapath {
   public void receive(int port, Frame frame) {
     countedPorts.get(port).received.accept(frame.bytes().length);
     new Pipeline(new FrameContext(frame), port, frame.bytes()).run();
+  }
+
+  /** Sends a frame to the controller as a table miss, whatever the flow tables say. */
+  public void miss(int port, byte[] frame) {
+    outlet.packetIn(new PacketIn(dpid, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, 0, frame));
   }
 
   /** Brings a port up or down, and returns it. */
@@ -101,6 +118,7 @@ public final class Datapath {
   private void send(int port, Frame frame) {
     if (isUp(port)) {
       countedPorts.get(port).sent.accept(frame.bytes().length);
+      observer.transmitted(frame.bytes());
       outlet.transmit(port, frame);
     }
   }
@@ -202,6 +220,7 @@ public final class Datapath {
     check(rule.actions(), /* packetOut= */ false);
     rule.actions().forEach(action -> checkField(action, rule.match()));
     tables.get(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
+    observer.ruleAdded(rule);
   }
 
   private void check(List<Action> actions, boolean packetOut) {

@@ -1,0 +1,11 @@
+package io.vantage.seer.placement;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.model.DatapathId;
+
+/**
+ * A decision to move a switch to another partition.
+ *
+ * @param reason one sentence for users
+ */
+public record Reassignment(DatapathId dpid, PartitionId to, String reason) {}

@@ -1,0 +1,99 @@
+package io.vantage.testbed.experiment.plan;
+
+import io.vantage.testbed.topology.Sites;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * One comparison of strategies. {@link ExperimentFile} creates it, and {@code experiment.conf}
+ * explains the values.
+ *
+ * @param replicaSites the site of each replica
+ * @param leaders the first leader of each partition in the runs of the strategies, or empty for the
+ *     default
+ * @param events the user's injections, in addition to those of the scenario
+ * @param strategies the strategies to compare with the baselines
+ * @param jars the files of the user's own strategies, by the names of the strategies
+ * @param settings settings of the replicas by their keys, such as {@code seer.min-gain}
+ */
+public record Experiment(
+    Sites sites,
+    int[] replicaSites,
+    int partitions,
+    List<Integer> leaders,
+    RequestLoad load,
+    Scenario scenario,
+    double intervalSeconds,
+    List<Injection> events,
+    RecordedJitter jitter,
+    double seconds,
+    double warmUpSeconds,
+    List<String> strategies,
+    Map<String, Path> jars,
+    List<Long> seeds,
+    Map<String, Object> settings) {
+
+  /** The baseline in which leaders never move, averaged over all choices of the leader. */
+  public static final String NATIVE = "native";
+
+  /**
+   * The baseline in which each partition stays at its own replica, which is the nearest one to its
+   * switches.
+   */
+  public static final String NEAREST = "nearest";
+
+  /** The baseline with the best fixed leader for each partition. */
+  public static final String BEST_FIXED = "best-fixed";
+
+  /**
+   * The baseline with the best leader for each partition between two injections, chosen in
+   * hindsight.
+   */
+  public static final String ORACLE = "oracle";
+
+  public static final Set<String> BASELINES = Set.of(NATIVE, NEAREST, BEST_FIXED, ORACLE);
+
+  public int replicas() {
+    return replicaSites.length;
+  }
+
+  /**
+   * Returns the baseline against which gains are measured. It is the fairest one that needs no
+   * knowledge of the future.
+   */
+  public String reference() {
+    return load.usesSwitches() && partitions > 1 ? NEAREST : NATIVE;
+  }
+
+  /**
+   * Returns the leader of each partition in one of the runs with fixed leaders. Over all rotations,
+   * every replica leads every partition once.
+   *
+   * @param rotation from 0 to the number of replicas minus 1
+   */
+  public List<Integer> fixedLeaders(int rotation) {
+    return IntStream.range(0, partitions).mapToObj(p -> (p + rotation) % replicas()).toList();
+  }
+
+  /** Returns the first leader of each partition in the runs of the strategies. */
+  public List<Integer> firstLeaders(long seed) {
+    return !leaders.isEmpty()
+        ? leaders
+        : fixedLeaders(reference().equals(NEAREST) ? 0 : Math.floorMod(seed, replicas()));
+  }
+
+  /** Returns the name of the disturbances, such as {@code delay} or {@code events}. */
+  public String disturbances() {
+    return events.isEmpty()
+        ? scenario.toString()
+        : scenario == Scenario.QUIET ? "events" : scenario + " and events";
+  }
+
+  /** Returns a title such as {@code internet2, 3 replicas, delay}. */
+  public String title() {
+    return "%s, %d replicas, %s".formatted(sites.name(), replicas(), disturbances());
+  }
+}

@@ -1,0 +1,313 @@
+package io.vantage.testbed.experiment.plan;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.io.Resources;
+import com.google.common.primitives.Doubles;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import io.vantage.seer.elector.SeerSettings;
+import io.vantage.seer.elector.Strategies;
+import io.vantage.server.apps.StrategyJar;
+import io.vantage.server.config.BadConfigurationException;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import io.vantage.testbed.topology.Sites;
+import io.vantage.testbed.topology.Topologies;
+import io.vantage.testbed.topology.TopologySpec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads experiments from a file in HOCON, the format of Vantage's settings. {@code experiment.conf}
+ * has the keys and defaults.
+ */
+public final class ExperimentFile {
+  private static final String DEFAULTS = "io/vantage/testbed/experiment.conf";
+  private static final String AUTO = "auto";
+  private static final int MAX_REPLICAS = 25;
+  private static final double MAX_SECONDS = 3_600;
+  private static final int MAX_REQUESTS = 2_000_000;
+  private static final long MAX_FILE_BYTES = 16 << 20;
+
+  /**
+   * The app "forwarding" gives rules to 50 new flows a second at each port, and random arrivals
+   * need some room.
+   */
+  private static final int MAX_FLOWS_PER_SWITCH = 40;
+
+  private static final int RATE_PER_REPLICA = 10;
+
+  private final Map<String, FileValue> values;
+  private final Consumer<String> warnings;
+
+  private ExperimentFile(Config config, Consumer<String> warnings) {
+    Config defaults = ConfigFactory.parseResources(ExperimentFile.class.getClassLoader(), DEFAULTS);
+    this.values =
+        new FileValue("the file", config.withFallback(defaults).root())
+            .fields(defaults.root().keySet());
+    this.warnings = warnings;
+  }
+
+  /** Returns the text of a file with all keys, their defaults and their explanations. */
+  public static String example() throws IOException {
+    return Resources.toString(Resources.getResource(DEFAULTS), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns one experiment for each combination of topology, number of replicas and scenario.
+   *
+   * @param options values by key, which take precedence over the file
+   * @param warnings receives a message for each topology that is incomplete or skipped
+   * @throws IllegalArgumentException if a value is invalid. The message names the file and the
+   *     line.
+   */
+  public static List<Experiment> read(
+      Optional<Path> file, Map<String, ?> options, Consumer<String> warnings) {
+    Config config = ConfigFactory.parseMap(options, "the options");
+    return new ExperimentFile(
+            file.map(ExperimentFile::parse).map(config::withFallback).orElse(config), warnings)
+        .experiments();
+  }
+
+  private static Config parse(Path file) {
+    checkArgument(
+        Files.isRegularFile(file),
+        "there is no file %s. 'vantage experiment --example' prints one",
+        file);
+    try {
+      return ConfigFactory.parseFile(
+              file.toFile(),
+              ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF).setAllowMissing(false))
+          .resolve();
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(
+          e.getMessage().replaceFirst(": (\\d+): ", ", line $1: "), e);
+    }
+  }
+
+  private List<Experiment> experiments() {
+    FileValue events = values.get("events");
+    List<Scenario> scenarios =
+        values.get("scenario").is(AUTO)
+            ? List.of(events.list().isEmpty() ? Scenario.DELAY : Scenario.QUIET)
+            : values.get("scenario").choices(each -> each.oneOf(List.of(Scenario.values())));
+    List<Experiment> experiments = new ArrayList<>();
+    for (FileValue topology : values.get("topology").list()) {
+      for (Sites sites : networks(topology)) {
+        for (int[] replicaSites : replicaSites(sites)) {
+          scenarios.forEach(scenario -> experiments.add(experiment(sites, replicaSites, scenario)));
+        }
+      }
+    }
+    values.get("topology").check(!experiments.isEmpty(), "names no usable network");
+    return experiments;
+  }
+
+  private List<Sites> networks(FileValue topology) {
+    if (!Files.isDirectory(topology.path())) {
+      return List.of(
+          topology.locate(
+              () ->
+                  sites(
+                      Topologies.isFile(topology.text())
+                          ? topology.path().toString()
+                          : topology.text())));
+    }
+    List<Sites> networks = new ArrayList<>();
+    for (String name :
+        new TreeSet<>(
+            List.of(Objects.requireNonNullElse(topology.path().toFile().list(), new String[0])))) {
+      try {
+        if (Topologies.isFile(name)) {
+          networks.add(sites(topology.path().resolve(name).toString()));
+        }
+      } catch (IllegalArgumentException e) {
+        warnings.accept("skipped a network: " + e.getMessage());
+      }
+    }
+    return networks;
+  }
+
+  private Sites sites(String name) {
+    TopologySpec topology = Topologies.of(name);
+    topology.warnings().forEach(warnings);
+    return new Sites(topology);
+  }
+
+  private List<int[]> replicaSites(Sites sites) {
+    FileValue at = values.get("at");
+    FileValue replicas = values.get("replicas");
+    List<String> names = at.list().stream().map(FileValue::text).toList();
+    List<Integer> counts = replicas.choices(each -> (int) each.wholeNumber(2, MAX_REPLICAS));
+    if (names.size() == 1 && Sites.RULES.contains(names.get(0))) {
+      return counts.stream()
+          .map(count -> replicas.locate(() -> sites.replicaSites(count, names)))
+          .toList();
+    }
+    at.check(
+        names.size() >= 2 && names.size() <= MAX_REPLICAS,
+        "must be auto, k-median, or a list of 2 to " + MAX_REPLICAS + " sites");
+    replicas.check(
+        replicas.isDefault() || counts.equals(List.of(names.size())),
+        "must be left out or be %d, because that many sites are named".formatted(names.size()));
+    return List.<int[]>of(at.locate(() -> sites.named(names)));
+  }
+
+  private Experiment experiment(Sites sites, int[] replicaSites, Scenario scenario) {
+    int replicas = replicaSites.length;
+    double seconds = values.get("duration").seconds(1, MAX_SECONDS);
+    double warmUpSeconds = values.get("warm-up").seconds(0, MAX_SECONDS);
+    RequestLoad load = load(sites, replicas, seconds + warmUpSeconds);
+    int partitions = partitions(load, replicas);
+    EventReader events = new EventReader(sites, replicas, seconds);
+    FileValue leaders = values.get("leaders");
+    leaders.check(
+        leaders.is(AUTO) || leaders.list().size() == partitions,
+        "must name one replica for each of the %d partitions".formatted(partitions));
+    long firstSeed = values.get("seed").wholeNumber(0, Integer.MAX_VALUE);
+    Map<String, Path> jars = new LinkedHashMap<>();
+    return new Experiment(
+        sites,
+        replicaSites,
+        partitions,
+        leaders.is(AUTO) ? List.of() : leaders.list().stream().map(events::replica).toList(),
+        load,
+        scenario,
+        values.get("interval").seconds(0.1, MAX_SECONDS),
+        events.read(values.get("events")),
+        jitter(),
+        seconds,
+        warmUpSeconds,
+        strategies(jars),
+        jars,
+        LongStream.range(firstSeed, firstSeed + values.get("seeds").wholeNumber(1, 1_000))
+            .boxed()
+            .toList(),
+        settings(replicas));
+  }
+
+  private RequestLoad load(Sites sites, int replicas, double seconds) {
+    RequestLoad.Kind kind = values.get("workload").oneOf(List.of(RequestLoad.Kind.values()));
+    FileValue rate = values.get("rate");
+    double perSecond =
+        !rate.is(AUTO)
+            ? rate.wholeNumber(1, 100_000)
+            : kind == RequestLoad.Kind.CLIENTS ? paperRate(replicas) : RATE_PER_REPLICA * replicas;
+    rate.check(
+        perSecond * seconds <= MAX_REQUESTS,
+        "times the duration must be at most %,d requests".formatted(MAX_REQUESTS));
+    int maxFlows = MAX_FLOWS_PER_SWITCH * sites.withHosts().length;
+    rate.check(
+        kind != RequestLoad.Kind.FLOWS || perSecond <= maxFlows,
+        "must be at most %d on this network, because Vantage limits the new flows of each port. For more, use the workload packet-ins"
+            .formatted(maxFlows));
+    Duration cost = Duration.ofNanos(Math.round(1e9 * values.get("cost").seconds(0, 1)));
+    return new RequestLoad(
+        kind, perSecond, cost, values.get("imbalanced").oneOf(List.of(true, false)));
+  }
+
+  /**
+   * In section IV of the SEER paper, a client sends every 50 ms with 3 replicas, and every 65 ms
+   * with 7.
+   */
+  private static double paperRate(int replicas) {
+    return 1_000.0 * replicas / (50 + 15 * Doubles.constrainToRange((replicas - 3) / 4.0, 0, 1));
+  }
+
+  private int partitions(RequestLoad load, int replicas) {
+    FileValue partitions = values.get("partitions");
+    int count =
+        !partitions.is(AUTO)
+            ? (int) partitions.wholeNumber(1, MAX_REPLICAS)
+            : load.usesSwitches() ? replicas : 1;
+    partitions.check(load.usesSwitches() || count == 1, "must be 1 for the workload clients");
+    return count;
+  }
+
+  /**
+   * Returns the names of the strategies without the baselines, and adds the user's own ones to
+   * {@code jars}.
+   */
+  private List<String> strategies(Map<String, Path> jars) {
+    Set<String> names = new LinkedHashSet<>();
+    for (FileValue each : values.get("strategies").list()) {
+      if (each.text().endsWith(".jar")) {
+        String name = each.locate(() -> StrategyJar.nameOf(each.path()));
+        each.check(
+            jars.put(name, each.path()) == null && !Experiment.BASELINES.contains(name),
+            "has the name %s twice. Return another one from name()".formatted(name));
+        names.add(name);
+      } else if (each.is("all")) {
+        names.addAll(Strategies.names());
+      } else if (!Experiment.BASELINES.contains(each.text())) {
+        names.add(
+            each.oneOf(
+                Stream.concat(Strategies.choices().stream(), Strategies.variants().stream())
+                    .toList()));
+      }
+    }
+    names.removeAll(Experiment.BASELINES);
+    return List.copyOf(names);
+  }
+
+  private RecordedJitter jitter() {
+    FileValue file = values.get("jitter");
+    return file.is("")
+        ? RecordedJitter.NONE
+        : file.locate(
+            () -> {
+              try {
+                checkArgument(
+                    Files.size(file.path()) <= MAX_FILE_BYTES,
+                    "%s must be at most 16 MB",
+                    file.path());
+                return RecordedJitter.parse(
+                    file.text(), Files.readString(file.path(), StandardCharsets.ISO_8859_1));
+              } catch (IOException e) {
+                throw new IllegalArgumentException(file.path() + " cannot be read", e);
+              }
+            });
+  }
+
+  private Map<String, Object> settings(int replicas) {
+    FileValue block = values.get("settings");
+    block.check(block.value() instanceof ConfigObject, "must be an object in braces");
+    Map<String, Object> settings = new TreeMap<>();
+    for (var setting : ((ConfigObject) block.value()).toConfig().entrySet()) {
+      FileValue located = new FileValue(setting.getKey(), setting.getValue());
+      located.check(
+          setting
+                  .getKey()
+                  .matches("(seer|cluster|assignment|discovery)\\..*|openflow.echo-interval")
+              && !setting.getKey().equals(SeerSettings.STRATEGY_KEY),
+          "cannot be set in an experiment. You can set openflow.echo-interval, and the sections seer, cluster, assignment and discovery");
+      settings.put(setting.getKey(), setting.getValue().unwrapped());
+    }
+    try {
+      var unused = SimulatedCluster.settings("r1", replicas, settings, Path.of(""));
+    } catch (BadConfigurationException e) {
+      block.check(false, "are invalid: " + e.getMessage());
+    }
+    return settings;
+  }
+}

@@ -1,0 +1,244 @@
+package io.vantage.testbed.experiment.run;
+
+import com.google.common.io.Closer;
+import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRule;
+import io.vantage.seer.elector.ManualTransfers;
+import io.vantage.seer.elector.SeerSettings;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.SwitchApi.SwitchResponse;
+import io.vantage.server.cli.cluster.ReplicaProcess;
+import io.vantage.server.local.LocalClusterPlan;
+import io.vantage.server.local.Scratch;
+import io.vantage.testbed.emulation.EmulatedNetwork;
+import io.vantage.testbed.emulation.datapath.Datapath;
+import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.Injection;
+import io.vantage.testbed.experiment.plan.Schedule;
+import io.vantage.testbed.lab.ClusterProcesses;
+import io.vantage.testbed.lab.CommandLoad;
+import io.vantage.testbed.topology.TopologySpec;
+import io.vantage.testbed.wan.Wan;
+import io.vantage.testbed.wan.WanEmulator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Runs the replicas as processes on this machine, with emulated switches and an emulated wide-area
+ * network. Requests cost what they really cost. Contention for the CPU is emulated with a limit
+ * that leaves the replica the same share.
+ */
+public final class LiveTestbed implements Testbed {
+  /**
+   * The number of concurrent requests of clients. Further ones wait, which counts as part of their
+   * response time.
+   */
+  private static final int CLIENT_THREADS = 64;
+
+  /**
+   * The number of different rules that clients write. It is small, so that the flow table does not
+   * keep growing.
+   */
+  private static final int DISTINCT_RULES = 1_000;
+
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * Asking for the leaders more often would be a noticeable load for a replica with a CPU limit.
+   */
+  private static final long POLL_NANOS = 400_000_000;
+
+  private final Experiment experiment;
+  private final Wan wan;
+  private final ClusterProcesses cluster;
+  private final EmulatedNetwork network;
+  private final List<ProcessLimit> limits;
+  private final ExecutorService clients;
+  private final Map<Integer, Long> terms = new HashMap<>();
+  private int polls;
+  private long polledNanos = System.nanoTime();
+
+  private LiveTestbed(Schedule schedule, Closer closer) throws IOException {
+    experiment = schedule.experiment();
+    boolean needsLimits =
+        schedule.injections().stream()
+            .anyMatch(
+                each ->
+                    each.kind() == Injection.Kind.CPU || each.kind() == Injection.Kind.CPU_LIMIT);
+    limits =
+        IntStream.range(0, needsLimits ? experiment.replicas() : 0)
+            .mapToObj(replica -> new ProcessLimit("vantage-experiment-r" + (replica + 1)))
+            .toList();
+    limits.forEach(limit -> closer.register(limit::close));
+    Scratch files = Scratch.onDisk("vantage-experiment");
+    closer.register(files::close);
+    WanEmulator emulator = new WanEmulator(experiment.sites(), experiment.replicaSites());
+    closer.register(emulator::close);
+    wan = emulator.wan();
+    cluster = new ClusterProcesses(files.path(), plan(experiment), ReplicaProcess.Jit.QUICK);
+    closer.register(cluster::close);
+    network = new EmulatedNetwork(HostTraffic.topology(experiment.sites()), emulator::controllers);
+    closer.register(network::close);
+    clients =
+        Executors.newFixedThreadPool(
+            CLIENT_THREADS, task -> Async.daemon("experiment-client", task));
+    closer.register(clients::shutdownNow);
+    cluster.awaitNetwork(network.size());
+    for (int replica = 0; replica < limits.size(); replica++) {
+      setCpu(replica, 0, 1);
+      limit(replica);
+    }
+  }
+
+  /** Returns a runner, which can do only one run at a time. */
+  public static Runner runner() {
+    return (schedule, leaders, strategy) -> {
+      try (Closer closer = Closer.create()) {
+        return new RunDriver(schedule, new LiveTestbed(schedule, closer)).run(leaders, strategy);
+      }
+    };
+  }
+
+  private static LocalClusterPlan plan(Experiment experiment) {
+    LocalClusterPlan plan =
+        new LocalClusterPlan(
+                experiment.replicas(), experiment.partitions(), List.of("forwarding"), "text")
+            .throughWanEmulator();
+    Map<String, Object> settings = new HashMap<>(plan.more());
+    settings.put(SeerSettings.STRATEGY_KEY, SeerSettings.OFF);
+    settings.putAll(experiment.settings());
+    return new LocalClusterPlan(
+        plan.replicas(), plan.partitions(), plan.apps(), plan.overWan(), settings);
+  }
+
+  private void limit(int replica) {
+    if (!limits.isEmpty()) {
+      cluster.replicas().get(replica).process().ifPresent(limits.get(replica)::add);
+    }
+  }
+
+  @Override
+  public Wan wan() {
+    return wan;
+  }
+
+  @Override
+  public void atSwitch(long datapathId, Consumer<Datapath> code) {
+    network.atSwitch(datapathId, code);
+  }
+
+  @Override
+  public CompletableFuture<?> write(int replica, int request) {
+    int number = request % DISTINCT_RULES;
+    List<FlowRule> rule =
+        CommandLoad.numberedRules(new DatapathId(experiment.sites().dpid(0)), number, number + 1);
+    return CompletableFuture.runAsync(
+        () -> CommandLoad.addRules(cluster.clients().get(replica), rule, Optional.empty()),
+        clients);
+  }
+
+  @Override
+  public Map<Long, Integer> assignments() {
+    Map<Long, Integer> partitions = new HashMap<>();
+    for (int replica = 0; replica < experiment.replicas() && partitions.isEmpty(); replica++) {
+      try {
+        for (SwitchResponse sw : cluster.api(replica, SwitchApi.class).listSwitches()) {
+          sw.partition()
+              .ifPresent(partition -> partitions.put(sw.id().value(), numberIn(partition.name())));
+        }
+      } catch (ApiException e) {
+        // The replica has been killed, so ask the next one.
+      }
+    }
+    return partitions;
+  }
+
+  /** Returns 0 for {@code p1} or {@code r1}. */
+  private static int numberIn(String name) {
+    return Integer.parseInt(name.substring(1)) - 1;
+  }
+
+  /**
+   * Asks the replicas in turn. Only a higher term counts, because they learn of a change at
+   * different times.
+   */
+  @Override
+  public Map<Integer, Integer> leaders() {
+    Map<Integer, Integer> leaders = new TreeMap<>();
+    if (System.nanoTime() - polledNanos < POLL_NANOS) {
+      return leaders;
+    }
+    polledNanos = System.nanoTime();
+    try {
+      for (PartitionResponse each :
+          cluster
+              .client(polls++ % experiment.replicas(), POLL_TIMEOUT)
+              .of(PartitionApi.class)
+              .listPartitions()) {
+        if (!each.id().isSystem()
+            && each.leader().isPresent()
+            && each.term() > terms.getOrDefault(numberIn(each.id().name()), 0L)) {
+          terms.put(numberIn(each.id().name()), each.term());
+          leaders.put(numberIn(each.id().name()), numberIn(each.leader().get().name()));
+        }
+      }
+    } catch (ApiException e) {
+      // The replica is busy or killed. The next call asks another one.
+    }
+    return leaders;
+  }
+
+  @Override
+  public void lead(int partition, int replica) {
+    PartitionId id = PartitionId.data(partition + 1);
+    cluster.lead(id.name(), replica);
+    terms.put(partition, cluster.api(replica, PartitionApi.class).getPartition(id).term());
+    // SEER would leave a leader in place that a user has chosen.
+    cluster.configure(Map.of(ManualTransfers.key(id), ""));
+  }
+
+  @Override
+  public void setStrategy(String name) {
+    cluster.setStrategy(name);
+  }
+
+  @Override
+  public void setCpu(int replica, double contention, double limit) {
+    limits.get(replica).set(Math.min(1 - contention, limit));
+  }
+
+  @Override
+  public void setRunning(int replica, boolean running) {
+    if (running) {
+      cluster.start(replica);
+      limit(replica);
+    } else {
+      cluster.kill(replica);
+    }
+  }
+
+  @Override
+  public void setConnected(int site, boolean connected) {
+    wan.cut(experiment.replicas() + site, !connected);
+  }
+
+  @Override
+  public void setLinkState(TopologySpec.SwitchLink link, boolean up) {
+    network.setLinkState(link, up);
+  }
+}

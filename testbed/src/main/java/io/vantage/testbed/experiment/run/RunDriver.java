@@ -1,0 +1,302 @@
+package io.vantage.testbed.experiment.run;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import com.google.common.primitives.Doubles;
+import io.vantage.concurrent.Async;
+import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.Injection;
+import io.vantage.testbed.experiment.plan.RecordedJitter;
+import io.vantage.testbed.experiment.plan.Schedule;
+import io.vantage.testbed.experiment.run.Run.LeaderPeriod;
+import io.vantage.testbed.topology.TopologySpec;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.commons.math3.util.CombinatoricsUtils;
+
+/**
+ * Plays a schedule on a testbed, and measures the response times. It uses only the JDK's clock and
+ * executors, so the same code drives a live run and a simulated one.
+ */
+final class RunDriver {
+  /** SEER runs this long before the first request, as it would in a cluster that is not new. */
+  private static final double LEAD_IN_SECONDS = 2;
+
+  /**
+   * An unanswered request is repeated after this time, which then doubles, as for a SYN of TCP (RFC
+   * 6298).
+   */
+  private static final double FIRST_RETRY_SECONDS = 1;
+
+  /** How long to wait for answers after the last request. */
+  private static final double DRAIN_SECONDS = 20;
+
+  private static final double ANNOUNCEMENT_SECONDS = 60;
+  private static final long POLL_MILLIS = 100;
+
+  /** New ports carry traffic only when link discovery has found them to have no link. */
+  private static final long DISCOVERY_MILLIS = 1_500;
+
+  private final Schedule schedule;
+  private final Experiment experiment;
+  private final Testbed testbed;
+  private final Optional<HostTraffic> hosts;
+  private final Map<Integer, Double> delaysMillis = new ConcurrentHashMap<>();
+  private final List<LeaderPeriod> leaderPeriods = new ArrayList<>();
+  private final Map<Integer, Integer> leaders = new HashMap<>();
+  private final ScheduledExecutorService sender = Async.thread("experiment-requests");
+
+  /** Injections have a thread of their own, because some of them take a while. */
+  private final ScheduledExecutorService injector = Async.thread("experiment-injections");
+
+  // Confined to the injector.
+  private final List<Injection> active = new ArrayList<>();
+  private final Set<TopologySpec.SwitchLink> linksDown = new HashSet<>();
+
+  private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+  private volatile long zeroNanos;
+
+  RunDriver(Schedule schedule, Testbed testbed) {
+    this.schedule = schedule;
+    this.experiment = schedule.experiment();
+    this.testbed = testbed;
+    this.hosts =
+        experiment.load().usesSwitches()
+            ? Optional.of(new HostTraffic(schedule, this::answered))
+            : Optional.empty();
+  }
+
+  Run run(List<Integer> firstLeaders, String strategy) throws InterruptedException {
+    try {
+      if (hosts.isPresent()) {
+        introduce(hosts.get());
+      }
+      Map<Long, Integer> assignments = testbed.assignments();
+      for (int partition = 0; partition < firstLeaders.size(); partition++) {
+        testbed.lead(partition, firstLeaders.get(partition));
+        recordLeader(-experiment.warmUpSeconds(), partition, firstLeaders.get(partition));
+      }
+      testbed.setStrategy(strategy);
+      start();
+      while (now() < experiment.seconds()) {
+        pause();
+        testbed
+            .leaders()
+            .forEach(
+                (partition, leader) ->
+                    recordLeader(
+                        Doubles.constrainToRange(
+                            now(), -experiment.warmUpSeconds(), experiment.seconds()),
+                        partition,
+                        leader));
+      }
+      while (delaysMillis.size() < schedule.requests().size()
+          && now() < experiment.seconds() + DRAIN_SECONDS) {
+        pause();
+      }
+      return result(assignments);
+    } finally {
+      sender.shutdownNow();
+      injector.shutdownNow();
+    }
+  }
+
+  private void pause() throws InterruptedException {
+    Thread.sleep(POLL_MILLIS);
+    if (failure.get() != null) {
+      throw failure.get();
+    }
+  }
+
+  private void introduce(HostTraffic traffic) throws InterruptedException {
+    experiment
+        .sites()
+        .topology()
+        .switches()
+        .forEach(
+            node -> testbed.atSwitch(node.datapathId(), datapath -> datapath.observe(traffic)));
+    Thread.sleep(DISCOVERY_MILLIS);
+    traffic.announce(testbed, /* all= */ false);
+    Thread.sleep(DISCOVERY_MILLIS);
+    traffic.announce(testbed, /* all= */ true);
+  }
+
+  private void start() {
+    zeroNanos = System.nanoTime() + (long) (1e9 * (LEAD_IN_SECONDS + experiment.warmUpSeconds()));
+    scheduleRequest(0);
+    // Injections at the same time share a task, so that they keep their order.
+    Multimaps.index(schedule.injections(), Injection::seconds)
+        .asMap()
+        .forEach((seconds, all) -> at(seconds, injector, () -> all.forEach(this::inject)));
+    hosts.ifPresent(traffic -> keepAnnouncing(traffic, ANNOUNCEMENT_SECONDS));
+    if (!experiment.jitter().equals(RecordedJitter.NONE)) {
+      SplittableRandom random = new SplittableRandom(schedule.seed());
+      CombinatoricsUtils.combinationsIterator(experiment.replicas(), 2)
+          .forEachRemaining(
+              pair -> replayJitter(experiment.jitter().replay(random), pair[0], pair[1], now()));
+    }
+  }
+
+  /** Returns the seconds since the end of the warm-up. */
+  private double now() {
+    return (System.nanoTime() - zeroNanos) / 1e9;
+  }
+
+  private void at(double seconds, ScheduledExecutorService thread, Runnable task) {
+    Runnable guarded =
+        () -> {
+          try {
+            task.run();
+          } catch (RuntimeException e) {
+            failure.compareAndSet(null, e);
+          }
+        };
+    var unused = thread.schedule(guarded, (long) (1e9 * (seconds - now())), TimeUnit.NANOSECONDS);
+  }
+
+  // ---- requests
+
+  private void scheduleRequest(int request) {
+    if (request < schedule.requests().size()) {
+      at(
+          schedule.requests().get(request).seconds(),
+          sender,
+          () -> {
+            send(request, FIRST_RETRY_SECONDS);
+            scheduleRequest(request + 1);
+          });
+    }
+  }
+
+  private void send(int request, double retrySeconds) {
+    if (delaysMillis.containsKey(request)) {
+      return;
+    }
+    if (hosts.isPresent()) {
+      hosts.get().send(testbed, request);
+    } else {
+      var unused =
+          testbed
+              .write(schedule.requests().get(request).source(), request)
+              .thenRun(() -> answered(request));
+    }
+    at(now() + retrySeconds, sender, () -> send(request, 2 * retrySeconds));
+  }
+
+  private void answered(int request) {
+    delaysMillis.putIfAbsent(request, ageMillis(request));
+  }
+
+  private double ageMillis(int request) {
+    return 1_000 * (now() - schedule.requests().get(request).seconds());
+  }
+
+  /** Keeps the controller from forgetting the receivers, which never send anything else. */
+  private void keepAnnouncing(HostTraffic traffic, double seconds) {
+    at(
+        seconds,
+        sender,
+        () -> {
+          traffic.announce(testbed, /* all= */ true);
+          keepAnnouncing(traffic, seconds + ANNOUNCEMENT_SECONDS);
+        });
+  }
+
+  // ---- injections
+
+  private void inject(Injection injection) {
+    active.removeIf(before -> before.isReplacedBy(injection));
+    if (injection.disturbs()) {
+      active.add(injection);
+    }
+    int target = injection.target();
+    switch (injection.kind()) {
+      case DELAY -> testbed.wan().delay(target, injection.value());
+      case CPU, CPU_LIMIT ->
+          testbed.setCpu(
+              target,
+              inForce(Injection.Kind.CPU).getOrDefault(target, 0.0),
+              inForce(Injection.Kind.CPU_LIMIT).getOrDefault(target, 1.0));
+      case HOT_SPOT -> {} // The schedule's requests reflect it already.
+      case REPLICA_FAILURE -> testbed.setRunning(target, !injection.disturbs());
+      case SWITCH_FAILURE -> {
+        testbed.setConnected(target, !injection.disturbs());
+        updateLinks();
+      }
+      case LINK_FAILURE -> {
+        testbed
+            .wan()
+            .reroute(
+                experiment
+                    .sites()
+                    .withoutLinks(inForce(Injection.Kind.LINK_FAILURE).keySet())
+                    .delaysTo(experiment.replicaSites()));
+        updateLinks();
+      }
+    }
+  }
+
+  /** Returns the values of the injections of one kind that are in force, by their target. */
+  private Map<Integer, Double> inForce(Injection.Kind kind) {
+    return active.stream()
+        .filter(each -> each.kind() == kind)
+        .collect(Collectors.toMap(Injection::target, Injection::value));
+  }
+
+  private void updateLinks() {
+    List<TopologySpec.SwitchLink> links = experiment.sites().topology().links();
+    for (int number = 0; number < links.size(); number++) {
+      TopologySpec.SwitchLink link = links.get(number);
+      boolean down =
+          inForce(Injection.Kind.LINK_FAILURE).containsKey(number)
+              || inForce(Injection.Kind.SWITCH_FAILURE).keySet().stream()
+                  .anyMatch(site -> link.joins(experiment.sites().dpid(site)));
+      if (down ? linksDown.add(link) : linksDown.remove(link)) {
+        testbed.setLinkState(link, !down);
+      }
+    }
+  }
+
+  private void replayJitter(Iterator<Double> millis, int a, int b, double seconds) {
+    testbed.wan().delay(a, b, millis.next());
+    double next = seconds + RecordedJitter.STEP.toMillis() / 1e3;
+    at(next, sender, () -> replayJitter(millis, a, b, next));
+  }
+
+  // ---- results
+
+  private void recordLeader(double seconds, int partition, Integer leader) {
+    if (!leader.equals(leaders.put(partition, leader))) {
+      leaderPeriods.add(new LeaderPeriod(seconds, partition, leader));
+    }
+  }
+
+  private Run result(Map<Long, Integer> assignments) {
+    Map<Integer, Double> known = new HashMap<>(delaysMillis);
+    int count = schedule.requests().size();
+    return new Run(
+        IntStream.range(0, count)
+            .mapToDouble(request -> known.getOrDefault(request, ageMillis(request)))
+            .toArray(),
+        IntStream.range(0, count)
+            .filter(request -> !known.containsKey(request))
+            .boxed()
+            .collect(Collectors.toSet()),
+        List.copyOf(leaderPeriods),
+        assignments,
+        Maps.difference(assignments, testbed.assignments()).entriesDiffering().size());
+  }
+}

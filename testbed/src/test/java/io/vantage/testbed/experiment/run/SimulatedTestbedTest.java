@@ -1,0 +1,138 @@
+package io.vantage.testbed.experiment.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.server.local.Scratch;
+import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.ExperimentFile;
+import io.vantage.testbed.experiment.plan.Schedule;
+import io.vantage.testbed.simulated.SimulatedCluster;
+import io.vantage.testbed.topology.Sites;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks SEER and the measurements with the real replicas and simulated switches. */
+class SimulatedTestbedTest {
+  private static final String DATA_CENTRE =
+      "topology = \"ring,6\", workload = packet-ins, cost = 1ms, scenario = quiet, warm-up = 0s, ";
+
+  @TempDir private Path directory;
+  private Schedule schedule;
+
+  private Run run(String strategy, String text) throws Exception {
+    SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
+    Experiment experiment =
+        ExperimentFile.read(
+                Optional.of(Files.writeString(directory.resolve("my.conf"), text)),
+                Map.of(),
+                warning -> {})
+            .get(0);
+    schedule = Schedule.of(experiment, 7);
+    try (Scratch scratch = SimulatedCluster.scratch(1)) {
+      return SimulatedTestbed.runner(scratch.path())
+          .run(schedule, experiment.firstLeaders(7), strategy);
+    }
+  }
+
+  private double meanAfter(double seconds, Run run) {
+    return IntStream.range(0, schedule.requests().size())
+        .filter(i -> schedule.requests().get(i).seconds() > seconds)
+        .mapToDouble(i -> run.delaysMillis()[i])
+        .average()
+        .orElseThrow();
+  }
+
+  @Test
+  void shouldTakeTheRoundTripsToTheLeaderAndToAMajorityPlusTheCost() throws Exception {
+    Run run =
+        run(
+            "off",
+            "topology = abilene, at = [Seattle, Chicago, Atlanta], partitions = 1, leaders = r2, scenario = quiet, cost = 5ms, rate = 10, duration = 10s");
+
+    Sites sites = schedule.experiment().sites();
+    int leader = sites.named("Chicago");
+    double paths =
+        schedule.requests().stream()
+            .skip(schedule.firstMeasured())
+            .mapToDouble(
+                request ->
+                    2 * sites.delay(request.source(), leader)
+                        + 2 * sites.delay(leader, sites.named("Atlanta")))
+            .average()
+            .orElseThrow();
+    assertThat(run.meanMillis(schedule) - paths)
+        .as("the cost of 5 ms, and the work of Vantage itself")
+        .isBetween(5.0, 10.0);
+  }
+
+  @Test
+  void shouldSpreadTheLeadersOfAnOverloadedReplicaAndThenStay() throws Exception {
+    Run run = run("vantage", DATA_CENTRE + "rate = 1200, leaders = [r1, r1, r1], duration = 10s");
+
+    assertThat(run.moves()).isEqualTo(2);
+    assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < 2);
+    assertThat(meanAfter(2, run)).isLessThan(3);
+    assertThat(run.movedSwitches()).isZero();
+  }
+
+  @Test
+  void shouldSplitAPartitionThatIsTooHotForAnyReplica() throws Exception {
+    // All switches of the hot spot are nearest to Seattle. Together, they need more than one core.
+    Run run =
+        run(
+            "vantage",
+            """
+        topology = abilene, at = [Seattle, Atlanta, "New York"], workload = packet-ins, rate = 300, cost = 4.5ms
+        warm-up = 0s, duration = 15s, events = [{ at = 0s, hot-spot = Seattle }]
+        """);
+
+    assertThat(run.movedSwitches()).isPositive();
+    assertThat(meanAfter(12, run)).isLessThan(100);
+  }
+
+  @Test
+  void shouldMoveNothingInAQuietDataCentre() throws Exception {
+    Run run = run("vantage", "topology = \"fattree,4\", scenario = quiet, duration = 30s");
+
+    assertThat(run.leaderPeriods()).hasSize(3);
+    assertThat(run.movedSwitches()).isZero();
+  }
+
+  @Test
+  void shouldMoveASwitchThatAFailedLinkHasPutFarFromItsLeader() throws Exception {
+    Run run =
+        run(
+            "vantage",
+            """
+        topology = abilene, at = [Sunnyvale, Houston, Washington], workload = packet-ins, rate = 100, duration = 30s
+        events = [{ at = 0s, fail = ["Los Angeles", Sunnyvale] }]
+        """);
+
+    assertThat(run.movedSwitches()).isPositive();
+    assertThat(run.unanswered()).isEmpty();
+  }
+
+  @Test
+  void shouldAnswerEveryFlowDespiteFailures() throws Exception {
+    Run run =
+        run(
+            "vantage",
+            """
+        topology = abilene, duration = 15s
+        events = [
+          { at = 1s, fail = r1 }, { at = 5s, restore = r1 }
+          { at = 7s, fail = Denver }, { at = 9s, restore = Denver }
+        ]
+        """);
+
+    assertThat(run.unanswered()).isEmpty();
+    assertThat(run.leaderPeriods())
+        .anyMatch(
+            period -> period.partition() == 0 && period.seconds() > 1 && period.seconds() < 3);
+  }
+}
