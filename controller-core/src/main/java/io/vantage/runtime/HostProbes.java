@@ -40,13 +40,20 @@ import java.util.function.LongSupplier;
  * Thread-safe and non-blocking.
  */
 final class HostProbes {
-  /** How long to wait for the reply to a probe. */
+  /**
+   * How long to wait for the reply to a probe, not counting the delay between this replica and the
+   * switch.
+   */
   static final Duration TIMEOUT = Duration.ofMillis(80);
 
   /** The delay before the previous owner of an address is probed a second time. */
   private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration REMOTE_TIMEOUT = TIMEOUT.multipliedBy(3);
+  /**
+   * How long to wait for another replica that probes. A host repeats its request after this time.
+   */
+  private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(1);
+
   private static final String SUBJECT = "hosts";
   private static final RecordCodec CODEC = RecordCodec.forMessages(Host.class);
   private static final int MAX_PENDING = 4096;
@@ -191,12 +198,28 @@ final class HostProbes {
           }
         };
     if (sent) {
-      timer.schedule(onTimeout, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      timer.schedule(
+          () -> allowForDelay(answer, sw, onTimeout), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } else {
       listener.onProbeResult(target, false);
       onTimeout.run();
     }
     return answer;
+  }
+
+  /**
+   * Gives an unanswered probe two more round trips to its switch. The probe or the reply may be
+   * waiting in a queue, and a false timeout would cause a broadcast, which makes all queues longer.
+   */
+  private void allowForDelay(
+      CompletableFuture<Boolean> answer, SwitchHandle sw, Runnable onTimeout) {
+    if (!answer.isDone()) {
+      var unused =
+          sw.channel
+              .echo()
+              .thenCompose(roundTrip -> sw.channel.echo())
+              .whenComplete((roundTrip, error) -> onTimeout.run());
+    }
   }
 
   /** Returns whether the host is known at this location, with at least these addresses. */

@@ -257,9 +257,13 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
     return CompletableFuture.completedFuture(List.copyOf(counters.values()));
   }
 
+  /** The reply to every echo request. A test can replace it, to play a slow connection. */
+  public volatile CompletableFuture<Duration> echoReply =
+      CompletableFuture.completedFuture(Duration.ZERO);
+
   @Override
   public CompletableFuture<Duration> echo() {
-    throw new UnsupportedOperationException();
+    return echoReply;
   }
 
   @Override
