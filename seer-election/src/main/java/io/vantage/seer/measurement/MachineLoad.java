@@ -29,6 +29,9 @@ public final class MachineLoad implements Load.Probe {
    */
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** The resolution of the CPU time of a process. */
+  private static final double TICK_NANOS = 10e6;
+
   private final Path proc;
   private final ControlGroup group;
   private final LongSupplier processNanos;
@@ -89,11 +92,17 @@ public final class MachineLoad implements Load.Probe {
     double elapsed = now - lastNanos;
     if (elapsed > 0) {
       double own = (process - lastProcessNanos) / allowedCores;
-      double used = Math.max(own, highestLimitUsage(usedNanos));
+      // The time of a process is counted in ticks of 10 ms, which is too coarse for a small limit.
+      // The time of a group
+      // is exact, and includes that of the process.
+      double ofGroups = highestLimitUsage(usedNanos);
+      double used = ofGroups > 0 ? ofGroups : own;
       // Cores that other processes keep busy do no harm, as long as enough idle time is left for
       // this replica.
       cpu = Math.min(1, Math.max(used / elapsed, 1 - idleCores / allowedCores));
       ownCpu = Math.min(cpu, own / elapsed);
+      // What does not fit into this sample belongs to the next one, so that the mean stays right.
+      process -= (long) Math.min(TICK_NANOS, (own - ownCpu * elapsed) * allowedCores);
     }
     lastNanos = now;
     lastProcessNanos = process;
