@@ -190,19 +190,12 @@ final class HostProbes {
     boolean sent =
         pending.size() <= MAX_PENDING
             && sw.packetOut(frame, List.of(new Action.Output(target.location().port())));
-    Runnable onTimeout =
-        () -> {
-          if (pending.remove(target, answer)) {
-            answer.complete(false);
-            broadcastSearch(target, address);
-          }
-        };
     if (sent) {
       timer.schedule(
-          () -> allowForDelay(answer, sw, onTimeout), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+          () -> allowForDelay(target, answer, sw), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } else {
       listener.onProbeResult(target, false);
-      onTimeout.run();
+      giveUp(target, answer, /* search= */ true);
     }
     return answer;
   }
@@ -211,14 +204,24 @@ final class HostProbes {
    * Gives an unanswered probe two more round trips to its switch. The probe or the reply may be
    * waiting in a queue, and a false timeout would cause a broadcast, which makes all queues longer.
    */
-  private void allowForDelay(
-      CompletableFuture<Boolean> answer, SwitchHandle sw, Runnable onTimeout) {
+  private void allowForDelay(Host target, CompletableFuture<Boolean> answer, SwitchHandle sw) {
     if (!answer.isDone()) {
+      // A failed echo request means that the switch is overloaded or gone, so the host may well be
+      // there.
       var unused =
           sw.channel
               .echo()
               .thenCompose(roundTrip -> sw.channel.echo())
-              .whenComplete((roundTrip, error) -> onTimeout.run());
+              .whenComplete((roundTrip, error) -> giveUp(target, answer, error == null));
+    }
+  }
+
+  private void giveUp(Host target, CompletableFuture<Boolean> answer, boolean search) {
+    if (pending.remove(target, answer)) {
+      answer.complete(false);
+      if (search) {
+        broadcastSearch(target, Iterables.getOnlyElement(target.addresses()));
+      }
     }
   }
 

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -177,6 +178,14 @@ public final class Fabric implements AutoCloseable {
     settings.give(changed);
     network.apply(
         new NetworkCommand.SetConfiguration(Apps.settingsKey(app.name()), changed.toString()));
+  }
+
+  /**
+   * Makes all switches answer echo requests only when this future completes, as over a slow
+   * connection.
+   */
+  public void delayEchoes(CompletableFuture<Duration> until) {
+    switches.values().forEach(sw -> sw.echoReply = until);
   }
 
   /** Stops an app, as {@code vantage app stop} does: its rules stay. */

@@ -257,9 +257,8 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
     return CompletableFuture.completedFuture(List.copyOf(counters.values()));
   }
 
-  /** The reply to every echo request. A test can replace it, to play a slow connection. */
-  public volatile CompletableFuture<Duration> echoReply =
-      CompletableFuture.completedFuture(Duration.ZERO);
+  /** The reply to every echo request. */
+  volatile CompletableFuture<Duration> echoReply = CompletableFuture.completedFuture(Duration.ZERO);
 
   @Override
   public CompletableFuture<Duration> echo() {

@@ -16,10 +16,12 @@ import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
 import io.vantage.network.NetworkCommand;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -106,6 +108,22 @@ class ProxyArpTest {
     fabric.rest();
 
     assertThat(hosts.get(3).heardArp(Arp.REQUEST)).isEqualTo(1);
+  }
+
+  @Test
+  void shouldNotFloodWhileASlowConnectionMayHoldTheReplyToAProbe() {
+    List<FakeHost> hosts = hosts();
+    InetAddress silent = InetAddresses.forString("10.9.9.9");
+    know(hosts.get(2), silent);
+    CompletableFuture<Duration> echoes = new CompletableFuture<>();
+    fabric.delayEchoes(echoes);
+
+    hosts.get(0).send(Frames.arpRequest(hosts.get(0).mac(), hosts.get(0).address(), silent, 0));
+    fabric.advance(Duration.ofMillis(500));
+    assertThat(hosts.get(3).heardArp(Arp.REQUEST)).isZero();
+
+    echoes.complete(Duration.ofMillis(500));
+    fabric.until("the flood", () -> hosts.get(3).heardArp(Arp.REQUEST) > 0);
   }
 
   @Test

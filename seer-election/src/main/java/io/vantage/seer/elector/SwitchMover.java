@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves switches between partitions for SEER, one at a time. A switch that has moved stays for ten
- * minutes, whoever has moved it. So SEER neither undoes a user's choice nor moves a switch back and
- * forth. Thread-safe.
+ * minutes, whoever has moved it. So SEER respects a user's choice for that long, and never moves a
+ * switch quickly back and forth. Thread-safe.
  */
 public final class SwitchMover {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchMover.class);

@@ -86,8 +86,7 @@ public final class MachineLoad implements Load.Probe {
     double allowedCores =
         cpuLimits.stream()
             .mapToDouble(ControlGroup.CpuLimit::cores)
-            .min()
-            .orElse((double) cores.cardinality());
+            .reduce(cores.cardinality(), Math::min);
     double idleCores = cores.cardinality() * (1 - busyShare());
     double elapsed = now - lastNanos;
     if (elapsed > 0) {

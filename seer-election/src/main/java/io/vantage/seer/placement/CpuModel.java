@@ -59,7 +59,10 @@ final class CpuModel {
   /** The measured load lags behind the real load, with this time constant. */
   private static final double LAG_MILLIS = 500;
 
-  /** A strategy may repeat the same decision for this long, until its transfer is complete. */
+  /**
+   * A strategy repeats a decision until its transfer is complete. After a pause this long, it is a
+   * new one.
+   */
   private static final double MOVING_MILLIS = 1_000;
 
   /** A replica's load is that of a follower once it has led nothing for this long. */
@@ -186,7 +189,7 @@ final class CpuModel {
    * @param what the partition or the switch. Repeated calls for the same move count once.
    */
   void moving(Object what, Work moved, int to) {
-    if (movedAt.putIfAbsent(what, nowMillis) == null) {
+    if (movedAt.put(what, nowMillis) == null) {
       movedCores[moved.leader] -= moved.cores;
       movedCores[to] += moved.cores;
     }

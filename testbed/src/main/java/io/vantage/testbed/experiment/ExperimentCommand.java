@@ -236,7 +236,7 @@ public final class ExperimentCommand extends LocalCommand {
                 threads,
                 progress)) {
       Queue<CompletableFuture<ExperimentResult>> results =
-          new ArrayDeque<>(experiments.stream().map(queue::add).toList());
+          new ArrayDeque<>(orUsageError(() -> experiments.stream().map(queue::add).toList()));
       while (!results.isEmpty()) {
         try {
           ExperimentResult result = results.remove().join();

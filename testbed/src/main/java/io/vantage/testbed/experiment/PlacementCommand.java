@@ -236,7 +236,9 @@ public final class PlacementCommand extends LocalCommand {
           Lists.newArrayList(
               each.choice,
               ResultTable.number("%.1f", each.predictedMs),
-              ResultTable.number("%.1f", each.afterFailureMs));
+              Double.isInfinite(each.afterFailureMs)
+                  ? "no majority"
+                  : ResultTable.number("%.1f", each.afterFailureMs));
       if (simulate) {
         cells.add(ResultTable.number("%.1f", each.simulatedMs));
       }

@@ -4,6 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Throwables;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -15,11 +19,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jgrapht.alg.util.Pair;
 import org.jgrapht.nio.ImportException;
@@ -44,6 +50,8 @@ final class TopologyFile {
 
   private final Map<String, Map<String, String>> nodes = new LinkedHashMap<>();
   private final List<Pair<String, String>> edges = new ArrayList<>();
+
+  private final Set<String> linkAttributes = new HashSet<>();
 
   private TopologyFile(String file) {
     this.file = file;
@@ -110,15 +118,23 @@ final class TopologyFile {
 
   private void parseGml(String text) {
     GmlEventDrivenImporter importer = new GmlEventDrivenImporter();
+    Multiset<Integer> ids = HashMultiset.create();
+    importer.addVertexConsumer(ids::add);
     importer.addVertexConsumer(this::node);
     importer.addVertexAttributeConsumer(
         (key, value) -> node(key.getFirst()).put(key.getSecond(), value.getValue().strip()));
+    importer.addEdgeAttributeConsumer((key, value) -> linkAttributes.add(key.getSecond()));
     importer.addEdgeConsumer(
         edge -> edges.add(Pair.of(edge.getFirst().toString(), edge.getSecond().toString())));
     try {
       importer.importInput(new StringReader(text));
     } catch (ImportException e) {
       throw invalidFile("is not GML: " + Throwables.getRootCause(e).getMessage());
+    }
+    for (Multiset.Entry<Integer> id : ids.entrySet()) {
+      if (id.getCount() > 1) {
+        throw invalidFile("has several nodes with the id " + id.getElement());
+      }
     }
   }
 
@@ -133,6 +149,12 @@ final class TopologyFile {
                   e.getLocation() == null ? 1 : e.getLocation().getLineNr(),
                   e.getOriginalMessage()));
     }
+    boolean isLayout =
+        graph
+            .path("nodes")
+            .valueStream()
+            .flatMap(node -> node.path("pos").valueStream())
+            .allMatch(number -> Math.abs(number.asDouble()) <= 1);
     for (JsonNode each : graph.path("nodes")) {
       String id = each.path("id").asText(each.path("name").asText());
       if (id.isEmpty() || nodes.containsKey(id)) {
@@ -140,17 +162,31 @@ final class TopologyFile {
       }
       Map<String, String> attributes = node(id);
       each.forEachEntry((key, value) -> attributes.put(key, value.asText("")));
-      if (each.path("pos").size() == 2) {
+      // Positions that are all within the unit square are a layout for drawing, and not degrees.
+      if (each.path("pos").size() == 2 && !isLayout) {
         attributes.put("longitude", each.get("pos").path(0).asText());
         attributes.put("latitude", each.get("pos").path(1).asText());
       }
     }
     for (JsonNode link : graph.has("edges") ? graph.get("edges") : graph.path("links")) {
+      link.fieldNames().forEachRemaining(linkAttributes::add);
       edges.add(
-          link.isArray()
-              ? Pair.of(link.path(0).asText(), link.path(1).asText())
-              : Pair.of(link.path("source").asText(), link.path("target").asText()));
+          Pair.of(
+              endpoint(link.isArray() ? link.path(0) : link.path("source")),
+              endpoint(link.isArray() ? link.path(1) : link.path("target"))));
     }
+  }
+
+  /**
+   * Returns the ID of a link's endpoint. Older files give the position of the node in the list
+   * instead.
+   */
+  private String endpoint(JsonNode end) {
+    boolean isPosition =
+        end.isInt()
+            && end.asInt() >= 0
+            && Ints.tryParse(Iterables.getFirst(nodes.keySet(), "")) == null;
+    return isPosition ? Iterables.get(nodes.keySet(), end.asInt(), end.asText()) : end.asText();
   }
 
   private void parseGraphMl(String text) {
@@ -192,6 +228,11 @@ final class TopologyFile {
       builder.warn(
           "%s: %s of %s nodes have no coordinates. Their links get no delay"
               .formatted(file, withoutCoordinates, nodes.size()));
+    }
+    if (linkAttributes.contains("delay") || linkAttributes.contains("latency")) {
+      builder.warn(
+          file
+              + ": the delays of the links are ignored. Vantage computes them from the coordinates");
     }
     addEdges(builder, numbers);
     return builder.build();

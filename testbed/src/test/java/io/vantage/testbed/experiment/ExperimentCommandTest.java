@@ -24,6 +24,7 @@ class ExperimentCommandTest {
       "experiment --topology abilene --duration 10s --seeds 1 --rate 10 ";
 
   @TempDir private Path directory;
+  @TempDir private Path inputs;
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
@@ -41,7 +42,7 @@ class ExperimentCommandTest {
   }
 
   private int compare(byte[] jar) throws IOException {
-    Path file = Files.write(Files.createTempFile(directory, "strategy", ".jar"), jar);
+    Path file = Files.write(Files.createTempFile(inputs, "strategy", ".jar"), jar);
     return execute(SHORT + "--workload clients --json --out " + directory + " --strategy " + file);
   }
 
@@ -102,6 +103,7 @@ class ExperimentCommandTest {
 
   @Test
   void shouldNotRateAJarThatFailsOrLeaveOlderResults() throws IOException {
+    Files.createFile(directory.resolve("command.txt"));
     Path older = Files.createFile(directory.resolve("results.json"));
 
     assertThat(compare(movingTo("r9"))).isEqualTo(1);
@@ -118,8 +120,8 @@ class ExperimentCommandTest {
    */
   @Test
   void shouldAddRecordedJitterToTheDelays() throws IOException {
-    Files.writeString(directory.resolve("pings"), "time=30.0 ms\ntime=50.0 ms\n");
-    Path file = Files.writeString(directory.resolve("my.conf"), "jitter = pings");
+    Files.writeString(inputs.resolve("pings"), "time=30.0 ms\ntime=50.0 ms\n");
+    Path file = Files.writeString(inputs.resolve("my.conf"), "jitter = pings");
     String words = SHORT + "--replicas 2 --strategy native --out " + directory;
 
     assertThat(
@@ -129,7 +131,11 @@ class ExperimentCommandTest {
   }
 
   @Test
-  void shouldRefuseAFileAsTheFolderBeforeItRuns() {
+  void shouldRefuseAFolderThatItCannotUseBeforeItRuns() throws IOException {
+    Path mine = Files.writeString(directory.resolve("results.csv"), "mine");
+    assertThat(execute("experiment --out " + directory)).isEqualTo(2);
+    assertThat(mine).hasContent("mine");
+
     assertThat(execute("experiment --out /dev/null")).isEqualTo(2);
     assertThat(err.toString()).contains("is not a writable directory");
   }

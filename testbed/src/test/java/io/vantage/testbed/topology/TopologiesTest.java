@@ -277,4 +277,21 @@ class TopologiesTest {
       assertThatThrownBy(() -> Topologies.of(path.toString())).hasMessageContaining("line 2");
     }
   }
+
+  @Test
+  void shouldNotMisreadLayoutsDelaysOrRepeatedIds(@TempDir Path folder) throws IOException {
+    Path json =
+        Files.writeString(
+            folder.resolve("a.json"),
+            """
+      {"nodes": [{"id": "a", "pos": [0.1, 0.9]}, {"id": "b", "pos": [0.5, 0.2]}],
+       "links": [{"source": 0, "target": 1, "delay": 20}]}
+      """);
+    Path gml = Files.writeString(folder.resolve("a.gml"), "graph [ node [ id 1 ] node [ id 1 ] ]");
+
+    assertThat(Topologies.of(json.toString()).warnings().toString())
+        .contains("no coordinates", "delays of the links are ignored");
+    assertThatThrownBy(() -> Topologies.of(gml.toString()))
+        .hasMessageContaining("several nodes with the id 1");
+  }
 }

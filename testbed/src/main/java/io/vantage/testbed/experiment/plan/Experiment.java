@@ -65,7 +65,7 @@ public record Experiment(
    * knowledge of the future.
    */
   public String reference() {
-    return load.usesSwitches() && partitions > 1 ? NEAREST : NATIVE;
+    return load.usesSwitches() && partitions >= replicas() ? NEAREST : NATIVE;
   }
 
   /**

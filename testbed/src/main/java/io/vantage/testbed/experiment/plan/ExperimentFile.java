@@ -101,7 +101,9 @@ public final class ExperimentFile {
           .resolve();
     } catch (ConfigException e) {
       throw new IllegalArgumentException(
-          e.getMessage().replaceFirst(": (\\d+): ", ", line $1: "), e);
+          e.getMessage().replaceFirst(": (\\d+): ", ", line $1: ")
+              + ". A value with a comma needs quotes, as in topology = \"ring,6\"",
+          e);
     }
   }
 
@@ -168,7 +170,9 @@ public final class ExperimentFile {
         names.size() >= 2 && names.size() <= MAX_REPLICAS,
         "must be auto, k-median, or a list of 2 to " + MAX_REPLICAS + " sites");
     replicas.check(
-        replicas.isDefault() || counts.equals(List.of(names.size())),
+        replicas.isDefault()
+            || (at.isOption() && !replicas.isOption())
+            || counts.equals(List.of(names.size())),
         "must be left out or be %d, because that many sites are named".formatted(names.size()));
     return List.<int[]>of(at.locate(() -> sites.named(names)));
   }
@@ -177,9 +181,14 @@ public final class ExperimentFile {
     int replicas = replicaSites.length;
     double seconds = values.get("duration").seconds(1, MAX_SECONDS);
     double warmUpSeconds = values.get("warm-up").seconds(0, MAX_SECONDS);
-    RequestLoad load = load(sites, replicas, seconds + warmUpSeconds);
+    EventReader reader = new EventReader(sites, replicas, seconds);
+    List<Injection> events = reader.read(values.get("events"));
+    boolean hasHotSpot =
+        scenario == Scenario.HOT_SPOT
+            || events.stream().anyMatch(event -> event.kind() == Injection.Kind.HOT_SPOT);
+    RequestLoad load = load(busiestShare(sites, hasHotSpot), replicas, seconds + warmUpSeconds);
     int partitions = partitions(load, replicas);
-    EventReader events = new EventReader(sites, replicas, seconds);
+
     FileValue leaders = values.get("leaders");
     leaders.check(
         leaders.is(AUTO) || leaders.list().size() == partitions,
@@ -190,11 +199,11 @@ public final class ExperimentFile {
         sites,
         replicaSites,
         partitions,
-        leaders.is(AUTO) ? List.of() : leaders.list().stream().map(events::replica).toList(),
+        leaders.is(AUTO) ? List.of() : leaders.list().stream().map(reader::replica).toList(),
         load,
         scenario,
         values.get("interval").seconds(0.1, MAX_SECONDS),
-        events.read(values.get("events")),
+        events,
         jitter(),
         seconds,
         warmUpSeconds,
@@ -206,7 +215,14 @@ public final class ExperimentFile {
         settings(replicas));
   }
 
-  private RequestLoad load(Sites sites, int replicas, double seconds) {
+  /** Returns the share of the requests that the busiest switch sends. */
+  private static double busiestShare(Sites sites, boolean hasHotSpot) {
+    int sources = sites.withHosts().length;
+    double hotShare = hasHotSpot ? Scenario.HOT_SHARE : 0;
+    return hotShare / Math.min(sources, Schedule.HOT_SOURCES) + (1 - hotShare) / sources;
+  }
+
+  private RequestLoad load(double busiestShare, int replicas, double seconds) {
     RequestLoad.Kind kind = values.get("workload").oneOf(List.of(RequestLoad.Kind.values()));
     FileValue rate = values.get("rate");
     double perSecond =
@@ -216,10 +232,10 @@ public final class ExperimentFile {
     rate.check(
         perSecond * seconds <= MAX_REQUESTS,
         "times the duration must be at most %,d requests".formatted(MAX_REQUESTS));
-    int maxFlows = MAX_FLOWS_PER_SWITCH * sites.withHosts().length;
+    long maxFlows = Math.round(MAX_FLOWS_PER_SWITCH / busiestShare);
     rate.check(
         kind != RequestLoad.Kind.FLOWS || perSecond <= maxFlows,
-        "must be at most %d on this network, because Vantage limits the new flows of each port. For more, use the workload packet-ins"
+        "must be at most %d in this experiment, because Vantage limits the new flows of each port. For more, use the workload packet-ins"
             .formatted(maxFlows));
     Duration cost = Duration.ofNanos(Math.round(1e9 * values.get("cost").seconds(0, 1)));
     return new RequestLoad(
@@ -293,6 +309,7 @@ public final class ExperimentFile {
     FileValue block = values.get("settings");
     block.check(block.value() instanceof ConfigObject, "must be an object in braces");
     Map<String, Object> settings = new TreeMap<>();
+    List<FileValue> all = new ArrayList<>();
     for (var setting : ((ConfigObject) block.value()).toConfig().entrySet()) {
       FileValue located = new FileValue(setting.getKey(), setting.getValue());
       located.check(
@@ -302,11 +319,17 @@ public final class ExperimentFile {
               && !setting.getKey().equals(SeerSettings.STRATEGY_KEY),
           "cannot be set in an experiment. You can set openflow.echo-interval, and the sections seer, cluster, assignment and discovery");
       settings.put(setting.getKey(), setting.getValue().unwrapped());
+      all.add(located);
     }
     try {
       var unused = SimulatedCluster.settings("r1", replicas, settings, Path.of(""));
     } catch (BadConfigurationException e) {
-      block.check(false, "are invalid: " + e.getMessage());
+      FileValue culprit =
+          all.stream()
+              .filter(each -> e.getMessage().contains(each.key()))
+              .findFirst()
+              .orElse(block);
+      culprit.check(false, "is refused: " + e.getMessage().replace("hardcoded value: ", ""));
     }
     return settings;
   }

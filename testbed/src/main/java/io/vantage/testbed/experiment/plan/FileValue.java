@@ -43,6 +43,10 @@ record FileValue(String key, ConfigValue value) {
     return value.origin().resource() != null;
   }
 
+  boolean isOption() {
+    return !isDefault() && value.origin().filename() == null;
+  }
+
   boolean isList() {
     return value instanceof ConfigList;
   }
@@ -92,8 +96,9 @@ record FileValue(String key, ConfigValue value) {
   double share(int minPercent, int maxPercent) {
     Double percent = Doubles.tryParse(text().replaceFirst(" ?%$", ""));
     check(
-        percent != null && percent >= minPercent && percent <= maxPercent,
-        "must be from %d%% to %d%%, not '%s'".formatted(minPercent, maxPercent, text()));
+        text().endsWith("%") && percent != null && percent >= minPercent && percent <= maxPercent,
+        "must be a percentage from %d%% to %d%%, not '%s'"
+            .formatted(minPercent, maxPercent, text()));
     return percent / 100;
   }
 

@@ -1,5 +1,7 @@
 package io.vantage.testbed.experiment.plan;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Iterators;
 import com.google.common.collect.PeekingIterator;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.stream.IntStream;
 public record Schedule(
     Experiment experiment, long seed, List<Request> requests, List<Injection> injections) {
   /** A hot spot consists of this many sources. */
-  private static final int HOT_SOURCES = 3;
+  static final int HOT_SOURCES = 3;
 
   /**
    * A request.
@@ -32,15 +34,24 @@ public record Schedule(
    */
   public record Request(double seconds, int source) {}
 
-  /** Generates the schedule. A source sends nothing while it has failed. */
+  /**
+   * Generates the schedule. A source sends nothing while it has failed.
+   *
+   * @throws IllegalArgumentException if there is no request to measure
+   */
   public static Schedule of(Experiment experiment, long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Injection> injections =
         new ArrayList<>(experiment.scenario().injections(experiment, random.split()));
     injections.addAll(experiment.events());
     injections.sort(Comparator.comparingDouble(Injection::seconds));
-    return new Schedule(
-        experiment, seed, requests(experiment, injections, random), List.copyOf(injections));
+    List<Request> requests = requests(experiment, injections, random);
+    checkArgument(
+        requests.stream().anyMatch(request -> request.seconds >= 0),
+        "%s has no request with seed %s. Raise the rate or the duration",
+        experiment.title(),
+        seed);
+    return new Schedule(experiment, seed, requests, List.copyOf(injections));
   }
 
   private static List<Request> requests(

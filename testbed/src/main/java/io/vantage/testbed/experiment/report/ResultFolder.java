@@ -1,5 +1,7 @@
 package io.vantage.testbed.experiment.report;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -85,11 +87,16 @@ public final class ResultFolder {
   /**
    * Creates the folder, and deletes the results of earlier experiments in it.
    *
-   * @throws IllegalArgumentException if it is not writable
+   * @throws IllegalArgumentException if it is not writable, or has other contents
    */
   public ResultFolder(Path directory, String command) {
     this.directory = directory;
     this.command = command;
+    String[] present = directory.toFile().list();
+    checkArgument(
+        present == null || present.length == 0 || Files.exists(directory.resolve("command.txt")),
+        "--out '%s': has files that are not results of Vantage. Choose a new or empty folder",
+        directory);
     try {
       Files.createDirectories(directory);
       try (DirectoryStream<Path> oldFiles = Files.newDirectoryStream(directory, RESULT_FILES)) {

@@ -48,7 +48,8 @@ public final class ResultTable {
             "  "
                 + row.strategy()
                 + number(
-                    " moved %.1f switches to other partitions in one run", row.movedSwitches()));
+                    " moved %.1f switches in one run, which the baselines never do",
+                    row.movedSwitches()));
       }
       if (row.unanswered() > 0) {
         lines.add(

@@ -87,6 +87,8 @@ class ExperimentFileTest {
       at = [Chicago, Paris] | 'Paris': no site of that name
       leaders = [r1] | one replica for each of the 3 partitions
       rate = 5000 | use the workload packet-ins
+      rate = 400, scenario = hot-spot | at most 147 in this experiment
+      events = [{ at = 1s, replica = r1, cpu = 0.8 }] | must be a percentage
       events = [{ at = 99s, fail = r1 }] | at must be from 0 s to 30 s
       events = [{ at = 1s, replica = r4, cpu = 50% }] | must be one of r1, r2, r3, not 'r4'
       events = [{ at = 1s, delay = 5ms }] | need 'replica'
