@@ -34,6 +34,9 @@ public final class SiteRanking {
    */
   private static final int MAX_SEARCH_EFFORT = 300_000;
 
+  /** Predictions that round to the same multiple of this are equal. */
+  private static final double TIE_MILLIS = 1e-6;
+
   private static final int NO_FAILURE = -1;
 
   private final Sites sites;
@@ -111,7 +114,8 @@ public final class SiteRanking {
   }
 
   /**
-   * Returns the best placements, best first.
+   * Returns the best placements, best first. Of equal ones, that with the lowest time after a
+   * failure comes first.
    *
    * @param afterFailure whether to rank by {@link #millisAfterFailure}
    */
@@ -137,7 +141,10 @@ public final class SiteRanking {
           .forEach(start -> improve(around(start * sites.size() / starts), score));
     }
     return scores.entrySet().stream()
-        .sorted(Map.Entry.comparingByValue())
+        .sorted(
+            Comparator.<Map.Entry<List<Integer>, Double>>comparingLong(
+                    each -> Math.round(each.getValue() / TIE_MILLIS))
+                .thenComparingDouble(each -> millisAfterFailure(Ints.toArray(each.getKey()))))
         .limit(count)
         .map(each -> Ints.toArray(each.getKey()))
         .toList();
