@@ -74,7 +74,9 @@ record CommandCheck(CommandLine vantage) {
         break; // picocli does not know the options of this command
       } else if (bare.startsWith("--") && command.getCommandSpec().findOption(bare) == null) {
         return Optional.of("there is no option " + bare);
-      } else if (!command.getSubcommands().isEmpty() && bare.matches("[a-z].*")) {
+      } else if (!command.getSubcommands().isEmpty()
+          && command.getCommandSpec().positionalParameters().isEmpty()
+          && bare.matches("[a-z].*")) {
         return Optional.of("there is no command " + bare);
       }
     }
