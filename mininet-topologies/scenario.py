@@ -69,7 +69,7 @@ from topologies import topology
 
 DEFAULT_DEADLINE_SECONDS = 60.0
 MAX_LINE_CHARACTERS = 1_000_000
-PROTOCOLS = ("OpenFlow10", "OpenFlow13", "OpenFlow10,OpenFlow13")
+PROTOCOLS = ("OpenFlow10", "OpenFlow13", "OpenFlow14", "OpenFlow10,OpenFlow13")
 END_SIGNALS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 
 

@@ -3,8 +3,10 @@
 import asyncio
 import struct
 import threading
+import time
 
 import pytest
+from scapy.layers.inet import IP, UDP, Ether
 
 from vantage_sdn import App, Hop, NotFound, VantageError
 from vantage_sdn.testing import Network
@@ -210,3 +212,54 @@ def test_fails_a_test_with_the_mistakes_of_the_app():
             net.until(lambda: False)
         with pytest.raises(VantageError, match="built-in or installed"):
             net.start(App("dhcp"))
+
+
+def test_reads_counters_and_removes_groups_and_meters():
+    with Network("single,3") as net:
+        net.add_group(1, 7, "select", [2, 3], weights=[1, 0])
+        net.add_meter(1, 3, pps=1000, burst=10)
+        net.add_flows(1, "# a comment\ncookie=0x2a,table=5,dl_type=0x88b5,actions=meter:3,group:7")
+        before = time.time()
+        net.send("h1", frame())
+        net.until(lambda: frame() in net.received("h2"))
+
+        (flow,) = [each for each in net.flows(1) if each.owner == "test"]
+        assert (flow.packets, flow.cookie) == (1, 42) and flow.read_at >= before - 0.001
+        assert flow.text == "cookie=0x2a,table=5,priority=32768,eth_type=0x88b5 actions=meter:3,group:7"
+        assert [(group.id, group.bucket_packets) for group in net.groups(1)] == [(7, [1, 0])]
+        assert [(meter.id, meter.rate, meter.packets) for meter in net.meters(1)] == [(3, 1000, 1)]
+        assert [table.rules for table in net.tables(1) if table.id == 5] == [2]
+        assert [port.number for port in net.edge_ports()] == [1, 2, 3]
+
+        net.clear_flows()
+        net.remove_group(1, 7)
+        net.remove_meter(1, 3)
+        net.until(lambda: not net.groups() and not net.meters())
+
+
+def test_reports_what_the_switch_says():
+    app, packets, removed, refused, stopped = App("listener", deadline=60), [], [], [], []
+    app.on_packet_in("udp")(packets.append)
+    app.on_packet_in("eth_type=0x88cc")(packets.append)
+    app.on_flow_removed(removed.append)
+    app.on_error(refused.append)
+    app.on_stop(lambda: stopped.append(True))
+    with Network("single,2", app) as net:
+        app.add_flow(1, "udp", ["dec_ttl", 2], cookie=9)
+        net.send("h1", Ether(src=H1, dst=H2) / IP(src="10.0.0.1", dst="10.0.0.2", ttl=1) / UDP())
+        net.until(lambda: packets)
+        assert [(p.reason, p.table, p.cookie, p.ip_ttl) for p in packets] == [("invalid-ttl", 5, 9, 1)]
+
+        net.send("h1", Ether(src=H1, dst="01:80:c2:00:00:0e", type=0x88CC) / bytes(46))
+        net.until(lambda: packets[-1].eth_type == 0x88CC)
+
+        app.remove_flow(1, "udp")
+        app.add_flow(1, "tcp", 2, cookie=5, hard_timeout=1, ephemeral=True)
+        net.until(lambda: len(removed) == 2)
+        summary = {(each.reason, each.flow.cookie, each.flow.packets, each.flow.owner) for each in removed}
+        assert summary == {("delete", 9, 1, "listener"), ("hard-timeout", 5, 0, "listener")}
+
+        app.add_flow(1, "arp", "group:4", ephemeral=True)
+        net.until(lambda: refused)
+        assert "group:4" in refused[0].request and "BAD_OUT_GROUP" in refused[0].error
+    assert stopped

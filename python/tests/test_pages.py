@@ -15,7 +15,7 @@ def blocks(page):
 
 
 def test_pages_show_the_examples():
-    for page in ("README.md", "docs/start/from-ryu.md", "python/README.md"):
+    for page in ("README.md", "docs/start/from-ryu.md", "docs/guides/labs.md", "python/README.md"):
         whole = [block for block in blocks(page) if "app.run()" in block]
         assert whole and set(whole) <= EXAMPLES, page
 

@@ -7,7 +7,22 @@ an app on simulated switches.
 from .aio import AsyncClient, AsyncMap
 from .app import App
 from .client import Client, SharedMap
-from .model import Actions, Flow, Hop, Host, Link, Match, Port, PortCounters, Switch
+from .model import (
+    Actions,
+    Flow,
+    Group,
+    Hop,
+    Host,
+    Link,
+    Match,
+    Meter,
+    Port,
+    PortCounters,
+    Refusal,
+    RemovedFlow,
+    Switch,
+    Table,
+)
 from .packet import Packet
 from .rest import NotFound, Unavailable, VantageError
 
@@ -18,16 +33,21 @@ __all__ = [
     "AsyncMap",
     "Client",
     "Flow",
+    "Group",
     "Hop",
     "Host",
     "Link",
     "Match",
+    "Meter",
     "NotFound",
     "Packet",
     "Port",
     "PortCounters",
+    "Refusal",
+    "RemovedFlow",
     "SharedMap",
     "Switch",
+    "Table",
     "Unavailable",
     "VantageError",
 ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import collections
 import functools
 import inspect
 import itertools
@@ -17,7 +18,21 @@ from typing import Any, Literal, TypeVar, overload
 from .aio import AsyncClient
 from .client import Client
 from .connection import Connection
-from .model import Actions, Host, Json, Link, Match, Port, Switch, match_json, switch_json
+from .model import (
+    Actions,
+    Flow,
+    Frame,
+    Host,
+    Json,
+    Link,
+    Match,
+    Port,
+    Refusal,
+    RemovedFlow,
+    Switch,
+    match_json,
+    switch_json,
+)
 from .packet import Packet, packet_out
 from .rest import Unavailable, VantageError, backoff, log
 from .topology import KINDS, Topology
@@ -28,7 +43,9 @@ OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])
 OnPort = TypeVar("OnPort", bound=Callable[[Port], Any])
 OnLink = TypeVar("OnLink", bound=Callable[[Link], Any])
 OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
-Handler = TypeVar("Handler", bound=Callable[[Any], Any])
+OnRemoval = TypeVar("OnRemoval", bound=Callable[[RemovedFlow], Any])
+OnRefusal = TypeVar("OnRefusal", bound=Callable[[Refusal], Any])
+Handler = TypeVar("Handler", bound=Callable[..., Any])
 Task = TypeVar("Task", bound=Callable[[], Any])
 
 _DISCOVERY_SECONDS = 5.0
@@ -70,7 +87,7 @@ class App(Client):
         self._has_earlier_rules = not keep_flows
         self._filters: list[Json] = []
         self._packet_handlers: list[Callable[[Packet], Any]] = []
-        self._handlers: dict[str, list[Callable[[Any], Any]]] = {kind: [] for kind in KINDS}
+        self._handlers: dict[str, list[Callable[..., Any]]] = collections.defaultdict(list)
         self._timers: list[tuple[float, Callable[[], Any]]] = []
         self._tasks: set[asyncio.Future[Any]] = set()
         self._connection: Connection | None = None
@@ -91,6 +108,7 @@ class App(Client):
         """Calls a function with each `Packet` that reaches the controller because no rule forwards it.
 
         `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims the packet.
+        LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
         """
 
         def register(handler: OnPacket) -> OnPacket:
@@ -118,6 +136,32 @@ class App(Client):
         """Calls a function with each `Host` that is known at the start, appears, changes, or is gone."""
         return self._on("host", handler)
 
+    def on_flow_removed(self, handler: OnRemoval) -> OnRemoval:
+        """Calls a function with a `RemovedFlow` for each stored rule, and each ephemeral one of this app, that is gone.
+
+        A report can be lost while a switch gets a new master, or while the app reconnects.
+        """
+        return self._on("flow-removed", handler)
+
+    def on_error(self, handler: OnRefusal) -> OnRefusal:
+        """Calls a function with each `Refusal` of this app's requests by a switch. By default, they are logged."""
+        return self._on("refused", handler)
+
+    def on_stop(self, handler: Task) -> Task:
+        """Calls a function when the app is stopped, before its rules are removed."""
+        return self._on("stop", handler)
+
+    def after(self, seconds: float, task: Callable[[], Any]) -> None:
+        """Calls a function once after a delay, unless the app stops first. Use it only in a handler."""
+
+        async def later() -> None:
+            await asyncio.sleep(seconds)
+            if rest := self._call(task):
+                await rest
+
+        asyncio.get_running_loop()  # raises outside of a handler
+        self._spawn(later())
+
     def every(self, seconds: float) -> Callable[[Task], Task]:
         """Calls a function at this interval, or as soon as its last call has returned."""
         if callable(seconds) or seconds <= 0:
@@ -141,9 +185,14 @@ class App(Client):
 
     # ---- calls that need the connection
 
-    def packet_out(self, switch: int | Switch, actions: Actions, data: bytes, in_port: int | None = None) -> None:
+    def packet_out(self, switch: int | Switch, actions: Actions, data: Frame, in_port: int | None = None) -> None:
         """Sends an Ethernet frame from a switch, and returns at once."""
         self._send(packet_out(switch_json(switch), in_port or "controller", actions, data))
+
+    def broadcast(self, data: Frame) -> None:
+        """Sends an Ethernet frame, such as an ARP request, out of all `edge_ports`. It crosses no link."""
+        for switch, ports in itertools.groupby(self.edge_ports(), lambda port: port.switch):
+            self.packet_out(switch, [port.number for port in ports], data)
 
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name, ephemeral ones too."""
@@ -212,6 +261,7 @@ class App(Client):
             "type": "subscribe",
             **self._options,
             "filters": self._filters,
+            "removals": bool(self._handlers["flow-removed"]),
             "started": time.time_ns() // 10**6,
         }
         attempts, delays = itertools.count(), backoff()
@@ -219,7 +269,7 @@ class App(Client):
         while True:
             problem = "start it with 'vantage run'"
             for url in self._replicas.urls:
-                connection = Connection(url, self._packet_in, lambda text: self._failed("Vantage", VantageError(text)))
+                connection = Connection(url, self._receive)
                 try:
                     await connection.open({**subscription, "attempt": next(attempts)}, self._kinds())
                     # After an outage or a restart of the same replica, the cluster may be new and lack the app's rules.
@@ -257,6 +307,9 @@ class App(Client):
         try:
             await connection.run(self._event)
         except asyncio.CancelledError:
+            for handler in self._handlers["stop"]:
+                if rest := self._call(handler):
+                    await rest
             try:
                 if not self._keep_flows:
                     self._clear_ephemeral()
@@ -296,10 +349,23 @@ class App(Client):
             if rest := self._call(handler, item):
                 self._spawn(rest)
 
-    def _packet_in(self, message: Json) -> None:
-        assert self._connection
-        packet = Packet(message, self._connection.socket.send, self._send)
-        self._offer(packet, iter(message["filters"]))
+    def _receive(self, message: Json) -> None:
+        kind = message["type"]
+        if kind == "packet-in":
+            assert self._connection
+            self._offer(Packet(message, self._connection.socket.send, self._send), iter(message["filters"]))
+        elif kind == "flow-removed":
+            self._notify(kind, RemovedFlow(Flow.from_json(message["flow"]), message["reason"]))
+        elif kind == "refused":
+            refusal = Refusal(int(message["dpid"], 16), message["request"], message["error"])
+            if self._handlers[kind]:
+                self._notify(kind, refusal)
+            elif message["stored"]:  # Usually, the call that has stored it has also raised an exception.
+                log.warning("switch %x refuses %s", refusal.switch, refusal)
+            else:
+                self._failed(f"switch {refusal.switch:x}", VantageError(str(refusal)))
+        elif kind == "error":
+            self._failed("Vantage", VantageError(message["message"]))
 
     def _offer(self, packet: Packet, positions: Iterable[int]) -> None:
         for position in positions:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import random
+import re
 import time
 from collections.abc import Callable, Iterable, Iterator, MutableMapping, Sequence
 from typing import Any
@@ -12,21 +14,26 @@ from urllib.parse import quote
 from .model import (
     Actions,
     Flow,
+    Group,
     Hop,
     Host,
     Json,
     Link,
     Match,
+    Meter,
     Port,
     PortCounters,
     Switch,
+    Table,
     actions_json,
     match_json,
     switch_json,
 )
 from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
 
+_MAX_PORT = 0xFFFFFF00
 _UPDATE_SECONDS = 30.0
+_CONFIRM_SECONDS = 10.0
 
 
 class Client:
@@ -63,6 +70,12 @@ class Client:
         """Returns the ports of all switches or one."""
         return [Port.from_json(each) for each in self._list("ports", switch)]
 
+    def edge_ports(self) -> list[Port]:
+        """Returns the ports where hosts may be attached: they are up, and have no link to another switch."""
+        inner = {(link.src, link.src_port) for link in self.links()}
+        ordinary = (port for port in self.ports() if port.up and port.number <= _MAX_PORT)
+        return [port for port in ordinary if (port.switch, port.number) not in inner]
+
     def links(self) -> list[Link]:
         """Returns the links between switches, each in both directions."""
         return [Link.from_json(each) for each in self._list("links")]
@@ -84,11 +97,24 @@ class Client:
 
     def counters(self, switch: int | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
         """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
-        return [PortCounters.from_json(each) for each in self._list("counters", switch, seconds=seconds)]
+        reading = self.request("GET", "counters", dpid=None if switch is None else switch_json(switch), seconds=seconds)
+        return [PortCounters.from_json({**each, "readAt": reading["time"]}) for each in reading["counters"]]
 
     def flows(self, switch: int | Switch | None = None) -> list[Flow]:
-        """Returns the rules of all switches or one, whoever has added them."""
-        return [Flow.from_json(each) for each in self._list("flows", switch, all=True)]
+        """Reads the rules of all switches or one, whoever has added them, with their current counters."""
+        return [Flow.from_json(each) for each in self._list("flows", switch, all=True, fresh=True)]
+
+    def groups(self, switch: int | Switch | None = None) -> list[Group]:
+        """Reads the groups of all switches or one, with their current counters."""
+        return [Group.from_json(each) for each in self._list("groups", switch)]
+
+    def meters(self, switch: int | Switch | None = None) -> list[Meter]:
+        """Reads the meters of all switches or one, with their current counters."""
+        return [Meter.from_json(each) for each in self._list("meters", switch)]
+
+    def tables(self, switch: int | Switch | None = None) -> list[Table]:
+        """Reads the current counters of the flow tables that are in use, of all switches or one."""
+        return [Table.from_json(each) for each in self._list("tables", switch)]
 
     def add_flow(
         self,
@@ -102,17 +128,20 @@ class Client:
         table: int | None = None,
         goto_table: int | None = None,
         meter: int | None = None,
+        cookie: int = 0,
         ephemeral: bool = False,
     ) -> None:
         """Adds a rule, or replaces the one with the same table, priority and match.
 
-        Returns when the switch has it. Vantage stores the rule, and installs it again whenever the switch has lost it.
+        Returns when the switch has it, and raises `VantageError` if the switch refuses it. Vantage stores the rule, and
+        installs it again whenever the switch has lost it.
 
         Args:
             priority: the highest matching priority wins. The rules of the built-in app `forwarding` have 10.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
             table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
                 For a pipeline of your own, use tables 10 and up.
+            cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it is lost when the switch reconnects or gets another master.
         """
@@ -124,36 +153,77 @@ class Client:
             raise ValueError("the table-miss rule belongs to Vantage. Give a rule for all packets priority 1")
         if goto_table is not None and goto_table <= rule["table"]:
             raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 10")
-        optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout)
+        optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout), ("cookie", cookie)
         rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
         if ephemeral:
             self._send({"type": "add-flow", **rule})
         else:
             self._store("POST", "flows", rule, wait="ADDED")
 
-    def remove_flow(self, switch: int | Switch, match: Match, *, priority: int = 100, table: int | None = None) -> None:
-        """Removes a rule, if it exists. Only `clear_flows` removes ephemeral ones."""
-        key = self._key(switch, match, priority, table)
-        try:
-            self.request("DELETE", "flows", key)
-        except NotFound:
-            pass
+    def add_flows(self, switch: int | Switch, text: str) -> None:
+        """Adds rules as `ovs-ofctl add-flows` does, one from each line. The default table is 0, as it is there."""
+        self._store("POST", f"switches/{switch_json(switch)}/flows/text", {"text": text}, wait="ADDED")
 
-    def add_group(self, switch: int | Switch, group: int, kind: str, buckets: Iterable[Actions]) -> None:
-        """Adds or replaces a group for the action `group:ID`: `add_group(1, 7, "select", [2, 3])`.
+    def remove_flow(
+        self,
+        switch: int | Switch,
+        match: Match,
+        *,
+        priority: int = 100,
+        table: int | None = None,
+        ephemeral: bool = False,
+    ) -> None:
+        """Removes a rule, if it exists. The arguments must be those with which it was added."""
+        key = self._key(switch, match, priority, table)
+        if ephemeral:
+            self._send({"type": "remove-flow", **key})
+        else:
+            self._remove("flows", key)
+
+    def add_group(
+        self, switch: int | Switch, group: int, kind: str, buckets: Iterable[Actions], weights: Sequence[int] = ()
+    ) -> None:
+        """Adds or replaces a group for the action `group:ID`, for example `add_group(1, 7, "select", [2, 3])`.
+
+        Returns when the switch has it, and raises `VantageError` if the switch refuses it.
 
         Args:
             kind: `all`, `select`, `indirect`, or `fast-failover`, where each bucket watches the port that it outputs to.
-            buckets: the actions of each. For weights, use `request`.
+            buckets: the actions of each.
+            weights: each bucket's share of the flows in a `select` group. By default, the shares are equal.
         """
         items: list[Json] = [{"actions": actions_json(bucket)} for bucket in buckets]
+        if weights and len(weights) != len(items):
+            raise ValueError(f"there are {len(items)} buckets, but {len(weights)} weights")
+        for item, weight in zip(items, weights):
+            item["weight"] = weight
         for item in items if kind == "fast-failover" else []:
-            item["watchPort"] = next((each[7:] for each in item["actions"] if each.startswith("output:")), None)
-        self._store("PUT", f"switches/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
+            outputs = re.findall(r"output:(\w+)", ",".join(item["actions"]))
+            item["watchPort"] = outputs[0] if outputs else None
+        self._put(f"switches/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
 
-    def add_meter(self, switch: int | Switch, meter: int, kbps: int) -> None:
-        """Adds or replaces a meter for `add_flow(..., meter=ID)`. It drops traffic above this many kbit/s."""
-        self._store("PUT", f"switches/{switch_json(switch)}/meters/{meter}", {"unit": "kbps", "rate": kbps})
+    def add_meter(self, switch: int | Switch, meter: int, kbps: int = 0, *, pps: int = 0, burst: int = 0) -> None:
+        """Adds or replaces a meter for `add_flow(..., meter=ID)`, which drops the traffic above a rate.
+
+        Returns when the switch has it, and raises `VantageError` if the switch refuses it.
+
+        Args:
+            kbps: the rate in kbit/s.
+            pps: the rate in packets per second, instead of `kbps`.
+            burst: the kilobits or packets that may pass at once. With 0, the switch chooses.
+        """
+        if bool(kbps) == bool(pps):
+            raise ValueError("a meter needs either kbps or pps")
+        definition = {"unit": "kbps" if kbps else "packets-per-second", "rate": kbps or pps, "burst": burst}
+        self._put(f"switches/{switch_json(switch)}/meters/{meter}", definition)
+
+    def remove_group(self, switch: int | Switch, group: int) -> None:
+        """Removes a group, if it exists. Remove the rules that use it first."""
+        self._remove(f"switches/{switch_json(switch)}/groups/{group}")
+
+    def remove_meter(self, switch: int | Switch, meter: int) -> None:
+        """Removes a meter, if it exists. Remove the rules that use it first."""
+        self._remove(f"switches/{switch_json(switch)}/meters/{meter}")
 
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name."""
@@ -173,7 +243,22 @@ class Client:
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
         for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):
-            log.warning("%s, in %s", warning, item)
+            log.warning("%s, in %.200s", warning, item)
+
+    def _put(self, path: str, definition: Json) -> None:
+        """Stores a group or a meter, and waits for the switch's answer."""
+        self._store("PUT", path, definition)
+        end, delays = time.monotonic() + _CONFIRM_SECONDS, backoff(0.002, 0.2)
+        while (entry := self.request("GET", path))["state"] == "PENDING_ADD":
+            if time.monotonic() > end:
+                raise Unavailable(f"{path} is stored, but the switch has not confirmed it in {_CONFIRM_SECONDS:.0f} s")
+            time.sleep(next(delays))
+        if entry["state"] == "FAILED":
+            raise VantageError(f"the switch has refused {path}: {entry['reason']}", 422)
+
+    def _remove(self, path: str, body: Json | None = None) -> None:
+        with contextlib.suppress(NotFound):
+            self.request("DELETE", path, body)
 
     def _send(self, message: Json) -> None:
         raise VantageError("packet-outs and ephemeral rules need a running App. Send them from one of its handlers")

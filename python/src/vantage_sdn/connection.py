@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-
 from collections.abc import Callable
 
 from . import topology
@@ -23,14 +22,13 @@ _MISSED_HEARTBEATS = 3
 class Connection:
     """Receives the packets and events of one replica. Use it only on the event loop."""
 
-    def __init__(self, url: str, on_packet: Callable[[Json], None], on_error: Callable[[str], None]) -> None:
+    def __init__(self, url: str, on_message: Callable[[Json], None]) -> None:
         self.url = url
         self.replica = ""
-        self._on_packet = on_packet
-        self._on_error = on_error
+        self._on_message = on_message
         self._subscribed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._close_reason = "it has closed the connection"
-        self._held_packets: list[Json] | None = []
+        self._held: list[Json] | None = []
         self._events: asyncio.StreamReader | None = None
         self._closing = contextlib.ExitStack()
         self.socket = WebSocket(self._receive)
@@ -57,9 +55,9 @@ class Connection:
 
     async def run(self, on_event: Callable[[Json], None]) -> None:
         """Passes on packets and events until the connection ends, which raises ConnectionError or `Refused`."""
-        early, self._held_packets = self._held_packets or [], None
-        for packet in early:
-            self._on_packet(packet)
+        early, self._held = self._held or [], None
+        for message in early:
+            self._on_message(message)
         tasks = [asyncio.ensure_future(self._check_heartbeats())]
         if self._events:
             tasks.append(asyncio.ensure_future(self._read_events(self._events, on_event)))
@@ -96,17 +94,14 @@ class Connection:
 
     def _receive(self, message: Json) -> None:
         kind = message["type"]
-        if kind == "packet-in":
-            if self._held_packets is None:
-                self._on_packet(message)
-            else:
-                self._held_packets.append(message)
-        elif kind == "subscribed":
+        if kind == "subscribed":
             self.replica = message["replica"]
             self._subscribed.set_result(None)
         elif kind == "warning":
             log.warning("%s", message["message"])
-        elif kind == "error":
-            self._on_error(message["message"])
         elif kind == "end":
             self._close_reason = message["message"]
+        elif self._held is None:
+            self._on_message(message)
+        else:
+            self._held.append(message)

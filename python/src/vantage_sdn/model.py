@@ -7,22 +7,25 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import Any, Union
+from datetime import datetime
+from typing import Any, SupportsBytes, Union
 
 Json = dict[str, Any]
 
 Match = Union[str, Mapping[str, Any]]
 """Packets to match: `"tcp,tcp_dst=80"`, or `{"eth_type": 0x0800, "ip_dst": "10.0.0.0/24"}`. Empty matches all.
 
-Fields have the names of OpenFlow 1.3, as in Ryu. A value with a mask can also be a pair.
+Fields have the names of Ryu or of `ovs-ofctl`. A value with a mask can also be a pair.
 """
 
 Actions = Union[int, str, Iterable[Union[int, str]]]
 """What to do with a packet: one action or a list, in order. A number is an output port, and `[]` or `"drop"` drops.
 
-The others are `flood`, `in_port`, `controller`, `group:ID`, `set_field:FIELD=VALUE`, `push_vlan`, `pop_vlan`,
-`set_queue:ID` and `dec_ttl`.
+The others are written as for `ovs-ofctl`, for example `"flood"`, `"group:7"` or `"push_mpls,set_field:100->mpls_label"`.
 """
+
+Frame = Union[bytes, SupportsBytes]
+"""An Ethernet frame, as bytes or as a packet of Scapy."""
 
 _RESERVED_PORTS = {"controller": 0xFFFFFFFD, "local": 0xFFFFFFFE}
 
@@ -37,10 +40,7 @@ def switch_json(switch: int | Switch) -> str:
 def match_json(match: Match) -> str | Json:
     if isinstance(match, str):
         return match
-    fields = {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
-    if isinstance(vlan := fields.get("vlan_vid"), int) and (vlan == 0 or vlan >> 12 == 1):
-        fields["vlan_vid"] = vlan & 0xFFF or "none"  # Ryu sets the bit OFPVID_PRESENT in this field
-    return fields
+    return {key: "/".join(map(str, value)) if isinstance(value, tuple) else value for key, value in match.items()}
 
 
 def actions_json(actions: Actions) -> list[str]:
@@ -55,6 +55,20 @@ def port_number(port: int | str) -> int:
     return port if isinstance(port, int) else _RESERVED_PORTS.get(port, 0xFFFFFFFF)
 
 
+def frame_bytes(frame: Frame) -> bytes:
+    if isinstance(frame, (int, str)):
+        raise TypeError(f"a frame must be bytes or a packet of Scapy, but got {frame!r}")
+    return bytes(frame)
+
+
+def _seconds(instant: str | None) -> float:
+    """Converts a time of the API to seconds since 1970. Before Python 3.11, fromisoformat cannot read it whole."""
+    if not instant:
+        return 0.0
+    whole, _, fraction = instant.rstrip("Z").partition(".")
+    return datetime.fromisoformat(whole + "+00:00").timestamp() + float("0." + fraction)
+
+
 def _connect_point(json: Json) -> tuple[int, int]:
     return int(json["dpid"], 16), port_number(json["port"])
 
@@ -66,7 +80,7 @@ class Switch:
     id: int
     connected: bool
     openflow: str
-    """`"1.0"` or `"1.3"`."""
+    """`"1.0"`, `"1.3"` or `"1.4"`."""
     forwarding_table: int
     """The default table for rules. Packets pass firewall, limits and other policies before it."""
 
@@ -159,17 +173,20 @@ class PortCounters:
     rx_bits_per_second: float
     """Both rates are 0 unless `counters` was called with `seconds`."""
     tx_bits_per_second: float
+    read_at: float
+    """When the counters were read, in seconds as from `time.time()`."""
 
     @staticmethod
     def from_json(json: Json) -> PortCounters:
         counts = [way + what for way in ("received", "sent") for what in ("Packets", "Bytes", "Errors", "Dropped")]
         values = [json.get(key, 0) for key in [*counts, "receivedBitsPerSecond", "sentBitsPerSecond"]]
+        values.append(_seconds(json["readAt"]))
         return PortCounters(*_connect_point(json), *values)
 
 
 @dataclass(frozen=True)
 class Flow:
-    """A flow rule, with its counters as its switch last reported them."""
+    """A flow rule with its counters. For a rate, divide the change of `packets` by the change of `age`."""
 
     switch: int
     table: int
@@ -184,8 +201,111 @@ class Flow:
     """`ADDED`, `PENDING_ADD`, `PENDING_REMOVE` or `FAILED`."""
     packets: int
     bytes: int
+    age: float
+    """The seconds for which the rule had been on the switch when its counters were read."""
+    read_at: float
+    """When the counters were read, in seconds as from `time.time()`. It is 0 if the switch has not reported them."""
+    cookie: int
+    text: str
+    """The whole rule in the syntax of `ovs-ofctl`."""
 
     @staticmethod
     def from_json(json: Json) -> Flow:
         values = [json[key] for key in ("table", "priority", "match", "actions", "owner", "state")]
-        return Flow(int(json["dpid"], 16), *values, *[json.get(key, 0) for key in ("packets", "bytes")])
+        values += [json.get(key, 0) for key in ("packets", "bytes", "ageSeconds")]
+        cookie = int(json["cookie"], 16) % (1 << (64 if json.get("foreign") else 48))  # without Vantage's tag
+        values += [_seconds(json.get("readAt")), cookie, json["text"]]
+        return Flow(int(json["dpid"], 16), *values)
+
+
+@dataclass(frozen=True)
+class RemovedFlow:
+    """A rule that a switch has removed."""
+
+    flow: Flow
+    """The rule with its final counters. An ephemeral rule has no actions here, because switches do not report them."""
+    reason: str
+    """`"idle-timeout"`, `"hard-timeout"`, `"delete"` or `"group-delete"`."""
+
+
+@dataclass(frozen=True)
+class Refusal:
+    """An error with which a switch has refused a rule, a group, a meter or a packet-out."""
+
+    switch: int
+    request: str
+    """What the switch has refused, such as `rule table=5,priority=100,ip actions=group:7`."""
+    error: str
+    """The reason, such as `OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP`."""
+
+    def __str__(self) -> str:
+        return f"{self.request}: {self.error}"
+
+
+@dataclass(frozen=True)
+class Group:
+    """A group with its counters. `owner`, `state` and `read_at` are as in `Flow`."""
+
+    switch: int
+    id: int
+    kind: str
+    buckets: list[list[str]]
+    """The actions of each bucket."""
+    owner: str
+    state: str
+    packets: int
+    bytes: int
+    bucket_packets: list[int]
+    bucket_bytes: list[int]
+    read_at: float
+
+    @staticmethod
+    def from_json(json: Json) -> Group:
+        values = [json["id"], json["type"], [each["actions"] for each in json["buckets"]], json["owner"], json["state"]]
+        values += [json.get(key, 0) for key in ("packets", "bytes")]
+        values += [json.get("bucketPackets", []), json.get("bucketBytes", []), _seconds(json.get("readAt"))]
+        return Group(int(json["dpid"], 16), *values)
+
+
+@dataclass(frozen=True)
+class Meter:
+    """A meter with its counters. `owner`, `state` and `read_at` are as in `Flow`."""
+
+    switch: int
+    id: int
+    unit: str
+    rate: int
+    burst: int
+    owner: str
+    state: str
+    packets: int
+    bytes: int
+    dropped_packets: int
+    dropped_bytes: int
+    read_at: float
+
+    @staticmethod
+    def from_json(json: Json) -> Meter:
+        values = [json[key] for key in ("id", "unit", "rate", "burst", "owner", "state")]
+        values += [json.get(key, 0) for key in ("packets", "bytes", "droppedPackets", "droppedBytes")]
+        values.append(_seconds(json.get("readAt")))
+        return Meter(int(json["dpid"], 16), *values)
+
+
+@dataclass(frozen=True)
+class Table:
+    """The counters of a flow table. `read_at` is as in `Flow`."""
+
+    switch: int
+    id: int
+    rules: int
+    lookups: int
+    """The number of packets that were looked up in the table."""
+    matches: int
+    """The number of those packets that matched a rule."""
+    read_at: float
+
+    @staticmethod
+    def from_json(json: Json) -> Table:
+        values = [*(json[key] for key in ("table", "rules", "lookups", "matches")), _seconds(json["readAt"])]
+        return Table(int(json["dpid"], 16), *values)

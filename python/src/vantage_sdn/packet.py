@@ -8,23 +8,27 @@ from binascii import a2b_base64, b2a_base64
 from collections.abc import Callable
 from typing import Any, Generic, Optional, TypeVar
 
-from .model import Actions, Json, actions_json, port_number, switch_json
+from .model import Actions, Frame, Json, actions_json, frame_bytes, port_number, switch_json
 
 T = TypeVar("T")
 _ARP = 0x0806
+_TCP_FLAGS = ("fin", "syn", "rst", "psh", "ack", "urg", "ece", "cwr", "ns")
 
 
 class _Field(Generic[T]):
+    def __init__(self, otherwise: str = "") -> None:
+        self._otherwise = otherwise
+
     def __set_name__(self, owner: type, name: str) -> None:
         self._name = name
 
     def __get__(self, packet: Packet, owner: type | None = None) -> T:
-        value: Any = self if packet is None else packet.fields.get(self._name)
+        value: Any = self if packet is None else packet.fields.get(self._name, packet.fields.get(self._otherwise))
         return value  # type: ignore[no-any-return]
 
 
-def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -> Json:
-    encoded = b2a_base64(data, newline=False).decode()
+def packet_out(switch: str, in_port: int | str, actions: Actions, data: Frame) -> Json:
+    encoded = b2a_base64(frame_bytes(data), newline=False).decode()
     return {
         "type": "packet-out",
         "dpid": switch,
@@ -37,7 +41,8 @@ def packet_out(switch: str, in_port: int | str, actions: Actions, data: bytes) -
 class Packet:
     """A packet-in. `output`, `flood`, `drop` and `reply` claim it. Otherwise it goes on to the next app.
 
-    Header fields have the names that they have in matches, and are None if the packet lacks them.
+    Header fields have the names that they have in matches, and are None if the packet lacks them. `ip_src` and
+    `ip_dst` are IPv4 or IPv6 addresses. For anything else, parse the frame with Scapy: `Ether(packet.data)`.
     """
 
     __slots__ = ("switch", "in_port", "fields", "_json", "_answer", "_send")
@@ -45,14 +50,21 @@ class Packet:
     eth_src = _Field[str]()
     eth_dst = _Field[str]()
     vlan_pcp = _Field[Optional[int]]()
-    ip_src = _Field[Optional[str]]()
-    ip_dst = _Field[Optional[str]]()
+    ip_src = _Field[Optional[str]]("ipv6_src")
+    ip_dst = _Field[Optional[str]]("ipv6_dst")
+    ipv6_src = _Field[Optional[str]]()
+    ipv6_dst = _Field[Optional[str]]()
+    ipv6_flabel = _Field[Optional[int]]()
+    ip_ecn = _Field[Optional[int]]()
+    ip_ttl = _Field[Optional[int]]("nw_ttl")
     ip_proto = _Field[Optional[int]]()
     ip_dscp = _Field[Optional[int]]()
     tcp_src = _Field[Optional[int]]()
     tcp_dst = _Field[Optional[int]]()
     udp_src = _Field[Optional[int]]()
     udp_dst = _Field[Optional[int]]()
+    sctp_src = _Field[Optional[int]]()
+    sctp_dst = _Field[Optional[int]]()
     icmpv4_type = _Field[Optional[int]]()
     icmpv4_code = _Field[Optional[int]]()
     icmpv6_type = _Field[Optional[int]]()
@@ -62,6 +74,15 @@ class Packet:
     arp_tpa = _Field[Optional[str]]()
     arp_sha = _Field[Optional[str]]()
     arp_tha = _Field[Optional[str]]()
+    ipv6_nd_target = _Field[Optional[str]]()
+    ipv6_nd_sll = _Field[Optional[str]]()
+    ipv6_nd_tll = _Field[Optional[str]]()
+    mpls_label = _Field[Optional[int]]()
+    mpls_tc = _Field[Optional[int]]()
+    mpls_bos = _Field[Optional[int]]()
+    mpls_ttl = _Field[Optional[int]]()
+    pbb_isid = _Field[Optional[int]]()
+    tunnel_id = _Field[Optional[int]]()
 
     def __init__(self, json: Json, answer: Callable[[Json], None], send: Callable[[Json], None]) -> None:
         self.switch = int(json["dpid"], 16)
@@ -84,13 +105,21 @@ class Packet:
         vlan = self.fields["vlan_vid"]
         return vlan if isinstance(vlan, int) else None
 
-    def _address(self, field: str, eth_type: int) -> str | None:
-        return self.fields.get(field) if self.eth_type == eth_type else None
+    ipv4_src = property(lambda self: self.fields.get("ip_src"))
+    ipv4_dst = property(lambda self: self.fields.get("ip_dst"))
 
-    ipv4_src = property(lambda self: self._address("ip_src", 0x0800))
-    ipv4_dst = property(lambda self: self._address("ip_dst", 0x0800))
-    ipv6_src = property(lambda self: self._address("ip_src", 0x86DD))
-    ipv6_dst = property(lambda self: self._address("ip_dst", 0x86DD))
+    @property
+    def tcp_flags(self) -> int | None:
+        """The flags of a TCP segment. For example, 0x02 is SYN, and 0x12 is SYN with ACK."""
+        flags = self.fields.get("tcp_flags")
+        if not isinstance(flags, str):
+            return flags
+        return int(flags, 16) if flags.startswith("0x") else sum(1 << _TCP_FLAGS.index(f) for f in flags.split("|"))
+
+    @property
+    def metadata(self) -> int:
+        """The value that rules have written with `write_metadata`."""
+        return int(self.fields.get("metadata", "0"), 16)
 
     @property
     def is_multicast(self) -> bool:
@@ -104,8 +133,22 @@ class Packet:
 
     @property
     def reason(self) -> str:
-        """`"no-match"` if no rule has forwarded it, `"action"` if a rule has sent it to the controller."""
+        """Why the switch has sent it.
+
+        The reason is `"no-match"` if no rule has forwarded it, `"action"` if a rule has sent it to the controller, and
+        `"invalid-ttl"` if `dec_ttl` has found that its time to live has expired.
+        """
         return str(self._json["reason"])
+
+    @property
+    def table(self) -> int:
+        """The flow table of the rule that has sent it."""
+        return int(self._json["table"])
+
+    @property
+    def cookie(self) -> int:
+        """The cookie of the rule that has sent it. All its 64 bits are set if the switch has not reported one."""
+        return int(self._json["cookie"], 16)
 
     @property
     def settled(self) -> bool:
@@ -131,7 +174,7 @@ class Packet:
         """Offers it to the next app now, not only when the handler returns."""
         self._settle({"type": "answer", "id": self._json["id"]})
 
-    def reply(self, frame: bytes) -> None:
+    def reply(self, frame: Frame) -> None:
         """Drops it, and sends an Ethernet frame out of the port where it came in."""
         self._send(packet_out(switch_json(self.switch), "controller", self.in_port, frame))
         self.drop()

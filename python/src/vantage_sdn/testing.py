@@ -28,6 +28,7 @@ from unittest import mock
 
 from .app import App
 from .client import Client
+from .model import Frame, frame_bytes
 from .rest import Replicas, VantageError
 
 _TIMEOUT_SECONDS = 60
@@ -165,9 +166,9 @@ class Network(Client):
         """Returns whether one packet arrives. `traffic` is, for example, `tcp/80` or `udp/53`."""
         return bool(self._do("reach", src=src, dst=dst, traffic=traffic, seconds=timeout))
 
-    def send(self, host: str, frame: bytes) -> None:
+    def send(self, host: str, frame: Frame) -> None:
         """Lets a host send an Ethernet frame."""
-        self._do("send", src=host, data=base64.b64encode(frame).decode())
+        self._do("send", src=host, data=base64.b64encode(frame_bytes(frame)).decode())
 
     def received(self, host: str) -> list[bytes]:
         """Returns the last 1,000 frames that have reached a host, whatever their destination, except LLDP probes."""

@@ -4,14 +4,15 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * A flow rule for one switch.
  *
  * @param table the flow table, from 0 to 254
  * @param priority from 0 to 65535. The matching rule with the highest priority wins.
- * @param actions the actions, applied in order. An empty list drops the packet, unless {@code
- *     gotoTable} is set.
+ * @param actions the actions, applied in order, and then any instructions (see {@link Action}). An
+ *     empty list drops the packet, unless {@code gotoTable} is set.
  * @param gotoTable the table that processes the packet next, which must be greater than {@code
  *     table}
  * @param meter the meter that the packet passes first
@@ -19,6 +20,8 @@ import java.util.OptionalInt;
  * @param idleTimeoutSeconds the time without packets until the rule is removed, at most 65535, or 0
  *     for never
  * @param hardTimeoutSeconds the time until the rule is removed, at most 65535, or 0 for never
+ * @param reportsRemoval whether the external controller that owns the rule wants a message when the
+ *     rule is removed (OFPFF_SEND_FLOW_REM)
  * @param owner the name of the app or user that requested the rule
  */
 public record FlowRule(
@@ -32,6 +35,7 @@ public record FlowRule(
     long cookie,
     int idleTimeoutSeconds,
     int hardTimeoutSeconds,
+    boolean reportsRemoval,
     String owner) {
   public FlowRule {
     check("table", table, 254);
@@ -41,6 +45,24 @@ public record FlowRule(
     int next = gotoTable.orElse(Integer.MAX_VALUE);
     checkArgument(next > table, "goto_table %s must be greater than table %s", next, table);
     actions = List.copyOf(actions);
+    for (int i = 1; i < actions.size(); i++) {
+      checkArgument(
+          !actions.get(i - 1).isInstruction() || rank(actions.get(i - 1)) < rank(actions.get(i)),
+          "clear_actions, write_actions and write_metadata must follow all other actions, once and in this order");
+    }
+  }
+
+  private static int rank(Action action) {
+    return List.of(Action.ClearActions.class, Action.WriteActions.class, Action.WriteMetadata.class)
+        .indexOf(action.getClass());
+  }
+
+  /** Returns the actions that the rule applies, and those that it writes to the action set. */
+  public Stream<Action> allActions() {
+    return actions.stream()
+        .flatMap(
+            each ->
+                each instanceof Action.WriteActions set ? set.actions().stream() : Stream.of(each));
   }
 
   private static void check(String what, int value, int max) {
@@ -60,9 +82,9 @@ public record FlowRule(
     return toBuilder().cookie(value).build();
   }
 
-  /** Returns the rule without its owner, as a switch reports it. */
+  /** Returns the rule without its owner and the owner's wish for a report, as a switch lists it. */
   public FlowRule withoutOwner() {
-    return toBuilder().owner("").build();
+    return toBuilder().owner("").reportsRemoval(false).build();
   }
 
   /** Returns a builder that starts with the values of this rule. */
@@ -71,7 +93,7 @@ public record FlowRule(
     same.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
     same.gotoTable = gotoTable;
     same.meter = meter;
-    return same.cookie(cookie).owner(owner);
+    return same.cookie(cookie).reportsRemoval(reportsRemoval).owner(owner);
   }
 
   /** Returns a builder for a rule in table 0 with priority 100 that drops every packet. */
@@ -91,6 +113,7 @@ public record FlowRule(
     private long cookie;
     private int idleTimeoutSeconds;
     private int hardTimeoutSeconds;
+    private boolean reportsRemoval;
     private String owner = "";
 
     private Builder(DatapathId dpid) {
@@ -155,6 +178,11 @@ public record FlowRule(
       return this;
     }
 
+    public Builder reportsRemoval(boolean value) {
+      reportsRemoval = value;
+      return this;
+    }
+
     public Builder owner(String value) {
       owner = value;
       return this;
@@ -172,6 +200,7 @@ public record FlowRule(
           cookie,
           idleTimeoutSeconds,
           hardTimeoutSeconds,
+          reportsRemoval,
           owner);
     }
   }

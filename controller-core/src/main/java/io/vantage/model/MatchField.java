@@ -1,10 +1,9 @@
 package io.vantage.model;
 
 import com.google.common.primitives.Ints;
-import io.vantage.model.Field.Notation;
 import io.vantage.model.Field.Protocol;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,17 +15,19 @@ import java.util.Optional;
  *
  * @param high the upper half of an IPv6 address, and otherwise 0
  * @param value the value as in an OXM TLV (OpenFlow 1.3, section A.2.3.7)
- * @param highMask the mask of {@code high}, which is 0 unless this is an IPv6 address
+ * @param highMask the mask of {@code high}, or 0 if this is not an IPv6 address
  * @param mask the mask of {@code value}, which is -1 if all bits matter
  */
 public record MatchField(Field field, long high, long value, long highMask, long mask) {
   public static final MatchField IPV4 = Field.ETH_TYPE.is(0x0800);
   public static final MatchField ARP = Field.ETH_TYPE.is(0x0806);
   public static final MatchField IPV6 = Field.ETH_TYPE.is(0x86dd);
+  public static final MatchField MPLS = Field.ETH_TYPE.is(0x8847);
   public static final MatchField LLDP = Field.ETH_TYPE.is(0x88cc);
   public static final MatchField ICMP = Field.IP_PROTO.is(1);
   public static final MatchField TCP = Field.IP_PROTO.is(6);
   public static final MatchField UDP = Field.IP_PROTO.is(17);
+  public static final MatchField SCTP = Field.IP_PROTO.is(132);
   public static final MatchField ICMPV6 = Field.IP_PROTO.is(58);
   public static final MatchField UNTAGGED = Field.VLAN_VID.is(0);
 
@@ -37,7 +38,7 @@ public record MatchField(Field field, long high, long value, long highMask, long
   public static final MatchField PRIORITY_TAGGED = Field.VLAN_VID.is(Field.TAGGED, -1);
 
   public MatchField {
-    long bitsAboveWidth = highMask == 0 ? bitsAboveWidth(field) : 0;
+    long bitsAboveWidth = bitsAboveWidth(field);
     if ((value & bitsAboveWidth) != 0) {
       throw new IllegalArgumentException(
           field + " has only " + field.width() + " bits, not enough for " + value);
@@ -45,9 +46,6 @@ public record MatchField(Field field, long high, long value, long highMask, long
     mask |= bitsAboveWidth;
     value &= mask;
     high &= highMask;
-    if (field == Field.VLAN_VID && value == 0 && (mask & Field.TAGGED) != 0) {
-      mask = -1; // untagged frames have no VLAN ID
-    }
     if (!isValid(field, value, highMask, mask)) {
       throw new IllegalArgumentException(
           "%s cannot have the value 0x%x with mask 0x%x".formatted(field, value, mask));
@@ -56,38 +54,30 @@ public record MatchField(Field field, long high, long value, long highMask, long
 
   /** Returns a mask of the bits above the field's width. */
   private static long bitsAboveWidth(Field field) {
-    return field.width() == Long.SIZE ? 0 : -1L << field.width();
+    return field.width() >= Long.SIZE ? 0 : -1L << field.width();
   }
 
   private static boolean isValid(Field field, long value, long highMask, long mask) {
-    return switch (field.notation()) {
-      case PORT, NUMBER, HEX -> mask == -1 && highMask == 0;
-      case VLAN ->
-          highMask == 0
-              && (mask == -1
-                  ? value == 0 || value >= Field.TAGGED
-                  : value == Field.TAGGED && mask == -Field.TAGGED);
-      case BITS, MAC -> highMask == 0;
-      case IP ->
-          isPrefix(highMask)
-              && isPrefix(mask)
-              && (highMask == 0 || field.protocol() == Protocol.IP)
-              && (highMask == 0 || highMask == -1 || mask == 0);
-    };
+    boolean hasIdButNoTag =
+        field == Field.VLAN_VID && mask == -1 && value > 0 && value < Field.TAGGED;
+    return (field.isMaskable() || mask == -1)
+        && (field.width() > Long.SIZE || highMask == 0)
+        && !hasIdButNoTag;
   }
 
-  /** Returns whether a mask consists of leading ones followed only by zeros. */
-  private static boolean isPrefix(long mask) {
-    return (~mask & ~mask + 1) == 0;
+  /** Returns the low 64 bits of the mask, without the bits beyond the field's width. */
+  public long maskWithinWidth() {
+    return mask & ~bitsAboveWidth(field);
   }
 
+  /** Returns whether this is a condition on an IPv6 address. */
   public boolean isIpv6() {
-    return highMask != 0;
+    return field.width() > Long.SIZE;
   }
 
   /** Returns whether all bits matter, so that a set-field action can have this value. */
   public boolean isExact() {
-    return mask == -1 && (highMask == 0 || highMask == -1);
+    return mask == -1 && (!isIpv6() || highMask == -1);
   }
 
   /** Returns whether a value can meet this condition and another one on the same field. */
@@ -111,14 +101,41 @@ public record MatchField(Field field, long high, long value, long highMask, long
     return new MacAddress(value);
   }
 
-  /** Returns the value of an IP address field, such as {@link Field#IP_SRC}. */
-  public IpPrefix prefix() {
-    byte[] address =
+  /** Returns the value of an IP address field, such as {@link Field#IP_SRC}, without its mask. */
+  public InetAddress address() {
+    return address(high, value);
+  }
+
+  InetAddress addressMask() {
+    return address(highMask, mask);
+  }
+
+  private InetAddress address(long first, long second) {
+    return IpPrefix.address(
         isIpv6()
-            ? ByteBuffer.allocate(16).putLong(high).putLong(value).array()
-            : Ints.toByteArray(number());
-    int length = Long.bitCount(highMask) + Long.bitCount(mask) - (isIpv6() ? 0 : Integer.SIZE);
-    return new IpPrefix(IpPrefix.address(address), length);
+            ? ByteBuffer.allocate(16).putLong(first).putLong(second).array()
+            : Ints.toByteArray((int) second));
+  }
+
+  /** Returns whether the mask consists of leading ones followed only by zeros. */
+  public boolean isPrefix() {
+    return isIpv6() && highMask != -1 ? mask == 0 && isPrefix(highMask) : isPrefix(mask);
+  }
+
+  private static boolean isPrefix(long mask) {
+    return (~mask & ~mask + 1) == 0;
+  }
+
+  /**
+   * Returns the value of an IP address field with its prefix length.
+   *
+   * @throws IllegalStateException if the mask {@linkplain #isPrefix is not a prefix}
+   */
+  public IpPrefix prefix() {
+    if (!isPrefix()) {
+      throw new IllegalStateException(this + " is not a prefix");
+    }
+    return new IpPrefix(address(), Long.bitCount(highMask) + Long.bitCount(maskWithinWidth()));
   }
 
   /**
@@ -126,47 +143,16 @@ public record MatchField(Field field, long high, long value, long highMask, long
    * present}.
    */
   public Optional<MatchField> missingPrerequisite(List<MatchField> present) {
-    Protocol protocol = field.protocol();
-    if (protocol.number() == 0) {
-      return Optional.empty();
-    }
-    for (MatchField each : present) {
-      if (each.field == protocol.indicator() && existsInProtocol(each.value)) {
-        return Optional.empty();
-      }
-    }
-    return Optional.of(isIpv6() ? IPV6 : protocol.indicator().is(protocol.number()));
-  }
-
-  /** Returns whether packets with this Ethernet type or IP protocol have the field. */
-  private boolean existsInProtocol(long number) {
-    boolean ipv6 = field.protocol() == Protocol.IP && number == IPV6.value;
-    return ipv6
-        ? isIpv6() || field.notation() != Notation.IP || matchesAnything() // such as ::/0
-        : number == field.protocol().number() && !isIpv6();
+    // 0.0.0.0/0 also stands for all IPv6 addresses.
+    boolean isAnyAddress = field.protocol() == Protocol.IPV4 && matchesAnything();
+    return (isAnyAddress ? Protocol.IP : field.protocol()).missingFrom(present);
   }
 
   /**
    * Returns the value as text, such as {@code 80}, in the format that {@link Field#parse} reads.
    */
   public String text() {
-    return switch (field.notation()) {
-      case PORT -> PortNumbers.text(number());
-      case NUMBER -> Long.toString(value);
-      case HEX -> "0x" + HexFormat.of().toHexDigits((short) value);
-      case BITS -> masked("0x" + Long.toHexString(value), "0x" + Long.toHexString(mask));
-      case VLAN ->
-          value == 0
-              ? "none"
-              : mask != -1 ? "any" : number() == 0 ? "priority" : Integer.toString(number());
-      case MAC ->
-          masked(mac().toString(), new MacAddress(mask & ~bitsAboveWidth(field)).toString());
-      case IP -> prefix().toString();
-    };
-  }
-
-  private String masked(String exact, String bits) {
-    return mask == -1 ? exact : exact + "/" + bits;
+    return field.syntax().format(this);
   }
 
   /** Returns the condition as text, such as {@code tcp_dst=80}. */

@@ -1,9 +1,15 @@
 package io.vantage.model;
 
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** The protocol versions that Vantage speaks, with their wire numbers. */
 public enum OpenFlowVersion {
   OF_1_0(1, "1.0"),
-  OF_1_3(4, "1.3");
+  OF_1_3(4, "1.3"),
+
+  /** Used only with a switch that does not offer 1.3. Vantage uses none of its new features. */
+  OF_1_4(5, "1.4");
 
   private final int wire;
   private final String text;
@@ -11,6 +17,11 @@ public enum OpenFlowVersion {
   OpenFlowVersion(int wire, String text) {
     this.wire = wire;
     this.text = text;
+  }
+
+  /** Returns the version with this number on the wire. */
+  public static Optional<OpenFlowVersion> fromWire(int wire) {
+    return Stream.of(values()).filter(each -> each.wire == wire).findFirst();
   }
 
   public int wire() {

@@ -27,7 +27,7 @@ public record SwitchInfo(
    * 1.0 or has fewer tables keeps all rules in table 0.
    */
   public boolean supportsPolicyTables() {
-    return version == OpenFlowVersion.OF_1_3 && tables >= Stage.values().length;
+    return version != OpenFlowVersion.OF_1_0 && tables >= Stage.values().length;
   }
 
   /**

@@ -1,5 +1,10 @@
 package io.vantage.model;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Lists how the built-in apps share a switch: the priorities of their rules, their bits in the
  * metadata field, and their ranges of group and meter IDs. {@link Stage} lists the tables.
@@ -74,6 +79,9 @@ public final class TableLayout {
   /** Marks a frame on its way to the egress table. Its output port is in bits 0 to 31. */
   public static final long EGRESS_BIT = 1L << 42;
 
+  /** The bits that the rules of users must not set. */
+  public static final long RESERVED_METADATA = FRAGMENT_BIT | SECOND_PASS_BIT | EGRESS_BIT;
+
   // The first ID of each range of groups and meters.
 
   public static final int MULTIPATH_GROUPS = 0x1000_0000;
@@ -83,4 +91,34 @@ public final class TableLayout {
   public static final int LIMIT_METERS = 60_001;
 
   private TableLayout() {}
+
+  /**
+   * Checks that a user's actions do not set any of the {@link #RESERVED_METADATA}, with which a
+   * packet could evade the policies.
+   *
+   * @throws IllegalArgumentException if they do
+   */
+  public static void checkUnreserved(List<Action> actions) {
+    for (Action action : actions) {
+      if (action instanceof Action.WriteActions set) {
+        checkUnreserved(set.actions());
+      }
+      checkArgument(
+          (metadataSetBy(action) & RESERVED_METADATA) == 0,
+          "Vantage reserves the bits 40 to 42 of metadata. Use other bits, or a register such as reg0");
+    }
+  }
+
+  private static long metadataSetBy(Action action) {
+    if (action instanceof Action.WriteMetadata write) {
+      return write.value();
+    } else if (!action.writtenField().equals(Optional.of(Field.METADATA))) {
+      return 0;
+    } else if (action instanceof Action.Load load) {
+      return load.value() << load.to().offset();
+    }
+    return action instanceof Action.Move move
+        ? move.to().mask().longValue()
+        : ((Action.SetField) action).field().value();
+  }
 }

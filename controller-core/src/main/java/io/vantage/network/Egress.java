@@ -140,6 +140,8 @@ public record Egress(int table, SortedSet<Integer> ports) {
         ports.stream()
             .filter(PortNumbers::isOrdinary)
             .forEach(each -> applied.add(new Action.ToGroup(groupId(each))));
+      } else if (action instanceof Action.WriteActions set) {
+        applied.add(new Action.WriteActions(apply(set.actions())));
       } else {
         applied.add(ports.contains(port) ? new Action.ToGroup(groupId(port)) : action);
       }

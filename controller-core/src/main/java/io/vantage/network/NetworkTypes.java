@@ -16,7 +16,7 @@ import java.util.List;
  * record or the constants of a stored enum change. A new type with a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   /** The shared codec, which is thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());
@@ -44,7 +44,25 @@ public final class NetworkTypes {
             new Type(84, Action.PopVlan.class),
             new Type(85, Action.SetQueue.class),
             new Type(86, Action.DecrementTtl.class),
-            new Type(94, StateKey.class))
+            new Type(94, StateKey.class),
+            new Type(120, Action.SetTtl.class),
+            new Type(121, Action.CopyTtlIn.class),
+            new Type(122, Action.CopyTtlOut.class),
+            new Type(123, Action.PushMpls.class),
+            new Type(124, Action.PopMpls.class),
+            new Type(125, Action.SetMplsTtl.class),
+            new Type(126, Action.DecrementMplsTtl.class),
+            new Type(127, Action.PushPbb.class),
+            new Type(128, Action.PopPbb.class),
+            new Type(129, Action.ClearActions.class),
+            new Type(130, Action.WriteActions.class),
+            new Type(131, Action.WriteMetadata.class),
+            new Type(132, Action.Resubmit.class),
+            new Type(133, Action.Load.class),
+            new Type(134, Action.Move.class),
+            new Type(135, Action.Conntrack.class),
+            new Type(136, Action.ClearConntrack.class),
+            new Type(137, Action.PopQueue.class))
         .build();
   }
 }

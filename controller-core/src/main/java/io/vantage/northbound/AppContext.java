@@ -2,14 +2,18 @@ package io.vantage.northbound;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.Meter;
 import io.vantage.model.PortCounters;
+import io.vantage.model.TableCounters;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
@@ -18,7 +22,6 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -48,7 +51,29 @@ public interface AppContext {
    * Registers a handler for the packet-ins of the switches that this replica leads. Installed apps
    * get a packet first, ordered by name. Then built-in apps get it, in the order of their start.
    */
-  void onPacketIn(PacketHandler handler);
+  default void onPacketIn(PacketHandler handler) {
+    onPacketIn(PacketKind.ORDINARY, handler);
+  }
+
+  /**
+   * Registers a handler for one kind of packet-in, for example for packets whose time to live has
+   * expired.
+   */
+  void onPacketIn(PacketKind kind, PacketHandler handler);
+
+  /**
+   * Registers a listener for the rules that expire or are deleted on the switches that this replica
+   * leads, with their final counters. It gets the stored rules of all owners, and the ephemeral
+   * rules of apps that have such a listener. An ephemeral rule has neither an owner nor actions. A
+   * report can be lost when the switch gets a new master.
+   */
+  void onFlowRemoved(Consumer<FlowRemoved> listener);
+
+  /**
+   * Registers a listener for the errors with which switches refuse this app's rules, groups, meters
+   * and packet-outs. It is called on the replica that leads the switch.
+   */
+  void onError(Consumer<Refusal> listener);
 
   /**
    * Registers an interceptor for the packet-ins and packet-outs of all apps on this replica.
@@ -119,24 +144,28 @@ public interface AppContext {
   Optional<Switch> switchOf(DatapathId dpid);
 
   /**
-   * Requests the port counters of a switch. The future fails if this replica does not lead the
-   * switch, or if the switch does not answer in time.
-   *
-   * @return the counters of each port
+   * Reads the current port counters from a switch. The future fails if this replica does not lead
+   * the switch, or if the switch does not answer in time. The same holds for the other counters.
    */
-  CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid);
+  CompletableFuture<Counters<PortCounters>> portCounters(DatapathId dpid);
+
+  /** Reads the current counters and the age of all rules on a switch. */
+  CompletableFuture<Counters<FlowCounters>> flowCounters(DatapathId dpid);
+
+  /** Reads the current counters of a switch's flow tables. */
+  CompletableFuture<Counters<TableCounters>> tableCounters(DatapathId dpid);
+
+  /** Reads the current counters of a switch's groups. */
+  CompletableFuture<Counters<EntryCounters>> groupCounters(DatapathId dpid);
+
+  /** Reads the current counters of a switch's meters. */
+  CompletableFuture<Counters<EntryCounters>> meterCounters(DatapathId dpid);
 
   /**
-   * Requests the counters of all rules on a switch. The future fails like that of {@link
-   * #portCounters}.
-   */
-  CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid);
-
-  /**
-   * Adds flow rules to any switches. The future completes when all rules are committed, and only
-   * then are they sent to the switches. There is one commit and one receipt per switch, or several
-   * for a switch with many rules. A failure is logged, and some of the rules may have been added
-   * anyway.
+   * Adds flow rules to any switches. A rule without an owner gets this app as its owner. The future
+   * completes when all rules are committed, and only then are they sent to the switches. There is
+   * one commit and one receipt per switch, or several for a switch with many rules. A failure is
+   * logged, and some of the rules may have been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 

@@ -201,7 +201,7 @@ final class AppRuntime implements AutoCloseable {
    * @return true if the app has handled the packet, or will decide about it on its own thread
    */
   boolean offer(PacketIn packet, SwitchHandle from) {
-    if (context.handlers.isEmpty()) {
+    if (context.handlersFor(packet).isEmpty()) {
       return false;
     }
     if (!isolated) {
@@ -222,7 +222,7 @@ final class AppRuntime implements AutoCloseable {
    * @return false if the packet must be offered to the next app
    */
   boolean handleQueued(AppThread.Waiting waiting) {
-    if (context.handlers.isEmpty() || !waiting.from().isActive()) {
+    if (context.handlersFor(waiting.packet()).isEmpty() || !waiting.from().isActive()) {
       apps.redeliver(waiting.packet());
       return true;
     }
@@ -237,8 +237,8 @@ final class AppRuntime implements AutoCloseable {
     packets.increment();
     long start = time.nanoTime().getAsLong();
     try {
-      for (PacketHandler handler : context.handlers) {
-        if (handler.handle(packet, from)) {
+      for (PacketHandler handler : context.handlersFor(packet)) {
+        if (handler.handle(packet, context.reports.viewOf(from))) {
           return true;
         }
       }

@@ -307,4 +307,17 @@ final class AppThread {
     packets.drainTo(remaining);
     return remaining;
   }
+
+  /** Queues an event for the app. If too many are queued, it is counted as missed. */
+  void executeEvent(Runnable delivery) {
+    if (eventPermits.tryAcquire()) {
+      execute(
+          () -> {
+            eventPermits.release();
+            delivery.run();
+          });
+    } else {
+      app.missedEvents.increment();
+    }
+  }
 }

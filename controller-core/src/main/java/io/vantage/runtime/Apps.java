@@ -3,6 +3,7 @@ package io.vantage.runtime;
 import static com.google.common.collect.ImmutableMap.toImmutableMap;
 
 import com.google.common.collect.Lists;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.northbound.App;
 import java.util.ArrayList;
@@ -297,5 +298,19 @@ public final class Apps implements AutoCloseable {
     List<AppRuntime> all = running;
     running = List.of();
     Lists.reverse(all).forEach(AppRuntime::close);
+  }
+
+  /** Returns whether any app listens for removed rules. */
+  boolean wantRemovals() {
+    for (AppRuntime app : running) {
+      if (app.context.reports.wantsRemovals()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void flowRemoved(FlowRemoved removed) {
+    running.forEach(app -> app.context.reports.removed(removed));
   }
 }

@@ -7,6 +7,8 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.FlowRemoved;
+import io.vantage.model.FlowState;
 import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
@@ -18,6 +20,7 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Backlog.OtherLeaderAction;
 import io.vantage.southbound.SouthboundListener;
@@ -69,6 +72,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final Flooder flooder;
   private final HostProbes probes;
   private final HostAging aging;
+  private final RemovedRules removedRules;
   private final Apps apps;
   private final ScheduledExecutorService timer;
   private long ticks;
@@ -111,6 +115,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             nanoTime,
             this::onProbeResult);
     this.hosts = new HostLearning(network, paths, router, probes, timer, time);
+    this.removedRules = new RemovedRules(view);
     this.aging = new HostAging(network, switches, edges, probes, hosts, nanoTime);
     this.apps =
         new Apps(
@@ -151,7 +156,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         LOG.error("{}", e.getMessage(), e);
       }
     }
-    view.subscribe((partition, index, event) -> updateEgress(event));
+    view.subscribe((partition, index, event) -> onEvent(event));
     router.start();
     probes.start();
     flooder.unicastFloods().start();
@@ -186,7 +191,12 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     flooder.rules().removeOutdated();
   }
 
-  private void updateEgress(NetworkEvent event) {
+  private void onEvent(NetworkEvent event) {
+    if (event instanceof NetworkEvent.FlowChanged flow
+        && flow.entry().state() == FlowState.PENDING_REMOVE
+        && apps.wantRemovals()) {
+      removedRules.remember(flow.entry().rule());
+    }
     if (event instanceof NetworkEvent.PartitionRestored) {
       switches.handles.values().forEach(SwitchHandle::egressChanged);
     }
@@ -210,6 +220,13 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       handle.deliver(packet);
     } else {
       router.route(new ForwardedPacket.Arrival(packet), otherLeaderAction(channel, handle));
+    }
+  }
+
+  @Override
+  public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
+    if (apps.wantRemovals() && switches.active(channel.dpid()).isPresent()) {
+      apps.flowRemoved(removedRules.complete(removed));
     }
   }
 
@@ -319,6 +336,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * Passes a packet that the {@link SenderFilter} has admitted to the interceptors and the apps.
    */
   private void offer(PacketIn packet, SwitchHandle from) {
+    if (PacketKind.of(packet) != PacketKind.ORDINARY) {
+      apps.offer(packet, from);
+      return;
+    }
     if (probes.consume(packet)) {
       return;
     }

@@ -2,20 +2,26 @@ package io.vantage.runtime;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
+import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.Meter;
+import io.vantage.model.PacketIn;
 import io.vantage.model.PortCounters;
+import io.vantage.model.TableCounters;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommands;
@@ -29,6 +35,8 @@ import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.Refusal;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Paths;
 import io.vantage.southbound.SwitchChannel;
@@ -38,6 +46,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +62,10 @@ import org.slf4j.LoggerFactory;
  * registered. Reads go to the local view, and changes go to the cluster.
  */
 final class RuntimeContext implements AppContext, AutoCloseable {
-  final List<PacketHandler> handlers = new CopyOnWriteArrayList<>();
+  private final Map<PacketKind, List<PacketHandler>> handlers =
+      Maps.immutableEnumMap(
+          Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
+  final SwitchReports reports;
   private final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
   final MapUpdates updates;
   private final AppRuntime app;
@@ -98,6 +110,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     this.hosts = hosts;
     this.probes = probes;
     this.settingsReader = settingsReader;
+    this.reports = new SwitchReports(app);
     this.updates = new MapUpdates(app.name, app.time);
   }
 
@@ -108,7 +121,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    handlers.clear();
+    handlers.values().forEach(List::clear);
+    reports.close();
     updates.close();
     subscriptions.forEach(NetworkView.Subscription::close);
     subscriptions.clear();
@@ -161,8 +175,31 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public void onPacketIn(PacketHandler handler) {
-    handlers.add(handler);
+  public void onPacketIn(PacketKind kind, PacketHandler handler) {
+    handlers.get(kind).add(handler);
+  }
+
+  List<PacketHandler> handlersFor(PacketIn packet) {
+    return handlers.get(PacketKind.of(packet));
+  }
+
+  @Override
+  public void onFlowRemoved(Consumer<FlowRemoved> listener) {
+    reports.removalListeners.add(listener);
+  }
+
+  @Override
+  public void onError(Consumer<Refusal> listener) {
+    if (reports.errorListeners.isEmpty()) {
+      track(
+          view.subscribe(
+              (partition, index, event) ->
+                  reports
+                      .refusalIn(event)
+                      .filter(refusal -> leads(refusal.dpid()))
+                      .ifPresent(reports::refused)));
+    }
+    reports.errorListeners.add(listener);
   }
 
   @Override
@@ -223,33 +260,59 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public Optional<Switch> switchOf(DatapathId dpid) {
-    return switches.active(dpid).map(Function.identity());
+    return switches.active(dpid).map(reports::viewOf);
   }
 
   @Override
-  public CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
-    return querySwitch(dpid, SwitchChannel::portStatistics);
+  public CompletableFuture<Counters<PortCounters>> portCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::portStatistics);
   }
 
   @Override
-  public CompletableFuture<List<FlowCounters>> flowCounters(DatapathId dpid) {
-    return querySwitch(dpid, SwitchChannel::flowStatistics)
-        .thenApply(all -> all.stream().filter(FlowCounters::isFullyDecoded).toList());
+  public CompletableFuture<Counters<FlowCounters>> flowCounters(DatapathId dpid) {
+    return readCounters(
+        dpid,
+        channel ->
+            channel
+                .flowStatistics()
+                .thenApply(all -> all.stream().filter(FlowCounters::isFullyDecoded).toList()));
   }
 
-  private <T> CompletableFuture<T> querySwitch(
-      DatapathId dpid, Function<SwitchChannel, CompletableFuture<T>> query) {
+  @Override
+  public CompletableFuture<Counters<TableCounters>> tableCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::tableStatistics);
+  }
+
+  @Override
+  public CompletableFuture<Counters<EntryCounters>> groupCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::groupStatistics);
+  }
+
+  @Override
+  public CompletableFuture<Counters<EntryCounters>> meterCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::meterStatistics);
+  }
+
+  private <T> CompletableFuture<Counters<T>> readCounters(
+      DatapathId dpid, Function<SwitchChannel, CompletableFuture<List<T>>> query) {
     Optional<SwitchHandle> sw = switches.active(dpid);
     if (sw.isEmpty()) {
       String reason = "switch " + dpid + " is not led by this replica";
       return forApp(CompletableFuture.failedFuture(new IllegalStateException(reason)));
     }
-    return forApp(query.apply(sw.get().channel));
+    return forApp(
+        query.apply(sw.get().channel).thenApply(items -> new Counters<>(clock().instant(), items)));
   }
 
   @Override
   public CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
-    return submit(NetworkCommands.addFlows(rules));
+    return submit(
+        NetworkCommands.addFlows(
+            rules.stream()
+                .map(
+                    rule ->
+                        rule.owner().isEmpty() ? rule.toBuilder().owner(app.name).build() : rule)
+                .toList()));
   }
 
   @Override

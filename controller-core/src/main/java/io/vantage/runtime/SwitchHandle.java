@@ -15,6 +15,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchMessage.PacketOut;
@@ -22,12 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Represents a switch during one mastership, that is, one term on one connection. It sends nothing
@@ -57,6 +58,7 @@ final class SwitchHandle implements Switch {
 
   final SwitchChannel channel;
   final PortLists ports;
+  private final Predicate<SwitchMessage> sender;
   private final BooleanSupplier isLeader;
   private final NetworkView view;
   private final SenderFilter senderFilter;
@@ -85,6 +87,7 @@ final class SwitchHandle implements Switch {
       PacketInterceptors interceptors,
       LongSupplier nanoTime) {
     this.channel = channel;
+    this.sender = channel::send;
     this.isLeader = isLeader;
     this.view = view;
     this.ports = ports;
@@ -99,7 +102,7 @@ final class SwitchHandle implements Switch {
    * switch.
    */
   void deliver(PacketIn packet) {
-    if (EthernetHeader.isComplete(packet.data()) && !EthernetHeader.isDiscovery(packet.data())) {
+    if (EthernetHeader.isComplete(packet.data())) {
       senderFilter.filter(packet, this);
     }
   }
@@ -169,15 +172,17 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean packetOut(PacketIn packet, List<Action> actions) {
-    return packetOut(packet.bufferId(), packet.inPort(), packet.data(), actions);
+    return packetOut(packet.bufferId(), packet.inPort(), packet.data(), actions, sender);
   }
 
   @Override
   public boolean packetOut(byte[] frame, List<Action> actions) {
-    return packetOut(PacketIn.NO_BUFFER, PortNumbers.CONTROLLER, frame, actions);
+    return packetOut(PacketIn.NO_BUFFER, PortNumbers.CONTROLLER, frame, actions, sender);
   }
 
-  private boolean packetOut(int buffer, int inPort, byte[] frame, List<Action> actions) {
+  /** Sends a packet-out through {@code via}, which queues a message on the channel. */
+  boolean packetOut(
+      int buffer, int inPort, byte[] frame, List<Action> actions, Predicate<SwitchMessage> via) {
     Optional<List<Action>> checked = interceptors.onPacketOut(id(), frame, egress().apply(actions));
     List<Action> allowed = checked.orElse(List.of());
     if (!isActive()) {
@@ -185,25 +190,26 @@ final class SwitchHandle implements Switch {
     }
     if (buffer != PacketIn.NO_BUFFER) {
       // An empty list makes the switch drop the buffered packet.
-      return channel.send(new PacketOut(buffer, inPort, allowed, NO_DATA)) && checked.isPresent();
+      return via.test(new PacketOut(buffer, inPort, allowed, NO_DATA)) && checked.isPresent();
     }
-    return allowed.isEmpty() ? checked.isPresent() : send(inPort, allowed, frame);
+    return allowed.isEmpty() ? checked.isPresent() : send(inPort, allowed, frame, via);
   }
 
   /**
    * Sends a packet-out, split into several messages if necessary. A message has at most 64 kB, and
    * a switch may have 10,000 ports.
    */
-  private boolean send(int inPort, List<Action> actions, byte[] frame) {
+  private static boolean send(
+      int inPort, List<Action> actions, byte[] frame, Predicate<SwitchMessage> via) {
     if (actions.size() <= MAX_ACTIONS) {
-      return channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, actions, frame));
+      return via.test(new PacketOut(PacketIn.NO_BUFFER, inPort, actions, frame));
     }
     List<Action> headerChanges =
         new ArrayList<>(); // Header changes also apply to the outputs in later messages.
     boolean sent = true;
     for (List<Action> part : Lists.partition(actions, MAX_ACTIONS)) {
       List<Action> all = ImmutableList.<Action>builder().addAll(headerChanges).addAll(part).build();
-      sent &= channel.send(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
+      sent &= via.test(new PacketOut(PacketIn.NO_BUFFER, inPort, all, frame));
       part.stream()
           .filter(action -> !(action instanceof Action.Output || action instanceof Action.ToGroup))
           .forEach(headerChanges::add);
@@ -243,16 +249,23 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean installEphemeral(FlowRule rule) {
+    return installEphemeral(rule, /* notifyRemoval= */ false, sender);
+  }
+
+  boolean installEphemeral(FlowRule rule, boolean notifyRemoval, Predicate<SwitchMessage> via) {
     if (!isActive() || unconfirmedRules.get() >= MAX_UNCONFIRMED) {
       return false;
     }
-    FlowMod add = new FlowMod(FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), false);
-    if (unconfirmedRules.incrementAndGet() % RULES_PER_BARRIER > 0) {
-      return channel.send(add);
+    boolean sent =
+        via.test(
+            new FlowMod(
+                FlowMod.Command.ADD, Cookies.ephemeral(egress().apply(rule)), notifyRemoval));
+    if (unconfirmedRules.incrementAndGet() % RULES_PER_BARRIER == 0) {
+      channel
+          .sendAndConfirm(List.of())
+          .whenComplete((done, error) -> unconfirmedRules.addAndGet(-RULES_PER_BARRIER));
     }
-    CompletableFuture<?> confirmed = channel.sendAndConfirm(List.of(add));
-    confirmed.whenComplete((done, error) -> unconfirmedRules.addAndGet(-RULES_PER_BARRIER));
-    return !confirmed.isCompletedExceptionally();
+    return sent;
   }
 
   @Override
@@ -264,7 +277,7 @@ final class SwitchHandle implements Switch {
   @Override
   public boolean removeEphemeral(long cookie, long mask) {
     ClearCookies clear = Cookies.clearEphemeral(cookie, mask);
-    if (version() == OpenFlowVersion.OF_1_3 || !isActive()) {
+    if (version() != OpenFlowVersion.OF_1_0 || !isActive()) {
       return isActive() && channel.send(clear);
     }
     boolean starts = isRemovingRules.compareAndSet(false, true);

@@ -1,6 +1,7 @@
 package io.vantage.southbound;
 
 import io.vantage.cluster.Leadership;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 
@@ -19,6 +20,9 @@ public interface SouthboundListener {
    * become the leader.
    */
   void packetIn(SwitchChannel channel, PacketIn packet);
+
+  /** Receives a rule that the switch has removed, with its cookie as it was on the switch. */
+  default void flowRemoved(SwitchChannel channel, FlowRemoved removed) {}
 
   /** Receives a packet-out that the switch refused because it has a new master. */
   void packetOutRefused(SwitchChannel channel, PacketOut packet);

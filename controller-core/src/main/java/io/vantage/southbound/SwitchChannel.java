@@ -5,6 +5,7 @@ import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortCounters;
+import io.vantage.model.TableCounters;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The connection to a switch whose handshake is complete. It is thread-safe and never blocks.
@@ -62,6 +64,18 @@ public interface SwitchChannel {
    * @return false if it was not accepted because the queue is full or the connection has ended
    */
   boolean send(SwitchMessage message);
+
+  /**
+   * Queues a message like {@link #send(SwitchMessage)}.
+   *
+   * @param onError called, on any thread, if the switch refuses the message or its OpenFlow version
+   *     cannot express it
+   */
+  default boolean send(SwitchMessage message, Consumer<SwitchError> onError) {
+    var unused =
+        sendAndConfirm(List.of(message)).thenAccept(errors -> errors.values().forEach(onError));
+    return true;
+  }
 
   /**
    * Queues messages, followed by a barrier. The future completes when the switch has processed all
@@ -122,6 +136,11 @@ public interface SwitchChannel {
   CompletableFuture<List<FlowCounters>> flowStatistics();
 
   CompletableFuture<List<PortCounters>> portStatistics();
+
+  /** Requests the counters of all flow tables. */
+  default CompletableFuture<List<TableCounters>> tableStatistics() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /** Requests the counters of all groups. The list is empty with OpenFlow 1.0. */
   default CompletableFuture<List<EntryCounters>> groupStatistics() {

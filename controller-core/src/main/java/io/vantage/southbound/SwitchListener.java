@@ -1,6 +1,6 @@
 package io.vantage.southbound;
 
-import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
@@ -48,17 +48,4 @@ public interface SwitchListener {
    * @param gone completes when the second switch's connection has ended
    */
   default void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
-
-  /** An OFPT_FLOW_REMOVED message. */
-  record FlowRemoved(FlowKey key, long cookie, Reason reason) {
-    /**
-     * Why the switch removed the rule. The constants are in the order of their OpenFlow numbers.
-     */
-    public enum Reason {
-      IDLE_TIMEOUT,
-      HARD_TIMEOUT,
-      DELETE,
-      GROUP_DELETE
-    }
-  }
 }

@@ -179,7 +179,8 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
   }
 
   @Override
-  public void transmit(int port, byte[] frame) {
+  public void transmit(int port, PacketFields packet) {
+    byte[] frame = packet.frame();
     if (!PortNumbers.isOrdinary(port)) {
       throw new AssertionError("the test kit has no port '" + PortNumbers.text(port) + "'");
     }
@@ -189,14 +190,23 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
 
   /** OpenFlow 1.0 tells no cookie. */
   @Override
-  public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+  public void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet) {
     long cookie =
         rule.filter(any -> version != OpenFlowVersion.OF_1_0)
             .map(met -> Cookies.withoutTag(met.cookie()))
             .orElse(NO_COOKIE);
     int number = rule.map(FlowRule::table).orElse(0);
     fabric.packetIn(
-        this, new PacketIn(id, inPort, PacketIn.NO_BUFFER, reason, number, cookie, frame));
+        this,
+        new PacketIn(
+            id,
+            packet.inPort(),
+            PacketIn.NO_BUFFER,
+            reason,
+            number,
+            cookie,
+            packet.context(),
+            packet.frame()));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.vantage.model;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** A match on each field, for tests of what is made from the rows of {@link Field}. */
 public final class SampleMatch {
@@ -10,11 +9,12 @@ public final class SampleMatch {
 
   /** Returns a match on the value 1 of a field, with the conditions that it needs. */
   public static Match on(Field field) {
-    List<MatchField> conditions = new ArrayList<>();
-    Optional<MatchField> next = Optional.of(field.is(1));
-    while (next.isPresent()) {
-      conditions.add(next.get());
-      next = next.get().missingPrerequisite(conditions);
+    List<MatchField> conditions = new ArrayList<>(List.of(field.is(1)));
+    for (int i = 0; i < conditions.size(); i++) {
+      MatchField each = conditions.get(i);
+      while (each.missingPrerequisite(conditions).isPresent()) {
+        conditions.add(each.missingPrerequisite(conditions).get());
+      }
     }
     return new Match(conditions);
   }

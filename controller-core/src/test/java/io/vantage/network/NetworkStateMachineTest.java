@@ -156,7 +156,7 @@ class NetworkStateMachineTest {
   @Test
   void shouldSkipAnUnreadableCommand() {
     StateMachine machine = view.stateMachine(P1);
-    byte[] unreadable = {NetworkTypes.VERSION, 127};
+    byte[] unreadable = {NetworkTypes.VERSION, 9};
     assertThatThrownBy(() -> machine.check(unreadable)).hasMessageContaining("not known here");
     assertThatThrownBy(() -> machine.apply(++index, 1, 0, unreadable))
         .isInstanceOf(IllegalArgumentException.class);

@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
@@ -8,6 +9,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
+import io.vantage.model.FieldSlice;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -19,6 +21,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.Meter;
+import io.vantage.model.Nat;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
@@ -28,6 +31,7 @@ import io.vantage.network.NetworkCommand.Report;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -171,7 +175,31 @@ final class SampleCommands {
             new Action.DecrementTtl(),
             new Action.SetQueue(2),
             new Action.ToGroup(9),
-            new Action.Output(PortNumbers.CONTROLLER, 128))
+            new Action.Output(PortNumbers.CONTROLLER, 128),
+            new Action.SetTtl(9),
+            new Action.CopyTtlIn(),
+            new Action.CopyTtlOut(),
+            new Action.PushMpls(0x8847),
+            new Action.PopMpls(0x0800),
+            new Action.SetMplsTtl(8),
+            new Action.DecrementMplsTtl(),
+            new Action.PushPbb(0x88e7),
+            new Action.PopPbb(),
+            new Action.Resubmit(7),
+            new Action.Load(5, new FieldSlice(Field.REG1, 4, 8)),
+            new Action.Move(FieldSlice.of(Field.REG1), FieldSlice.of(Field.REG2)),
+            new Action.Conntrack(
+                true,
+                false,
+                3,
+                OptionalInt.of(9),
+                Optional.of(Nat.source(InetAddresses.forString("10.0.0.1"))),
+                List.of()),
+            new Action.ClearConntrack(),
+            new Action.PopQueue(),
+            new Action.ClearActions(),
+            new Action.WriteActions(List.of(new Action.Output(2))),
+            new Action.WriteMetadata(1, 3))
         .gotoTable(4)
         .meter(4)
         .cookie(0xffff_ffff_ffffL)

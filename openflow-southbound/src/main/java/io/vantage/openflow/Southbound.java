@@ -5,19 +5,21 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Assignment;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
+import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
@@ -160,7 +162,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             && sessions.keySet().stream().allMatch(this::hasMaster);
     long rules =
         sessions.values().stream()
-            .mapToLong(session -> session.reconciler.lastListedRules().map(List::size).orElse(0))
+            .mapToLong(
+                session ->
+                    session
+                        .reconciler
+                        .lastListedRules()
+                        .map(listed -> listed.items().size())
+                        .orElse(0))
             .sum();
     sessions.forEach((id, session) -> session.check(hasMaster(id), allHaveMasters, rules));
   }
@@ -198,7 +206,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * Returns all rules that were last read from a switch, including those of other controllers. The
    * result is empty if this replica is not the master, or has not read the rules yet.
    */
-  public Optional<List<FlowCounters>> rulesOn(DatapathId dpid) {
+  public Optional<Counters<FlowCounters>> rulesOn(DatapathId dpid) {
     return session(dpid).flatMap(session -> session.reconciler.lastListedRules());
   }
 
@@ -235,7 +243,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   @Override
   public void packetIn(SwitchChannel channel, PacketIn packet) {
-    if (EthernetHeader.isDiscovery(packet.data())) {
+    if (SwitchDiscovery.isProbe(packet.data())) {
       withSession(channel, session -> session.discovery.packetIn(packet));
     } else if (shouldPassOn(channel)) {
       packetInCounter.accept(channel.dpid());
@@ -285,6 +293,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   @Override
   public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
+    listener.flowRemoved(channel, removed);
     withSession(channel, session -> session.reconciler.flowRemoved(removed));
   }
 

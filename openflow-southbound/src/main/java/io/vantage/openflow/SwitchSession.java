@@ -1,6 +1,7 @@
 package io.vantage.openflow;
 
 import io.vantage.cluster.Leadership;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
@@ -115,7 +116,8 @@ final class SwitchSession {
    */
   Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> describe() {
     return context.isMaster()
-        ? Optional.of(duplicateCheck.describeConnection(reconciler.lastListedRules()))
+        ? Optional.of(
+            duplicateCheck.describeConnection(reconciler.lastListedRules().map(Counters::items)))
         : Optional.empty();
   }
 

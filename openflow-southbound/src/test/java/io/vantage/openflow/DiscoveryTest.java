@@ -6,6 +6,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.fake.Scenario;
@@ -226,7 +227,10 @@ class DiscoveryTest {
     b.receive(2, genuine);
     scenario.pass(Duration.ofMillis(100));
     assertThat(links(1)).as("links after an old one").hasSize(2);
-    assertThat(scenario.packets(2)).as("frames of discovery are not for apps").isEmpty();
+    assertThat(scenario.packets(2))
+        .as("apps get only the frames that are not Vantage's probes")
+        .extracting(PacketIn::data)
+        .containsExactly(foreignLldp(), Arrays.copyOf(genuine, 30));
   }
 
   /** A port between two switches that counted as an edge would have broadcasts run in a loop. */

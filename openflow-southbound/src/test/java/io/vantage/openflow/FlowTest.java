@@ -252,7 +252,8 @@ class FlowTest {
 
     assertThat(master.mostOnTheWay()).isLessThanOrEqualTo(SimulatedChannel.QUEUE);
     scenario.pass(Duration.ofSeconds(6));
-    assertThat(scenario.replica(1).rulesOn(sw.id()).orElseThrow()).hasSize(10_000 + BASE_RULES);
+    assertThat(scenario.replica(1).rulesOn(sw.id()).orElseThrow().items())
+        .hasSize(10_000 + BASE_RULES);
   }
 
   @Test
@@ -312,7 +313,7 @@ class FlowTest {
   void shouldReadStatisticsOnTheMasterOnly() {
     scenario.pass(Duration.ofSeconds(6));
 
-    var reading = scenario.replica(1).rulesOn(sw.id()).orElseThrow();
+    var reading = scenario.replica(1).rulesOn(sw.id()).orElseThrow().items();
     assertThat(reading).hasSize(BASE_RULES).allMatch(flow -> flow.packets() == 7);
     assertThat(scenario.replica(2).rulesOn(sw.id())).isEmpty();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.model.Action;
 import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRemoved.Reason;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Group;
@@ -15,7 +16,6 @@ import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.Cookies;
-import io.vantage.southbound.SwitchListener.FlowRemoved.Reason;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

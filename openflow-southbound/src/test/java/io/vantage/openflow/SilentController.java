@@ -1,5 +1,6 @@
 package io.vantage.openflow;
 
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;

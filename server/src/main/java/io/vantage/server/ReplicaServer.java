@@ -118,7 +118,8 @@ public final class ReplicaServer implements AutoCloseable {
                 Queues.defaultSocket()),
             new RulesOnSwitches(state, counters::rules),
             new PortCounterReader(state, counters::ports),
-            reachability::isSilent);
+            reachability::isSilent,
+            switches::versionAlarms);
     RestServer.Services services =
         new RestServer.Services(
             state,

@@ -129,7 +129,7 @@ public final class Acl implements App {
       return match.fields().contains(MatchField.IPV6)
           ? new Match(
               match.fields().stream()
-                  .filter(each -> each.field().protocol().number() == 0)
+                  .filter(each -> !each.field().protocol().isAboveEthernet())
                   .toList())
           : match;
     }

@@ -53,7 +53,14 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
       Set.of(Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
   private static final Set<Field> ADDRESS_FIELDS =
       Set.of(
-          Field.IN_PORT, Field.ETH_SRC, Field.ETH_DST, Field.ETH_TYPE, Field.IP_SRC, Field.IP_DST);
+          Field.IN_PORT,
+          Field.ETH_SRC,
+          Field.ETH_DST,
+          Field.ETH_TYPE,
+          Field.IP_SRC,
+          Field.IP_DST,
+          Field.IPV6_SRC,
+          Field.IPV6_DST);
 
   private static final Set<Field> ICMP_FIELDS =
       Set.of(Field.ICMPV4_TYPE, Field.ICMPV4_CODE, Field.ICMPV6_TYPE, Field.ICMPV6_CODE);

@@ -88,7 +88,8 @@ public final class SecondPass {
       }
       int priority = rule.priority() + TableLayout.SECOND_PASS_OFFSET;
       boolean isForOtherAddress =
-          match.get(Field.IP_DST).isPresent() && services.stream().noneMatch(match::overlaps);
+          (match.get(Field.IP_DST).isPresent() || match.get(Field.IPV6_DST).isPresent())
+              && services.stream().noneMatch(match::overlaps);
       if (isForOtherAddress || match.get(Field.ETH_DST).isPresent()) {
         copies.add(rule.toBuilder().match(match.and(MARKED)).priority(priority).build());
         neededCopies = copies.size();

@@ -1,6 +1,7 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
@@ -89,6 +90,7 @@ public final class PortPoller {
     }
     context
         .portCounters(dpid)
+        .thenApply(Counters::items)
         .whenComplete(
             (counters, error) -> {
               try {

@@ -103,7 +103,9 @@ final class CongestionRelief {
       }
     }
     if (congested) {
-      context.flowCounters(dpid).thenAccept(rules -> measureRules(dpid, sentKbpsByPort, rules));
+      context
+          .flowCounters(dpid)
+          .thenAccept(rules -> measureRules(dpid, sentKbpsByPort, rules.items()));
     } else {
       samples.remove(dpid);
       publish(dpid, new LinkLoad(sentKbpsByPort, List.of()));

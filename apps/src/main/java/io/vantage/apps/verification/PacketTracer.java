@@ -14,6 +14,7 @@ import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
@@ -113,6 +114,15 @@ public final class PacketTracer {
         .map(entry -> egress.apply(entry.rule()));
   }
 
+  /**
+   * Follows a packet through the tables of one switch.
+   *
+   * @param packet the packet with its ingress port
+   */
+  public SwitchTrace inSwitch(DatapathId dpid, PacketFields packet) {
+    return SwitchTrace.of(view, dpid, tablesOf(dpid), packet);
+  }
+
   private RuleTables tablesOf(DatapathId dpid) {
     return switches.computeIfAbsent(
         dpid, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
@@ -150,7 +160,7 @@ public final class PacketTracer {
   private byte[] frameAsSentBy(Host host, byte[] untagged) {
     int port = host.location().port();
     PacketFields packet = new PacketFields(port, 0, untagged);
-    byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan()));
+    byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan())).frame();
     RuleTables first = tablesOf(host.location().dpid());
     int table = topology.table(host.location().dpid(), Stage.SEGMENTS);
     boolean getsTag =
@@ -237,7 +247,9 @@ public final class PacketTracer {
     void arrive(Host receiver, ConnectPoint port, byte[] frame) {
       Payload.Ip before = ip(sent);
       Payload.Ip now = ip(frame);
-      if (!now.src().equals(before.src())) {
+      if (!(EthernetFrame.parse(frame).orElseThrow().payload() instanceof Payload.Ip)) {
+        end(Outcome.DENIED, "it reaches " + port + " with a label or tag that no rule has removed");
+      } else if (!now.src().equals(before.src())) {
         end(Outcome.UNKNOWN, "a rule changes its source address to " + IpPrefix.of(now.src()));
       } else if (!now.dst().equals(before.dst()) && !receiver.addresses().contains(now.dst())) {
         end(Outcome.UNKNOWN, "a rule changes its destination address to " + IpPrefix.of(now.dst()));
@@ -327,6 +339,19 @@ public final class PacketTracer {
     }
 
     @Override
+    public Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
+      traversal.end(
+          Outcome.UNKNOWN,
+          sender + " passes it to connection tracking, whose state a trace cannot know");
+      return Optional.empty();
+    }
+
+    @Override
+    public void looped() {
+      traversal.end(Outcome.DENIED, "the rules of switch " + id + " resubmit it in a loop");
+    }
+
+    @Override
     public Collection<Integer> ports() {
       return topology.portsOf(id).stream()
           .map(Port::number)
@@ -335,7 +360,8 @@ public final class PacketTracer {
     }
 
     @Override
-    public void transmit(int port, byte[] frame) {
+    public void transmit(int port, PacketFields packet) {
+      byte[] frame = packet.frame();
       ConnectPoint out = new ConnectPoint(id, port);
       Set<ConnectPoint> lanPorts = paths.portsOnSameLan(out);
       int vlan = EthernetHeader.vlan(frame);
@@ -362,9 +388,12 @@ public final class PacketTracer {
     }
 
     @Override
-    public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+    public void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet) {
+      byte[] frame = packet.frame();
       Optional<Host> receiver = receiver(frame);
-      if (receiver.isEmpty() && tables.isForService(new PacketFields(inPort, 0, frame))) {
+      if (reason == PacketIn.INVALID_TTL) {
+        traversal.end(Outcome.DENIED, "its time to live expires in switch " + id);
+      } else if (receiver.isEmpty() && tables.isForService(packet)) {
         traversal.end(
             Outcome.DENIED,
             "the service there is for another protocol or port, or the sender is in a segment");

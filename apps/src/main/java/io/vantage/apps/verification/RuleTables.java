@@ -9,9 +9,9 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
-import io.vantage.model.MatchField;
 import io.vantage.model.Stage;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import java.util.Comparator;
@@ -139,8 +139,7 @@ final class RuleTables {
 
   /** Describes a rule, for use in a sentence. */
   static String name(FlowRule rule) {
-    String match =
-        rule.match().fields().stream().map(MatchField::toString).collect(Collectors.joining(","));
+    String match = MatchText.text(rule.match());
     return "a rule of %s on switch %s (table %d, priority %d, %s)"
         .formatted(
             rule.owner().isEmpty() ? "an unknown owner" : rule.owner(),

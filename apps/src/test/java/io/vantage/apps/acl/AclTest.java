@@ -17,6 +17,7 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.network.NetworkCommand;
@@ -70,7 +71,7 @@ class AclTest {
     byte[] tagged =
         Frames.udp(b.mac(), a.mac(), 7, new Frames.Endpoint(a.address(), 1), to, new byte[0]);
 
-    a.send(new PacketFields(0, 0, tagged).withTag(0x8100));
+    a.send(TaggedFrames.withPriorityTag(tagged));
     fabric.rest();
 
     assertThat(fabric.misses()).isZero();

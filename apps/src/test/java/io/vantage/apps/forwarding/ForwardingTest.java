@@ -16,9 +16,9 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
-import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
@@ -90,7 +90,7 @@ class ForwardingTest {
         Frames.ethernet(
             hosts.get(2).mac(), hosts.get(0).mac(), 0, 0x88b5, "urgent".getBytes(UTF_8));
 
-    hosts.get(0).send(new PacketFields(0, 0, frame).withTag(0x8100));
+    hosts.get(0).send(TaggedFrames.withPriorityTag(frame));
     fabric.rest();
 
     assertThat(hosts.get(2).heard("urgent")).isEqualTo(1);
@@ -109,7 +109,7 @@ class ForwardingTest {
     fabric.introduce(phone, other);
     fabric.advance(Duration.ofSeconds(1)); // rules of a pair are not added again at once
     byte[] frame = Frames.ethernet(other.mac(), phone.mac(), 0, 0x88b5, "urgent".getBytes(UTF_8));
-    byte[] tagged = new PacketFields(0, 0, frame).withTag(0x8100);
+    byte[] tagged = TaggedFrames.withPriorityTag(frame);
     phone.send(tagged);
     fabric.rest();
     long misses = fabric.misses();

@@ -15,8 +15,8 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Stage;
+import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.Frames;
-import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -82,7 +82,7 @@ class LearningSwitchTest {
     byte[] frame =
         Frames.ethernet(
             hosts.get(1).mac(), hosts.get(0).mac(), 0, 0x88b5, "urgent".getBytes(UTF_8));
-    byte[] tagged = new PacketFields(0, 0, frame).withTag(0x8100);
+    byte[] tagged = TaggedFrames.withPriorityTag(frame);
     hosts.get(0).send(tagged);
     fabric.rest();
     long misses = fabric.misses();

@@ -82,7 +82,7 @@ class TrafficSelectorTest {
         "proto=icmpv6           | v6 ip_proto=58",
         "src=::/0               | v6",
         "src=10.0.0.1           | v4 ip_src=10.0.0.1; eth_src=M v4; eth_src=M v6",
-        "dst=fd00::1            | eth_dst=M v4; v6 ip_dst=fd00::1; eth_dst=M v6",
+        "dst=fd00::1            | eth_dst=M v4; v6 ipv6_dst=fd00::1; eth_dst=M v6",
         "dst=10.0.0.1/32        | v4 ip_dst=10.0.0.1",
         "ip=10.0.0.1            | v4 ip_src=10.0.0.1; v4 ip_dst=10.0.0.1",
         "host=00:00:00:00:00:01 | eth_src=M v4; eth_src=M v6; eth_dst=M v4; eth_dst=M v6"
@@ -96,7 +96,7 @@ class TrafficSelectorTest {
   void shouldAllowOnlyAddressesThatAHostHasConfirmed() {
     assertThat(matches("src=10.0.0.1", true))
         .containsExactly(
-            "v4 ip_src=10.0.0.1", "eth_src=M v4 ip_src=10.0.0.11", "eth_src=M v6 ip_src=fd00::1");
+            "v4 ip_src=10.0.0.1", "eth_src=M v4 ip_src=10.0.0.11", "eth_src=M v6 ipv6_src=fd00::1");
   }
 
   @ParameterizedTest

@@ -20,9 +20,9 @@ import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
+import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
-import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
@@ -217,7 +217,7 @@ class SegmentsTest {
     assertTogether(phone, other);
     byte[] frame = Frames.ethernet(other.mac(), phone.mac(), 0, 0x88b5, "ring".getBytes(UTF_8));
 
-    phone.send(new PacketFields(0, 0, frame).withTag(0x8100));
+    phone.send(TaggedFrames.withPriorityTag(frame));
 
     fabric.until("a call", () -> other.heard("ring") == 1);
   }

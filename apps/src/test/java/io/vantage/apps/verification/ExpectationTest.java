@@ -73,7 +73,7 @@ class ExpectationTest {
       value = {
         "h1 to h4 tcp/80: denied            | DENIED  | a rule of acl on switch 0000000000000001",
         "h4 to h1 tcp/80: allowed           | ALLOWED | arrives at 0000000000000001/1",
-        "fd00::1 to fd00::4 tcp/80: allowed | DENIED  | eth_type=0x86dd",
+        "fd00::1 to fd00::4 tcp/80: allowed | DENIED  | tcp6",
         "h1 to h4 tcp/22: denied            | ALLOWED | fd00::1 to fd00::4: arrives",
         "h1 to 10.0.0.4 tcp/22: denied      | DENIED  | a rule of acl",
         "h3 to 00:00:00:00:00:06: allowed   | ALLOWED | arrives at 0000000000000002/3",

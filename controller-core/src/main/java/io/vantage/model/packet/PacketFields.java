@@ -1,72 +1,38 @@
 package io.vantage.model.packet;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.toList;
-
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Shorts;
 import io.vantage.model.Field;
 import io.vantage.model.Field.Protocol;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
-import io.vantage.model.packet.HeaderReader.IpHeader;
+import io.vantage.model.PacketIn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * A packet as the flow tables of a switch see it. Its fields can be read and changed, with values
- * as in {@link MatchField}. It is meant for emulated switches and remote apps. Other apps use
- * {@link EthernetFrame}. Immutable.
+ * as in {@link MatchField}. It is meant for traces, emulated switches and remote apps. Other apps
+ * use {@link EthernetFrame}. Immutable.
  *
- * <p>As in Open vSwitch, the TCP and UDP ports of fragments are 0. An IPv6 fragment other than the
- * first has the IP protocol 44 (fragment header). A truncated header has no fields.
+ * <p>As in Open vSwitch, the TCP and UDP ports of fragments are 0, and a second VLAN tag hides the
+ * payload. An IPv6 fragment other than the first has the IP protocol 44 (fragment header). A
+ * truncated header has no fields.
  */
 public final class PacketFields {
-  /** Set in the VLAN ID if the frame is tagged (OFPVID_PRESENT). */
-  private static final int TAGGED = 0x1000;
-
-  /** Length of a VLAN tag in bytes. */
-  private static final int TAG_LENGTH = 4;
-
-  /** Position of a field that the packet does not have. */
-  private static final int ABSENT = -1;
-
-  /**
-   * The position of a field that exists but is not read from the frame, such as the ingress port.
-   */
-  private static final int NOT_IN_FRAME = -2;
-
-  private static final Map<Protocol, List<Field>> HEADERS =
-      Stream.of(Field.values())
-          .collect(groupingBy(Field::protocol, () -> new EnumMap<>(Protocol.class), toList()));
 
   private static final List<Field> FIELDS = List.of(Field.values());
 
-  private static final List<Protocol> TRANSPORT =
-      List.of(Protocol.ICMP, Protocol.TCP, Protocol.UDP, Protocol.ICMPV6);
-
-  private final long inPort;
-  private final long metadata;
   private final byte[] frame;
+  private final FieldOffsets offsets;
+  private final int inPort;
 
-  /** Bit offsets of the fields in the frame, by position in {@link Field}. */
-  private final int[] offsets = new int[FIELDS.size()];
-
-  /** The offset of the network header, or 0 if the frame is too short for an Ethernet header. */
-  private int networkOffset;
-
-  /** Offset of the TCP, UDP or ICMP checksum, if there is one. */
-  private int checksumOffset = ABSENT;
-
-  /** The offset of the first byte that the transport checksum covers. */
-  private int checksumStart;
-
-  /** Offset of the time to live (IPv6: hop limit). */
-  private int ttlOffset = ABSENT;
+  /** The values of the other fields that are not in the frame. A missing one is 0. */
+  private final List<MatchField> context;
 
   /**
    * Finds the fields of a frame.
@@ -75,119 +41,74 @@ public final class PacketFields {
    * @param frame the frame, starting with its Ethernet header. It must not be modified afterwards.
    */
   public PacketFields(int inPort, long metadata, byte[] frame) {
-    this.inPort = Integer.toUnsignedLong(inPort);
-    this.metadata = metadata;
+    this(frame, 1, inPort, metadata == 0 ? List.of() : List.of(Field.METADATA.is(metadata)));
+  }
+
+  public PacketFields(PacketIn packet) {
+    this(packet.data(), 1, packet.inPort(), packet.context().fields());
+  }
+
+  private PacketFields(byte[] frame, int maxTags, int inPort, List<MatchField> context) {
     this.frame = frame;
-    Arrays.fill(offsets, ABSENT);
-    put(Field.IN_PORT, NOT_IN_FRAME);
-    put(Field.METADATA, NOT_IN_FRAME);
-    if (EthernetHeader.isComplete(frame)) {
-      findEthernet();
-    }
-  }
-
-  private void put(Field field, int offset) {
-    offsets[field.ordinal()] = offset;
-  }
-
-  private void put(Protocol header, int at) {
-    HEADERS.get(header).forEach(field -> put(field, 8 * at + field.bit()));
-  }
-
-  private void findEthernet() {
-    put(Protocol.ETHERNET, 0);
-    put(Field.VLAN_VID, NOT_IN_FRAME);
-    networkOffset = EthernetHeader.LENGTH;
-    int type = EthernetHeader.type(frame);
-    if (EthernetHeader.isTag(type) && frame.length >= networkOffset + TAG_LENGTH) {
-      put(Protocol.VLAN, networkOffset);
-      networkOffset += TAG_LENGTH;
-      type = readShort(frame, networkOffset - 2);
-    }
-    put(Field.ETH_TYPE, 8 * (networkOffset - 2));
-    if (type == EthernetFrame.ARP && frame.length >= networkOffset + HeaderReader.ARP_LENGTH) {
-      put(Protocol.ARP, networkOffset);
-    }
-    IpHeader.of(frame, networkOffset, type).ifPresent(this::findIp);
-  }
-
-  private void findIp(IpHeader ip) {
-    if (ip.isV4()) {
-      put(Protocol.IP, networkOffset);
-    } else {
-      // The traffic class begins four bits earlier than in IPv4. The other fields are set below.
-      HEADERS.get(Protocol.IP).forEach(field -> put(field, 8 * networkOffset + field.bit() - 4));
-      put(Field.IP_SRC, 8 * networkOffset + 64);
-      put(Field.IP_DST, 8 * networkOffset + 192);
-      put(Field.IP_PROTO, 8 * ip.protocolAt());
-    }
-    ttlOffset = networkOffset + (ip.isV4() ? 8 : 7);
-    TRANSPORT.stream()
-        .filter(protocol -> protocol.number() == frame[ip.protocolAt()])
-        .forEach(protocol -> findTransport(protocol, ip));
-  }
-
-  private void findTransport(Protocol protocol, IpHeader ip) {
-    int at = ip.end();
-    if (ip.offsetAndMore() != 0) {
-      HEADERS.get(protocol).forEach(field -> put(field, NOT_IN_FRAME));
-    } else if (frame.length >= at + 4) {
-      put(protocol, at);
-    }
-    int sum = at + (protocol == Protocol.TCP ? 16 : protocol == Protocol.UDP ? 6 : 2);
-    boolean hasChecksum = !ip.isLaterFragment() && frame.length >= sum + 2;
-    // In UDP over IPv4 the checksum is optional.
-    if (hasChecksum && !(protocol == Protocol.UDP && readShort(frame, sum) == 0)) {
-      checksumOffset = sum;
-      int addresses = networkOffset + (isIpv4() ? 12 : 8);
-      checksumStart = protocol == Protocol.ICMP ? at : addresses;
-    }
-  }
-
-  private boolean isIpv4() {
-    return ttlOffset == networkOffset + 8;
-  }
-
-  private boolean isTagged() {
-    return offset(Field.VLAN_VID) >= 0;
-  }
-
-  /** Returns the bit offset of a field, or {@link #ABSENT} or {@link #NOT_IN_FRAME}. */
-  private int offset(Field field) {
-    return offsets[field.ordinal()];
-  }
-
-  /**
-   * Returns a field's width in the frame, which is 12 bits for a VLAN ID and 128 for an IPv6
-   * address.
-   */
-  private int width(Field field) {
-    boolean address = field == Field.IP_SRC || field == Field.IP_DST;
-    return field == Field.VLAN_VID ? 12 : address && !isIpv4() ? 128 : field.width();
+    this.offsets = new FieldOffsets(frame, maxTags);
+    this.inPort = inPort;
+    this.context = context;
   }
 
   public byte[] frame() {
     return frame;
   }
 
-  public boolean has(Field field) {
-    return offset(field) != ABSENT;
+  public int inPort() {
+    return inPort;
   }
 
-  /** Returns the low 64 bits of a field that the packet has. */
+  /** Returns the fields that are not in the frame, as in {@link PacketIn#context}. */
+  public Match context() {
+    return new Match(context);
+  }
+
+  public boolean has(Field field) {
+    return field.protocol() == Protocol.NONE || offsets.of(field) != FieldOffsets.ABSENT;
+  }
+
+  /** Returns the low 64 bits of a field, or 0 if the packet does not have it. */
   public long low(Field field) {
-    int at = offset(field);
+    int at = offsets.of(field);
     if (at < 0) {
-      return field == Field.IN_PORT ? inPort : field == Field.METADATA ? metadata : 0;
+      return valueOutsideFrame(field);
+    } else if (field == Field.VLAN_VID) {
+      return FrameBits.read(frame, at, 12) | Field.TAGGED;
     }
-    int width = width(field);
-    long value = width > 64 ? bits(at + 64, 64) : bits(at, width);
-    return field == Field.VLAN_VID ? value | TAGGED : value;
+    return field.width() > 64
+        ? FrameBits.read(frame, at + 64, 64)
+        : FrameBits.read(frame, at, field.width());
+  }
+
+  private long valueOutsideFrame(Field field) {
+    if (field == Field.IN_PORT || field == Field.IN_PHY_PORT) {
+      return Integer.toUnsignedLong(inPort);
+    } else if (field == Field.IPV6_EXTHDR) {
+      return has(field) ? offsets.extensionHeaders() : 0;
+    }
+    for (MatchField each : context) {
+      if (each.field() == field) {
+        return each.value();
+      }
+    }
+    return 0;
   }
 
   /** Returns the high 64 bits of an IPv6 address field, or 0 for other fields. */
   public long high(Field field) {
-    return width(field) > 64 && has(field) ? bits(offset(field), 64) : 0;
+    return field.width() > 64 && offsets.of(field) >= 0
+        ? FrameBits.read(frame, offsets.of(field), 64)
+        : 0;
+  }
+
+  /** Returns the value of a field, which is 0 if the packet does not have it. */
+  public MatchField get(Field field) {
+    return new MatchField(field, high(field), low(field), field.width() > 64 ? -1 : 0, -1);
   }
 
   /** Returns whether the packet has the field and meets the condition on it. */
@@ -202,128 +123,151 @@ public final class PacketFields {
     return match.fields().stream().allMatch(this::meets);
   }
 
-  /** Returns an exact match on all fields of the packet, including its ingress port. */
+  /** Returns an exact match on the ingress port, the context and all fields of the frame. */
   public Match exactMatch() {
-    List<MatchField> all = new ArrayList<>();
+    List<MatchField> all = new ArrayList<>(context);
+    all.add(get(Field.IN_PORT));
     for (Field field : FIELDS) {
-      if (has(field) && field != Field.METADATA) {
-        MatchField exact =
-            new MatchField(field, high(field), low(field), width(field) > 64 ? -1 : 0, -1);
-        if (exact.missingPrerequisite(all).isEmpty()) {
-          // Skip a header that belongs to the other IP version, such as ICMPv6 in IPv4.
-          all.add(exact);
-        }
+      // Few switches can match the extension headers.
+      if (field.protocol() != Protocol.NONE && has(field) && field != Field.IPV6_EXTHDR) {
+        all.add(get(field));
       }
     }
     return new Match(all);
   }
 
-  /** Reads up to 64 bits. */
-  private long bits(int from, int width) {
-    int end = from + width;
-    long value = 0;
-    for (int at = from / 8; 8 * at < end; at++) {
-      value = value << 8 | frame[at] & 0xff;
-    }
-    return value >>> bitsToEndOfByte(end) & ones(width);
-  }
-
-  /** Returns the number of bits from a bit offset to the next byte boundary, from 0 to 7. */
-  private static int bitsToEndOfByte(int bitOffset) {
-    return -bitOffset & 7;
-  }
-
-  private static long ones(int width) {
-    return -1L >>> (Long.SIZE - width);
-  }
-
-  private static int readShort(byte[] bytes, int at) {
-    return HeaderReader.unsignedShort(bytes, at);
-  }
-
-  // ---- changes, each of which returns a new frame
+  // ---- changes, each of which returns a new packet
 
   /**
-   * Returns the frame with this value. A frame without the field's header is returned unchanged,
-   * except that setting a VLAN ID or priority adds a missing tag.
+   * Returns the packet with this value, and with its checksums updated. A packet without the
+   * field's header is returned unchanged, except that setting a VLAN ID or priority adds a missing
+   * tag.
    */
-  public byte[] with(MatchField set) {
+  public PacketFields with(MatchField set) {
     Field field = set.field();
-    int at = offset(field);
-    if (at >= 0) {
-      int width = width(field);
-      return set.isIpv6() == width > 64 ? with(at, width, set.high(), set.value()) : frame;
+    if (field == Field.IN_PORT) {
+      return new PacketFields(frame, offsets.maxTags, set.number(), context);
+    } else if (field.protocol() == Protocol.NONE) {
+      List<MatchField> changed =
+          Stream.concat(context.stream().filter(each -> each.field() != field), Stream.of(set))
+              .filter(each -> each.value() != 0)
+              .toList();
+      return new PacketFields(frame, offsets.maxTags, inPort, changed);
+    } else if (offsets.of(field) >= 0) {
+      return withFrame(write(set));
     }
-    boolean tag = field.protocol() == Protocol.VLAN;
-    return tag && networkOffset > 0 ? new PacketFields(0, 0, withTag(0x8100)).with(set) : frame;
+    boolean needsTag = field == Field.VLAN_VID || field == Field.VLAN_PCP;
+    return needsTag && offsets.network > 0 ? pushVlan(0x8100).with(set) : this;
   }
 
-  private byte[] with(int bit, int width, long high, long low) {
+  private byte[] write(MatchField set) {
     byte[] changed = frame.clone();
-    if (width > 64) {
-      write(changed, bit, 64, high);
-      write(changed, bit + 64, 64, low);
+    int bit = offsets.of(set.field());
+    int width = set.field() == Field.VLAN_VID ? 12 : set.field().width();
+    if (set.isIpv6()) {
+      FrameBits.write(changed, bit, 64, set.high());
+      FrameBits.write(changed, bit + 64, 64, set.value());
     } else {
-      write(changed, bit, width, low);
+      FrameBits.write(changed, bit, width, set.value());
     }
     int from = bit / 8 & ~1;
     int to = (bit + width + 7) / 8;
-    if (isIpv4() && from >= networkOffset && from < networkOffset + HeaderReader.IPV4_LENGTH) {
-      updateChecksum(changed, networkOffset + 10, from, to);
+    if (has(Field.IP_SRC)
+        && from >= offsets.network
+        && from < offsets.network + HeaderReader.IPV4_LENGTH) {
+      FrameBits.updateChecksum(frame, changed, offsets.network + 10, from, to);
     }
-    if (from >= checksumStart && checksumOffset >= 0) {
-      updateChecksum(changed, checksumOffset, from, to);
+    if (set.field().protocol() == Protocol.SCTP) {
+      FrameBits.updateSctpChecksum(frame, changed, offsets.of(Field.SCTP_SRC) / 8);
+    } else if (offsets.checksum >= 0 && from >= offsets.checksumStart) {
+      FrameBits.updateChecksum(frame, changed, offsets.checksum, from, to);
     }
     return changed;
   }
 
-  private static void write(byte[] bytes, int from, int width, long value) {
-    int end = from + width;
-    long left = value << bitsToEndOfByte(end);
-    long mask = ones(width) << bitsToEndOfByte(end);
-    for (int at = (end - 1) / 8; at >= from / 8; at--) {
-      bytes[at] = (byte) (bytes[at] & ~mask | left & mask);
-      left >>>= 8;
-      mask >>>= 8;
-    }
+  private PacketFields withFrame(byte[] changed) {
+    return new PacketFields(changed, offsets.maxTags, inPort, context);
   }
 
-  /** Updates a checksum incrementally (RFC 1624), so a checksum that was wrong stays wrong. */
-  private void updateChecksum(byte[] changed, int sumAt, int from, int to) {
-    int rest =
-        (~readShort(frame, sumAt) & 0xffff)
-            + (~Frames.onesComplementSum(frame, from, to, 0) & 0xffff);
-    int sum = Frames.onesComplementSum(changed, from, to, rest);
-    // Both 0 and 0xffff are valid here, but in UDP, 0 means that there is no checksum.
-    write(changed, 8 * sumAt, 16, sum == 0xffff ? 0xffff : ~sum);
-  }
-
-  /** Returns the frame with one more VLAN tag, whose content is copied from the outer one. */
-  public byte[] withTag(int etherType) {
-    ByteBuffer tagged = ByteBuffer.allocate(frame.length + TAG_LENGTH).put(frame, 0, 12);
-    tagged.putShort((short) etherType).putShort((short) (isTagged() ? readShort(frame, 14) : 0));
-    return tagged.put(frame, 12, frame.length - 12).array();
-  }
-
-  /** Returns the frame without its outer VLAN tag. */
-  public byte[] withoutTag() {
-    if (!isTagged()) {
-      return frame;
-    }
-    ByteBuffer plain = ByteBuffer.allocate(frame.length - TAG_LENGTH).put(frame, 0, 12);
-    return plain.put(frame, 12 + TAG_LENGTH, plain.remaining()).array();
+  /** Returns the frame with some bytes replaced by others. */
+  private byte[] splice(int at, int removed, byte[] inserted) {
+    return Bytes.concat(
+        Arrays.copyOf(frame, at), inserted, Arrays.copyOfRange(frame, at + removed, frame.length));
   }
 
   /**
-   * Returns the frame with its time to live decremented. A frame without IP is returned unchanged.
-   *
-   * @return empty if the time to live has expired
+   * Adds a VLAN tag. As in Open vSwitch, its ID and priority are 0, and it does not hide the
+   * payload.
    */
-  public Optional<byte[]> withDecrementedTtl() {
-    if (ttlOffset < 0) {
-      return Optional.of(frame);
+  PacketFields pushVlan(int etherType) {
+    if (offsets.network
+        == EthernetHeader.LENGTH
+            + 8) { // Open vSwitch keeps track of only two tags, and loses the innermost one.
+      return new PacketFields(splice(16, 4, new byte[0]), 1, inPort, context).pushVlan(etherType);
     }
-    int left = (frame[ttlOffset] & 0xff) - 1;
-    return left <= 0 ? Optional.empty() : Optional.of(with(8 * ttlOffset, 8, 0, left));
+    int maxTags = offsets.maxTags + (has(Field.VLAN_PCP) ? 1 : 0);
+    return offsets.network == 0
+        ? this
+        : new PacketFields(
+            splice(12, 0, Ints.toByteArray(etherType << 16)), maxTags, inPort, context);
+  }
+
+  PacketFields popVlan() {
+    return has(Field.VLAN_PCP)
+        ? new PacketFields(
+            splice(12, 4, new byte[0]), Math.max(1, offsets.maxTags - 1), inPort, context)
+        : this;
+  }
+
+  /** Adds an MPLS label, which copies the outer label or starts with the values of Open vSwitch. */
+  PacketFields pushMpls(int etherType) {
+    if (offsets.network == 0) {
+      return this;
+    }
+    boolean isBottom = !has(Field.MPLS_LABEL);
+    // An IPv6 packet gets its "explicit null" label (RFC 3032, section 2.1).
+    long label = isBottom ? (meets(MatchField.IPV6) ? 2 : 0) : low(Field.MPLS_LABEL);
+    long trafficClass = low(isBottom ? Field.IP_DSCP : Field.MPLS_TC) & 7;
+    long ttl = isBottom ? (low(Field.IP_TTL) == 0 ? 64 : low(Field.IP_TTL)) : low(Field.MPLS_TTL);
+    int entry = (int) (label << 12 | trafficClass << 9 | (isBottom ? 1 << 8 : 0) | ttl);
+    byte[] typeAndEntry = ByteBuffer.allocate(6).putShort((short) etherType).putInt(entry).array();
+    return withFrame(splice(offsets.network - 2, 2, typeAndEntry));
+  }
+
+  PacketFields popMpls(int etherType) {
+    return has(Field.MPLS_LABEL)
+        ? withFrame(splice(offsets.network - 2, 6, Shorts.toByteArray((short) etherType)))
+        : this;
+  }
+
+  /** Copies the time to live between the outer MPLS label and the header below it. */
+  PacketFields copyTtl(boolean outwards) {
+    if (!has(Field.MPLS_LABEL) || frame.length <= offsets.network + 4) {
+      return this;
+    }
+    boolean isBottom = low(Field.MPLS_BOS) == 1;
+    int ipType =
+        (frame[offsets.network + 4] & 0xf0) == 0x60 ? EthernetFrame.IPV6 : EthernetFrame.IPV4;
+    PacketFields inner = popMpls(isBottom ? ipType : 0x8847);
+    Field ttl = isBottom ? Field.IP_TTL : Field.MPLS_TTL;
+    if (outwards) {
+      return inner.has(ttl) ? with(Field.MPLS_TTL.is(inner.low(ttl))) : this;
+    }
+    byte[] changed = inner.with(ttl.is(low(Field.MPLS_TTL))).frame;
+    byte[] payload = Arrays.copyOfRange(changed, offsets.network, changed.length);
+    return withFrame(splice(offsets.network + 4, payload.length, payload));
+  }
+
+  /** Wraps the frame in a PBB header, which copies its addresses and its outer service ID. */
+  PacketFields pushPbb(int etherType) {
+    ByteBuffer header = ByteBuffer.allocate(18).put(Arrays.copyOf(frame, 12));
+    header
+        .putShort((short) etherType)
+        .putInt((int) (low(Field.VLAN_PCP) << 29 | low(Field.PBB_ISID)));
+    return withFrame(splice(0, 0, header.array()));
+  }
+
+  PacketFields popPbb() {
+    return has(Field.PBB_ISID) ? withFrame(splice(0, offsets.network + 4, new byte[0])) : this;
   }
 }

@@ -2,30 +2,40 @@ package io.vantage.model.packet;
 
 import io.vantage.model.Action;
 import io.vantage.model.Field;
+import io.vantage.model.FieldSlice;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
- * Runs one frame through the tables, actions and groups of a switch (OpenFlow 1.3, section 5.1). As
- * in Open vSwitch, any action list may set the metadata and send the frame to the first table
- * again. Queues have no effect. Not thread-safe.
+ * Runs one frame through the tables, actions and groups of a switch (OpenFlow 1.3, section 5.1).
+ * Where OpenFlow leaves a choice, it behaves like Open vSwitch. Queues have no effect. Not
+ * thread-safe.
  */
 public final class Pipeline {
-  /** The maximum nesting depth of groups and resubmissions. A deeper frame is dropped. */
-  private static final int MAX_DEPTH = 8;
+
+  /**
+   * The maximum nesting depth of groups, and of resubmissions that do not lead to a later table.
+   */
+  private static final int MAX_DEPTH = 64;
+
+  /** The maximum number of table lookups and group buckets for one frame. */
+  private static final int MAX_STEPS = 4096;
+
+  private static final List<Field> CONNECTION_FIELDS =
+      List.of(Field.CT_STATE, Field.CT_ZONE, Field.CT_MARK);
 
   /** The tables and ports of the switch that the frame passes through. */
   public interface Tables {
-    /**
-     * Returns the matching rule with the highest priority. If there is none, the frame is dropped.
-     */
+
+    /** Returns the matching rule with the highest priority. */
     Optional<FlowRule> lookup(int table, PacketFields packet);
 
     /** Returns the buckets of a group that the frame takes. */
@@ -36,26 +46,38 @@ public final class Pipeline {
       return true;
     }
 
+    /**
+     * Passes a packet through the connection tracker.
+     *
+     * @return the packet with its {@link Field#CT_STATE}, or empty if its way ends here
+     */
+    default Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
+      return Optional.empty();
+    }
+
+    /** Called when the frame is dropped, because rules or groups refer to each other in a loop. */
+    default void looped() {}
+
     /** Returns the ports for flooding. */
     Collection<Integer> ports();
 
-    void transmit(int port, byte[] frame);
+    void transmit(int port, PacketFields packet);
 
     /**
-     * Sends a frame to the controller.
+     * Sends a packet to the controller.
      *
      * @param rule the rule that sends it, or empty for a packet-out
      * @param reason the reason as in {@link PacketIn}
      */
-    void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame);
+    void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet);
   }
 
   private final Tables tables;
-  private final int inPort;
-  private byte[] frame;
-  private long metadata;
+  private PacketFields packet;
+  private List<Action> actionSet = List.of();
   private Optional<FlowRule> rule = Optional.empty();
   private int depth;
+  private int steps;
   private boolean dropped;
 
   /**
@@ -64,83 +86,204 @@ public final class Pipeline {
    * @param inPort the port on which the frame arrived, or {@link PortNumbers#CONTROLLER}
    */
   public Pipeline(Tables tables, int inPort, byte[] frame) {
-    this.tables = tables;
-    this.inPort = inPort;
-    this.frame = frame;
+    this(tables, new PacketFields(inPort, 0, frame));
   }
 
-  /** Returns an independent copy of the current state, one nesting level deeper. */
-  private Pipeline copy() {
-    Pipeline copy = new Pipeline(tables, inPort, frame);
-    copy.metadata = metadata;
-    copy.rule = rule;
-    copy.depth = depth + 1;
-    copy.dropped = depth == MAX_DEPTH;
-    return copy;
+  public Pipeline(Tables tables, PacketFields packet) {
+    this.tables = tables;
+    this.packet = packet;
   }
 
   /** Runs the frame through the tables, starting with table 0. */
   public void run() {
-    OptionalInt next = OptionalInt.of(0);
-    while (next.isPresent() && !dropped) {
-      rule = tables.lookup(next.getAsInt(), packet());
-      if (rule.isEmpty()) {
-        return;
-      }
-      rule.get().meter().ifPresent(meter -> dropped = !tables.admits(meter, frame));
-      apply(rule.get().actions());
-      next = rule.get().gotoTable();
-    }
-  }
-
-  private PacketFields packet() {
-    return new PacketFields(inPort, metadata, frame);
+    lookup(0, packet);
+    runActionSet();
   }
 
   /** Applies actions to the frame, as a packet-out does. */
   public void apply(List<Action> actions) {
-    for (Action action : actions) {
-      if (!dropped) {
-        apply(action);
+    execute(actions);
+    runActionSet();
+  }
+
+  private void runActionSet() {
+    if (!actionSet.isEmpty()) {
+      execute(ActionSet.inOrder(actionSet));
+    }
+  }
+
+  /**
+   * Follows the instructions of the rule that matches {@code key}, and those of any later tables.
+   */
+  private void lookup(int table, PacketFields key) {
+    Optional<FlowRule> found = mayContinue() ? tables.lookup(table, key) : Optional.empty();
+    if (found.isPresent()) {
+      rule = found;
+      found.get().meter().ifPresent(meter -> dropped = !tables.admits(meter, packet.frame()));
+      if (execute(found.get().actions())) {
+        found.get().gotoTable().ifPresent(next -> lookup(next, packet));
       }
     }
   }
 
-  private void apply(Action action) {
+  private boolean mayContinue() {
+    if (!dropped && (depth > MAX_DEPTH || ++steps > MAX_STEPS)) {
+      dropped = true;
+      tables.looped();
+    }
+    return !dropped;
+  }
+
+  /** Applies a list of actions. Returns false if it has ended early. */
+  private boolean execute(List<Action> actions) {
+    for (Action action : actions) {
+      if (dropped || !execute(action)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Applies an action. Returns false if the time to live has expired, which ends its list. */
+  private boolean execute(Action action) {
     if (action instanceof Action.Output output) {
       output(output.port());
-    } else if (action instanceof Action.ToGroup to) {
-      tables.buckets(to.group(), frame).forEach(bucket -> copy().apply(bucket.actions()));
-    } else if (action instanceof Action.SetField set && set.field().field() == Field.METADATA) {
-      metadata = set.field().value();
-    } else if (action instanceof Action.SetField set) {
-      frame = packet().with(set.field());
-    } else if (action instanceof Action.PushVlan push) {
-      frame = packet().withTag(push.etherType());
-    } else if (action instanceof Action.PopVlan) {
-      frame = packet().withoutTag();
     } else if (action instanceof Action.DecrementTtl) {
-      packet()
-          .withDecrementedTtl()
-          .ifPresentOrElse(decremented -> frame = decremented, () -> dropped = true);
+      return decrement(Field.IP_TTL);
+    } else if (action instanceof Action.DecrementMplsTtl) {
+      return decrement(Field.MPLS_TTL);
+    } else if (action instanceof Action.ToGroup to) {
+      for (Group.Bucket bucket : tables.buckets(to.group(), packet.frame())) {
+        onCopy(() -> execute(ActionSet.inOrder(bucket.actions())));
+      }
+    } else if (action instanceof Action.Resubmit resubmit) {
+      resubmit(resubmit);
+    } else if (action instanceof Action.Conntrack conntrack) {
+      track(conntrack);
+    } else if (action instanceof Action.ClearActions) {
+      actionSet = List.of();
+    } else if (action instanceof Action.WriteActions write) {
+      actionSet = Stream.concat(actionSet.stream(), write.actions().stream()).toList();
+    } else {
+      packet = rewrite(packet, action);
     }
+    return true;
+  }
+
+  /** Returns the packet after an action that only changes it. */
+  private static PacketFields rewrite(PacketFields packet, Action action) {
+    if (action instanceof Action.SetField set) {
+      return packet.with(set.field());
+    } else if (action instanceof Action.WriteMetadata write) {
+      return packet.with(
+          Field.METADATA.is(packet.low(Field.METADATA) & ~write.mask() | write.value()));
+    } else if (action instanceof Action.Load load) {
+      return write(packet, load.to(), BigInteger.valueOf(load.value()));
+    } else if (action instanceof Action.Move move) {
+      return write(packet, move.to(), move.from().read(packet.get(move.from().field())));
+    } else if (action instanceof Action.SetTtl set) {
+      return packet.with(Field.IP_TTL.is(set.ttl()));
+    } else if (action instanceof Action.SetMplsTtl set) {
+      return packet.with(Field.MPLS_TTL.is(set.ttl()));
+    } else if (action instanceof Action.CopyTtlIn || action instanceof Action.CopyTtlOut) {
+      return packet.copyTtl(action instanceof Action.CopyTtlOut);
+    } else if (action instanceof Action.PushVlan push) {
+      return packet.pushVlan(push.etherType());
+    } else if (action instanceof Action.PopVlan) {
+      return packet.popVlan();
+    } else if (action instanceof Action.PushMpls push) {
+      return packet.pushMpls(push.etherType());
+    } else if (action instanceof Action.PopMpls pop) {
+      return packet.popMpls(pop.etherType());
+    } else if (action instanceof Action.PushPbb push) {
+      return packet.pushPbb(push.etherType());
+    } else if (action instanceof Action.PopPbb) {
+      return packet.popPbb();
+    }
+    return action instanceof Action.ClearConntrack ? untracked(packet) : packet;
+  }
+
+  private static PacketFields write(PacketFields packet, FieldSlice to, BigInteger value) {
+    return packet.with(to.write(packet.get(to.field()), value));
+  }
+
+  private static PacketFields untracked(PacketFields packet) {
+    PacketFields result = packet;
+    for (Field field : CONNECTION_FIELDS) {
+      result = result.with(field.is(0));
+    }
+    return result;
+  }
+
+  private boolean decrement(Field ttl) {
+    if (packet.has(ttl) && packet.low(ttl) <= 1) {
+      tables.packetIn(rule, PacketIn.INVALID_TTL, packet);
+      return false;
+    }
+    packet = packet.has(ttl) ? packet.with(ttl.is(packet.low(ttl) - 1)) : packet;
+    return true;
+  }
+
+  /** Processes a copy of the packet, whose changes do not affect the original. */
+  private void onCopy(Runnable processing) {
+    PacketFields original = packet;
+    List<Action> originalSet = actionSet;
+    Optional<FlowRule> caller = rule;
+    actionSet = List.of();
+    depth++;
+    if (mayContinue()) {
+      processing.run();
+    }
+    depth--;
+    packet = original;
+    actionSet = originalSet;
+    rule = caller;
+  }
+
+  private void resubmit(Action.Resubmit to) {
+    Optional<FlowRule> caller = rule;
+    int current = caller.map(FlowRule::table).orElse(0);
+    int table = to.table() == Action.Resubmit.SAME_TABLE ? current : to.table();
+    int nesting = table <= current ? 1 : 0;
+    depth += nesting;
+    lookup(
+        table,
+        to.inPort() == PortNumbers.IN_PORT ? packet : packet.with(Field.IN_PORT.is(to.inPort())));
+    depth -= nesting;
+    rule = caller;
+  }
+
+  private void track(Action.Conntrack action) {
+    Optional<PacketFields> tracked = tables.track(action, packet);
+    List<Action> inheritedSet = actionSet;
+    if (tracked.isPresent() && action.table().isPresent()) {
+      onCopy(
+          () -> {
+            packet = tracked.get();
+            actionSet = inheritedSet;
+            lookup(action.table().getAsInt(), packet);
+            runActionSet();
+          });
+    }
+    // The original packet keeps a translated address, but not the state of its connection.
+    packet = untracked(tracked.orElse(packet));
   }
 
   private void output(int port) {
     switch (port) {
-      case PortNumbers.IN_PORT -> tables.transmit(inPort, frame);
-      case PortNumbers.TABLE -> copy().run();
+      case PortNumbers.IN_PORT -> tables.transmit(packet.inPort(), packet);
+      case PortNumbers.TABLE -> resubmit(new Action.Resubmit(0));
       case PortNumbers.ALL, PortNumbers.FLOOD -> tables.ports().forEach(this::output);
       case PortNumbers.CONTROLLER -> {
         boolean isTableMiss =
             rule.filter(matched -> matched.priority() == 0 && matched.match().equals(Match.ANY))
                 .isPresent();
-        tables.packetIn(inPort, rule, isTableMiss ? PacketIn.NO_MATCH : PacketIn.ACTION, frame);
+        tables.packetIn(rule, isTableMiss ? PacketIn.NO_MATCH : PacketIn.ACTION, packet);
       }
       default -> {
-        if (port != inPort) {
-          // Only IN_PORT sends a frame back to its ingress port (section A.2.5).
-          tables.transmit(port, frame);
+        // Only IN_PORT sends a frame back to its ingress port (section A.2.5).
+        if (port != packet.inPort()) {
+          tables.transmit(port, packet);
         }
       }
     }

@@ -100,7 +100,7 @@ class PacketFieldsTest {
   void shouldChangeAFieldAndKeepTheChecksumsRight(String name, String value, String frame) {
     MatchField field = Field.named(name).orElseThrow().parse(value);
 
-    PacketFields changed = new PacketFields(0, 0, packet(frame).with(field));
+    PacketFields changed = packet(frame).with(field);
 
     assertThat(changed.meets(field)).isTrue();
     assertThat(changed.frame()).isNotEqualTo(packet(frame).frame());
@@ -166,14 +166,32 @@ class PacketFieldsTest {
   }
 
   @Test
-  void shouldPushAndPopTagsAndGrowOlder() {
+  void shouldPushAndPopATag() {
     PacketFields plain = packet("UDP");
-    PacketFields tagged = new PacketFields(0, 0, plain.withTag(0x88a8));
+    PacketFields tagged = plain.pushVlan(0x88a8);
 
     assertThat(HexFormat.of().formatHex(tagged.frame(), 12, 18)).isEqualTo("88a800000800");
-    assertThat(tagged.withoutTag()).isEqualTo(plain.frame());
-    assertThat(wrongSums(new PacketFields(0, 0, tagged.withDecrementedTtl().orElseThrow())))
-        .isZero();
-    assertThat(packet("ARP").withDecrementedTtl()).contains(packet("ARP").frame());
+    assertThat(tagged.popVlan().frame()).isEqualTo(plain.frame());
+  }
+
+  /** Open vSwitch, with which the other actions are compared, lacks these. */
+  @Test
+  void shouldWrapAFrameForProviderBackboneBridging() {
+    PacketFields plain = packet("UDP");
+    PacketFields wrapped = plain.pushPbb(0x88e7).with(Field.PBB_ISID.is(0xabcdef));
+
+    assertThat(HexFormat.of().formatHex(wrapped.frame(), 12, 18)).isEqualTo("88e700abcdef");
+    assertThat(wrapped.popPbb().frame()).isEqualTo(plain.frame());
+  }
+
+  @Test
+  void shouldCopyTheTimeToLiveBetweenALabelAndItsPayload() {
+    PacketFields labelled =
+        packet("UDP").with(Field.IP_TTL.is(9)).pushMpls(0x8847).with(Field.MPLS_TTL.is(5));
+
+    assertThat(labelled.copyTtl(/* outwards= */ true).low(Field.MPLS_TTL)).isEqualTo(9);
+    PacketFields inner = labelled.copyTtl(/* outwards= */ false).popMpls(0x0800);
+    assertThat(inner.low(Field.IP_TTL)).isEqualTo(5);
+    assertThat(wrongSums(inner)).isZero();
   }
 }

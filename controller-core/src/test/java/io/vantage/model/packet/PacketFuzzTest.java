@@ -3,6 +3,7 @@ package io.vantage.model.packet;
 import static com.google.common.base.Verify.verify;
 
 import io.vantage.fuzz.FuzzTarget;
+import io.vantage.model.Field;
 import io.vantage.model.Match;
 import java.util.Optional;
 
@@ -14,8 +15,10 @@ class PacketFuzzTest extends FuzzTarget {
     Match exact = fields.exactMatch();
     verify(fields.meets(exact), "a packet does not meet its own match %s", exact);
     exact.fields().forEach(fields::with);
-    fields.withoutTag();
-    fields.withDecrementedTtl();
+    fields.pushVlan(0x8100).popVlan().popVlan().exactMatch();
+    fields.pushMpls(0x8847).copyTtl(/* outwards= */ false).popMpls(0x0800).exactMatch();
+    fields.copyTtl(/* outwards= */ true).popMpls(0x86dd).exactMatch();
+    fields.pushPbb(0x88e7).popPbb().popPbb().low(Field.IPV6_EXTHDR);
     EthernetHeader.isDiscovery(input);
 
     Optional<EthernetFrame> parsed = EthernetFrame.parse(input);

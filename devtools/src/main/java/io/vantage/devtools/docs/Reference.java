@@ -63,7 +63,7 @@ final class Reference {
 
   private static String fields() {
     return table(
-        List.of("field", "other names", "bits", "mask", "needs", "OpenFlow 1.0"),
+        List.of("field", "other names", "bits", "mask", "needs", "defined by"),
         Stream.of(Field.values())
             .map(
                 field ->
@@ -73,11 +73,21 @@ final class Reference {
                         Integer.toString(field.width()),
                         field.isMaskable() ? "yes" : "",
                         prerequisite(field.protocol()),
-                        field.openFlow10Layout().bytes() > 0 ? "yes" : "")));
+                        field.openFlow10Layout().bytes() > 0
+                            ? "OpenFlow 1.0"
+                            : field.oxm() >= 0 && field.oxm() < 40
+                                ? "OpenFlow 1.3"
+                                : "Open vSwitch")));
   }
 
   private static String prerequisite(Field.Protocol protocol) {
-    return protocol.number() == 0 ? "" : code(protocol.name().toLowerCase(Locale.ROOT));
+    return switch (protocol) {
+      case IP -> "`ip` or `ipv6`";
+      case IPV4 -> code("ip");
+      case ICMPV6 -> code("icmp6");
+      case ARP, MPLS, IPV6, ICMP, TCP, UDP, SCTP -> code(protocol.name().toLowerCase(Locale.ROOT));
+      default -> protocol.missingFrom(List.of()).map(it -> code(it.toString())).orElse("");
+    };
   }
 
   private static String actions() {

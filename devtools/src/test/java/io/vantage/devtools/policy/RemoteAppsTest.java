@@ -8,11 +8,13 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
+import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
@@ -221,6 +223,12 @@ class RemoteAppsTest {
     public void subscribed() {}
 
     @Override
+    public void flowRemoved(FlowRemoved removed) {}
+
+    @Override
+    public void refused(Refusal refusal) {}
+
+    @Override
     public void heartbeat() {}
 
     @Override
@@ -308,7 +316,7 @@ class RemoteAppsTest {
     Client subscribe(String name, int home, int port, boolean late) {
       Client client = new Client(replica(home).switchLoop(), port);
       var all = List.of(new Subscription.Filter(List.of(), Match.ANY));
-      var wanted = new Subscription(name, all, late, deadlineMillis, simulation.now(), 0);
+      var wanted = new Subscription(name, all, late, false, deadlineMillis, simulation.now(), 0);
       var apps = replica(home).controller().remoteApps();
       at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;

@@ -12,12 +12,14 @@ import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.TableCounters;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Events;
@@ -259,6 +261,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     if (transactions.error(MessageType.xid(message), error)) {
       return;
     }
+    Optional<Consumer<SwitchError>> handler =
+        transactions.takeErrorHandler(MessageType.xid(message));
+    if (handler.isPresent() && error.kind() != SwitchError.Kind.IS_SLAVE) {
+      handler.get().accept(error);
+      return;
+    }
     Optional<PacketOut> refused =
         error.kind() == SwitchError.Kind.IS_SLAVE
             ? Errors.quotedPacketOut(message, dpid())
@@ -271,7 +279,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   private void flowRemoved(ByteBuf message) {
-    SwitchListener.FlowRemoved removed;
+    FlowRemoved removed;
     try {
       removed = Events.flowRemoved(message, dpid());
     } catch (UnsupportedFeatureException | IllegalArgumentException e) {
@@ -390,6 +398,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   @Override
+  public boolean send(SwitchMessage message, Consumer<SwitchError> onError) {
+    try {
+      return !queue.isFullOrClosed()
+          && transactions.send((xid, out) -> Commands.write(version, message, xid, out), onError);
+    } catch (UnsupportedOperationException e) {
+      onError.accept(Errors.notExpressible(e));
+      return true;
+    }
+  }
+
+  @Override
   public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
     return transactions.confirm(version, messages);
   }
@@ -417,7 +436,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     RoleReply request = new RoleReply(role, generation);
     return transactions.request(
         MessageType.ROLE_REPLY,
-        (xid, out) -> Setup.write(MessageType.ROLE_REQUEST, request, xid, out),
+        (xid, out) -> Setup.write(version, MessageType.ROLE_REQUEST, request, xid, out),
         Setup::role);
   }
 
@@ -441,6 +460,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
     return statistics(MultipartType.PORT_COUNTERS, dpid())
         .thenApply(
             all -> all.stream().filter(each -> PortNumbers.isOrdinary(each.port())).toList());
+  }
+
+  @Override
+  public CompletableFuture<List<TableCounters>> tableStatistics() {
+    return statistics(MultipartType.TABLES, dpid());
   }
 
   @Override

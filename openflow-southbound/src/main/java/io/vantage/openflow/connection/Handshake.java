@@ -2,6 +2,7 @@ package io.vantage.openflow.connection;
 
 import com.google.common.base.Throwables;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -19,6 +20,7 @@ import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -38,6 +40,7 @@ import java.util.concurrent.TimeoutException;
  *   |<------------ HELLO ------------>|  version
  *   |<-- FEATURES_REQUEST, _REPLY --->|  datapath ID, tables; ports in OpenFlow 1.0
  *   |<--------- SET_CONFIG -----------|  whole packets to the controller
+ *   |<---------- SET_ASYNC -----------|  expired TTLs to the controller
  *   |<------ MULTIPART, DESC -------->|  description
  *   |<---- MULTIPART, PORT_DESC ----->|  ports in OpenFlow 1.3
  * }</pre>
@@ -64,6 +67,12 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
    */
   private static final double DESCRIPTION_TIMEOUT_FACTOR = 0.4;
 
+  /**
+   * How long this replica holds back its own hello. It waits for the switch's hello, because it
+   * offers OpenFlow 1.4 only to a switch that lacks 1.3.
+   */
+  private static final Duration HELLO_DELAY = Duration.ofMillis(500);
+
   private final Connection connection;
 
   /** Whether the switch has just connected. It is false when a relay starts or ends. */
@@ -77,6 +86,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private final Queue<ByteBuf> earlyPackets = new ArrayDeque<>();
   private int earlyBytes;
+  private boolean hasSentHello;
   private Optional<OpenFlowVersion> version;
   private Optional<DatapathId> dpid = Optional.empty();
 
@@ -97,9 +107,17 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (version.isPresent()) {
       negotiated(version.get());
     } else {
-      connection.transactions.send((xid, out) -> Hello.write(0, out));
+      var unused =
+          new Deadline(context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
     }
     super.channelActive(context);
+  }
+
+  private void sendHello(OpenFlowVersion chosen) {
+    if (!hasSentHello) {
+      hasSentHello = true;
+      connection.transactions.send((xid, out) -> Hello.write(chosen, 0, out));
+    }
   }
 
   @Override
@@ -118,6 +136,9 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
     int type = MessageType.of(message);
+    if (version.isEmpty() && type != MessageType.HELLO) {
+      sendHello(OpenFlowVersion.OF_1_3);
+    }
     if (type == MessageType.ECHO_REQUEST || (version.isPresent() && MessageType.isAnswer(type))) {
       context.fireChannelRead(message.retain());
       return;
@@ -164,15 +185,33 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
       }
     } else if (type == MessageType.HELLO) {
       version = Hello.negotiate(message);
+      if (hasSentHello && version.equals(Optional.of(OpenFlowVersion.OF_1_4))) {
+        connection.reject("sent its hello too late for OpenFlow 1.4");
+        return;
+      }
+      sendHello(version.orElse(OpenFlowVersion.OF_1_3));
       version.ifPresentOrElse(this::negotiated, () -> refuse(message));
     }
   }
 
   private void refuse(ByteBuf hello) {
-    ByteBuf out = connection.channel.alloc().ioBuffer(12);
-    Errors.write(Errors.named("OFPHFC_INCOMPATIBLE"), hello, out);
-    connection.warn("closing {}: it speaks neither OpenFlow 1.0 nor 1.3");
-    connection.channel.writeAndFlush(out).addListener(ChannelFutureListener.CLOSE);
+    connection.transactions.send(
+        (xid, out) -> Errors.write(Errors.named("OFPHFC_INCOMPATIBLE"), hello, out));
+    String problem =
+        "speaks only OpenFlow "
+            + Hello.offered(hello)
+            + ", but Vantage needs 1.0, 1.3 or 1.4. For Open vSwitch, run: ovs-vsctl set bridge BRIDGE protocols=OpenFlow13";
+    connection.warn("closing {}: it {}", problem);
+    connection.server.versionAlarms.put(
+        "a switch at "
+            + connection.origin().map(InetAddress::getHostAddress).orElse("an unknown address")
+            + " "
+            + problem,
+        true);
+    connection
+        .channel
+        .writeAndFlush(Unpooled.EMPTY_BUFFER)
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
   private void negotiated(OpenFlowVersion negotiatedVersion) {
@@ -200,6 +239,10 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     }
     connection.transactions.send(
         (xid, out) -> Setup.writeSetConfig(connection.version(), xid, out));
+    if (connection.version() != OpenFlowVersion.OF_1_0) {
+      connection.transactions.send(
+          (xid, out) -> Setup.writeSetAsync(connection.version(), xid, out));
+    }
     CompletableFuture<List<SwitchDescription>> descriptions =
         requestWithRetry(MultipartType.DESCRIPTION, DESCRIPTION_TIMEOUT_FACTOR)
             .exceptionally(this::withoutDescription);

@@ -1,5 +1,7 @@
 package io.vantage.openflow.connection;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +62,11 @@ public final class OpenFlowServer implements AutoCloseable {
   final MemoryLimit memory;
 
   final WarningLimiter warnings = new WarningLimiter(LOG, 20, Duration.ofSeconds(10));
+
+  /** The alarms about refused switches. Each lasts until after Open vSwitch would try again. */
+  final Cache<String, Boolean> versionAlarms =
+      CacheBuilder.newBuilder().maximumSize(100).expireAfterWrite(Duration.ofSeconds(15)).build();
+
   private final EventLoopGroup acceptor = eventLoops("openflow-accept", 1);
   private final EventLoopGroup workers;
   final AtomicInteger openConnections = new AtomicInteger();
@@ -224,5 +232,13 @@ public final class OpenFlowServer implements AutoCloseable {
     workers
         .shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
+  }
+
+  /**
+   * Describes the switches that this replica has just refused for their OpenFlow version, and how
+   * to fix them.
+   */
+  public List<String> versionAlarms() {
+    return versionAlarms.asMap().keySet().stream().sorted().toList();
   }
 }

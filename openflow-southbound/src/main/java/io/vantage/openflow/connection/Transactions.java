@@ -22,6 +22,8 @@ import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
@@ -145,6 +148,10 @@ final class Transactions {
 
   private final ConcurrentSkipListMap<Integer, Pending<?>> pending =
       new ConcurrentSkipListMap<>(Integer::compareUnsigned);
+
+  /** The handlers for errors about messages without a reply, oldest first. Synchronize on it. */
+  private final Map<Integer, Consumer<SwitchError>> errorHandlers = new LinkedHashMap<>();
+
   private final AtomicInteger pendingCount = new AtomicInteger();
   private volatile boolean ignoresBarriers;
   private volatile Optional<String> closeReason = Optional.empty();
@@ -163,6 +170,36 @@ final class Transactions {
    */
   boolean send(Writer writer) {
     return queue.send(encode(nextXid.getAndIncrement(), writer));
+  }
+
+  /** Sends a message that has no reply, and calls {@code onError} if the switch refuses it. */
+  boolean send(Writer writer, Consumer<SwitchError> onError) {
+    int xid = nextXid.getAndIncrement();
+    ByteBuf message = encode(xid, writer);
+    synchronized (errorHandlers) {
+      errorHandlers.put(xid, onError);
+      if (errorHandlers.size() > MAX_PENDING) {
+        errorHandlers.remove(errorHandlers.keySet().iterator().next());
+      }
+    }
+    return queue.send(message);
+  }
+
+  /** Removes and returns the handler that {@link #send(Writer, Consumer)} has stored. */
+  Optional<Consumer<SwitchError>> takeErrorHandler(int xid) {
+    synchronized (errorHandlers) {
+      return Optional.ofNullable(errorHandlers.remove(xid));
+    }
+  }
+
+  /** Forgets the error handlers of the messages before this one, which the switch has accepted. */
+  private void forgetErrorHandlers(int answeredXid) {
+    synchronized (errorHandlers) {
+      Iterator<Integer> oldest = errorHandlers.keySet().iterator();
+      while (oldest.hasNext() && answeredXid - oldest.next() > 0) {
+        oldest.remove();
+      }
+    }
   }
 
   private ByteBuf encode(int xid, Writer writer) {
@@ -413,6 +450,7 @@ final class Transactions {
     int xid = MessageType.xid(message);
     // Compare differences, because transaction IDs wrap around.
     if (xid - newestAnswered > 0 && nextXid.get() - xid > 0) {
+      forgetErrorHandlers(newestAnswered);
       newestAnswered = xid;
       return true;
     }

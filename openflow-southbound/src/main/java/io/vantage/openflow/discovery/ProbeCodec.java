@@ -152,4 +152,9 @@ final class ProbeCodec {
   private static void writeTlvHeader(ByteBuffer out, int type, int length) {
     out.putShort((short) ((type << 9) | length));
   }
+
+  /** Returns whether a discovery frame looks like a probe of any Vantage cluster. */
+  static boolean hasOurFormat(byte[] frame) {
+    return kind(frame) == Probe.Kind.BDDP || Bytes.indexOf(frame, TLV_PREFIX) >= 0;
+  }
 }

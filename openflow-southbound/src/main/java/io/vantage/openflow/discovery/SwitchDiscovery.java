@@ -6,6 +6,7 @@ import io.vantage.model.Link;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchMessage;
@@ -377,5 +378,13 @@ public final class SwitchDiscovery {
       probes.add(codec.get().packetOut(probe, up.port.mac(), number));
     }
     return probes;
+  }
+
+  /**
+   * Returns whether a frame of any length is a probe, and not LLDP from a host or another
+   * controller.
+   */
+  public static boolean isProbe(byte[] frame) {
+    return EthernetHeader.isDiscovery(frame) && ProbeCodec.hasOurFormat(frame);
   }
 }

@@ -29,12 +29,14 @@ public final class BaseRules {
 
   private BaseRules() {}
 
-  /** Returns the rules for LLDP and BDDP, and the table-miss rules that only OpenFlow 1.3 needs. */
+  /**
+   * Returns the rules for LLDP and BDDP, and the table-miss rules that OpenFlow 1.0 does not need.
+   */
   public static List<FlowRule> of(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
     rules.add(probeRule(sw.id(), MatchField.LLDP));
     rules.add(probeRule(sw.id(), Field.ETH_TYPE.is(BDDP)));
-    if (sw.version() == OpenFlowVersion.OF_1_3) {
+    if (sw.version() != OpenFlowVersion.OF_1_0) {
       rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
     }
     if (sw.supportsPolicyTables()) {

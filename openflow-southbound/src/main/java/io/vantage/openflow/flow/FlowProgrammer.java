@@ -415,8 +415,7 @@ public final class FlowProgrammer {
   }
 
   private static boolean usesGroupOrMeter(FlowRule rule) {
-    return rule.meter().isPresent()
-        || rule.actions().stream().anyMatch(Action.ToGroup.class::isInstance);
+    return rule.meter().isPresent() || rule.allActions().anyMatch(Action.ToGroup.class::isInstance);
   }
 
   private void pause() {

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FailureCause;
@@ -12,6 +13,7 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.OpenFlowVersion;
@@ -20,7 +22,6 @@ import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,7 +83,7 @@ public final class FlowReconciler {
   private final MemoryLimit.Allocation listedRulesMemory;
 
   /** The rules last found on the switch while this replica is its master. */
-  private volatile Optional<List<FlowCounters>> lastListedRules = Optional.empty();
+  private volatile Optional<Counters<FlowCounters>> lastListedRules = Optional.empty();
 
   private boolean reinstallScheduled;
   private long reinstalledAtMillis = -MIN_REINSTALL_INTERVAL_MILLIS;
@@ -205,7 +206,7 @@ public final class FlowReconciler {
   }
 
   /** Returns the rules last read from the switch, if this replica is its master. Thread-safe. */
-  public Optional<List<FlowCounters>> lastListedRules() {
+  public Optional<Counters<FlowCounters>> lastListedRules() {
     return lastListedRules;
   }
 
@@ -368,7 +369,7 @@ public final class FlowReconciler {
    * @param since the value of {@link FlowLedger#sequence} when the statistics were requested
    */
   private void compareRules(List<FlowCounters> listed, long since) {
-    lastListedRules = Optional.of(listed);
+    lastListedRules = Optional.of(new Counters<>(context.clock().instant(), listed));
     listedRulesMemory.setBytes(listed.stream().mapToLong(FlowReconciler::bytes).sum());
     Map<FlowKey, FlowRule> onSwitch = new HashMap<>(listed.size() * 4 / 3 + 1);
     boolean switchIsEmpty = true;

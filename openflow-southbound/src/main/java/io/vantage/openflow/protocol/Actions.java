@@ -10,8 +10,13 @@ import io.vantage.model.Field.Protocol;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
+import io.vantage.model.text.ActionText;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,16 +26,22 @@ import java.util.function.Consumer;
 final class Actions {
   private static final int OUTPUT = 0;
   private static final int SET_FIELD = 25;
-  private static final int EXPERIMENTER = 0xffff;
+  static final int EXPERIMENTER = 0xffff;
 
   /** An action type of OpenFlow 1.0. */
   private static final int STRIP_VLAN = 3;
+
+  /** The action of OpenFlow 1.0 that sends a packet to a queue of a port. */
+  private static final int ENQUEUE = 11;
 
   /** The action type of a field that no action of OpenFlow 1.0 can set. */
   private static final int NO_ACTION = 0;
 
   private static final int GOTO_TABLE = 1;
+  private static final int WRITE_METADATA = 2;
+  private static final int WRITE_ACTIONS = 3;
   private static final int APPLY_ACTIONS = 4;
+  private static final int CLEAR_ACTIONS = 5;
   private static final int METER = 6;
 
   private static final Field[] FIELDS = Field.values();
@@ -46,16 +57,44 @@ final class Actions {
     if (rule.meter().isPresent()) {
       out.writeShort(METER).writeShort(8).writeInt(rule.meter().getAsInt());
     }
-    if (!rule.actions().isEmpty()) {
-      int start = out.writerIndex();
-      out.writeShort(APPLY_ACTIONS).writeShort(0).writeInt(0);
-      write(rule.actions(), /* v10= */ false, out);
-      out.setShort(start + 2, out.writerIndex() - start);
+    List<Action> actions = rule.actions();
+    int applied = actions.size();
+    while (applied > 0 && actions.get(applied - 1).isInstruction()) {
+      applied--;
+    }
+    if (applied > 0) {
+      writeList(APPLY_ACTIONS, actions.subList(0, applied), out);
+    }
+    for (Action instruction : actions.subList(applied, actions.size())) {
+      if (instruction instanceof Action.WriteMetadata write) {
+        out.writeShort(WRITE_METADATA)
+            .writeShort(24)
+            .writeInt(0)
+            .writeLong(write.value())
+            .writeLong(write.mask());
+      } else if (instruction instanceof Action.WriteActions write) {
+        writeList(WRITE_ACTIONS, write.actions(), out);
+      } else {
+        writeList(CLEAR_ACTIONS, List.of(), out);
+      }
     }
     if (rule.gotoTable().isPresent()) {
       // The table ID is one byte, followed by three bytes of padding.
       out.writeShort(GOTO_TABLE).writeShort(8).writeInt(rule.gotoTable().getAsInt() << 24);
     }
+  }
+
+  private static void writeList(int instruction, List<Action> actions, ByteBuf out) {
+    int start = out.writerIndex();
+    out.writeShort(instruction).writeShort(0).writeInt(0);
+    write(actions, /* v10= */ false, out);
+    finish(start, out);
+  }
+
+  /** Pads an action or instruction, and fills in its length. */
+  static void finish(int start, ByteBuf out) {
+    out.writeZero(Oxm.padding(out.writerIndex() - start));
+    out.setShort(start + 2, out.writerIndex() - start);
   }
 
   /**
@@ -75,17 +114,34 @@ final class Actions {
       rule.actions(read(in, /* v10= */ true, match.fields().contains(MatchField.UDP), skipped));
       return;
     }
+    // A switch runs the instructions in a fixed order, whatever their order in the message.
+    Map<Integer, List<Action>> byType = new HashMap<>();
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
       ByteBuf body = readBody("instruction", type, in);
       switch (type) {
         case GOTO_TABLE -> rule.gotoTable(body.readUnsignedByte());
         case METER -> rule.meter(body.readInt());
-        case APPLY_ACTIONS ->
-            rule.actions(read(body.skipBytes(4), /* v10= */ false, /* udp= */ false, skipped));
+        case APPLY_ACTIONS -> byType.put(type, readList(body, skipped));
+        case CLEAR_ACTIONS -> byType.put(type, List.of(new Action.ClearActions()));
+        case WRITE_ACTIONS ->
+            byType.put(type, List.of(new Action.WriteActions(readList(body, skipped))));
+        case WRITE_METADATA ->
+            byType.put(
+                type,
+                List.of(new Action.WriteMetadata(body.skipBytes(4).readLong(), body.readLong())));
         default -> skipped.accept(new UnsupportedFeatureException(describe("instruction", type)));
       }
     }
+    List<Action> actions = new ArrayList<>();
+    for (int type : List.of(APPLY_ACTIONS, CLEAR_ACTIONS, WRITE_ACTIONS, WRITE_METADATA)) {
+      actions.addAll(byType.getOrDefault(type, List.of()));
+    }
+    rule.actions(actions);
+  }
+
+  private static List<Action> readList(ByteBuf instruction, Consumer<RuntimeException> skipped) {
+    return read(instruction.skipBytes(4), /* v10= */ false, /* udp= */ false, skipped);
   }
 
   private static String describe(String what, int type) {
@@ -100,20 +156,38 @@ final class Actions {
    */
   static void write(List<Action> actions, boolean v10, ByteBuf out) {
     for (int i = 0; i < actions.size(); i++) {
-      if (actions.get(i) instanceof Action.Output output) {
+      Action action = actions.get(i);
+      if (action instanceof Action.Output output) {
         write(output, v10, out);
-      } else if (actions.get(i) instanceof Action.SetField set) {
+      } else if (action instanceof Action.SetField set) {
         write(set.field(), v10, out);
       } else if (!v10) {
-        ActionType<?> type = ActionType.of(actions.get(i));
-        int number = type.numberOf(actions.get(i));
-        // A 16-bit argument goes into the upper half, followed by padding.
-        out.writeShort(type.code()).writeShort(8).writeInt(number << (Integer.SIZE - type.bits()));
-      } else if (actions.get(i) instanceof Action.PopVlan) {
+        write13(action, out);
+      } else if (action instanceof Action.PopVlan) {
         out.writeShort(STRIP_VLAN).writeShort(8).writeInt(0);
+      } else if (action instanceof Action.SetQueue queue
+          && i + 2 < actions.size()
+          && actions.get(i + 1) instanceof Action.Output output
+          && actions.get(i + 2) instanceof Action.PopQueue) {
+        out.writeShort(ENQUEUE).writeShort(16).writeShort(PortNumbers10.toWire(output.port()));
+        out.writeZero(6).writeInt(queue.queue());
+        i += 2;
       } else {
-        throw new UnsupportedOperationException("OpenFlow 1.0 has no action " + actions.get(i));
+        throw new UnsupportedOperationException(
+            "OpenFlow 1.0 has no action " + ActionText.text(action));
       }
+    }
+  }
+
+  private static void write13(Action action, ByteBuf out) {
+    if (action.isInstruction()) {
+      throw new UnsupportedOperationException("only a rule can have " + ActionText.text(action));
+    } else if (!NiciraActions.write(action, out)) {
+      ActionType<?> type = ActionType.of(action);
+      // A short argument goes into the upper bits, followed by padding.
+      out.writeShort(type.code())
+          .writeShort(8)
+          .writeInt(type.numberOf(action) << (Integer.SIZE - type.bits()));
     }
   }
 
@@ -142,8 +216,7 @@ final class Actions {
     } else {
       Oxm.write(set, out);
     }
-    out.writeZero(Oxm.padding(out.writerIndex() - start));
-    out.setShort(start + 2, out.writerIndex() - start);
+    finish(start, out);
   }
 
   /**
@@ -157,14 +230,23 @@ final class Actions {
     while (in.isReadable()) {
       int type = in.readUnsignedShort();
       ByteBuf body = readBody("action", type, in);
-      skipIfUnsupported(
-          skipped, () -> actions.add(v10 ? read10(type, body, udp) : read13(type, body)));
+      if (v10 && type == ENQUEUE) {
+        Action output = new Action.Output(PortNumbers10.fromWire(body.readUnsignedShort()));
+        Collections.addAll(
+            actions,
+            new Action.SetQueue(body.skipBytes(6).readInt()),
+            output,
+            new Action.PopQueue());
+      } else {
+        skipIfUnsupported(
+            skipped, () -> actions.add(v10 ? read10(type, body, udp) : read13(type, body)));
+      }
     }
     return actions;
   }
 
   /** Reads the length of an action or instruction, and returns its body. */
-  private static ByteBuf readBody(String what, int type, ByteBuf in) {
+  static ByteBuf readBody(String what, int type, ByteBuf in) {
     int length = in.readUnsignedShort();
     if (length < 8) {
       throw new MalformedMessageException(what + " " + type + " of " + length + " bytes");
@@ -172,18 +254,26 @@ final class Actions {
     return in.readSlice(length - 4);
   }
 
-  private static Action read13(int type, ByteBuf in) {
+  static Action read13(int type, ByteBuf in) {
     if (type == OUTPUT) {
       return new Action.Output(in.readInt(), in.readUnsignedShort());
     } else if (type == SET_FIELD) {
       return new Action.SetField(Oxm.read(in));
+    } else if (type == EXPERIMENTER) {
+      return NiciraActions.read(in);
     }
+    return readListed(type, in)
+        .orElseThrow(() -> new UnsupportedFeatureException("action " + type));
+  }
+
+  /** Reads an action of {@link ActionType#ALL}, if there is one with this code. */
+  static Optional<Action> readListed(int type, ByteBuf in) {
     for (ActionType<?> each : ActionType.ALL) {
       if (each.code() == type) {
-        return each.maker().apply(in.readInt() >>> (Integer.SIZE - each.bits()));
+        return Optional.of(each.maker().apply(in.readInt() >>> (Integer.SIZE - each.bits())));
       }
     }
-    throw new UnsupportedFeatureException(describe("action", type));
+    return Optional.empty();
   }
 
   private static Action read10(int type, ByteBuf in, boolean udp) {

@@ -75,7 +75,7 @@ public final class Commands {
         write(mod, out);
       } else if (message instanceof PortMod mod) {
         MessageType.begin(version, MessageType.PORT_MOD, xid, out);
-        write(mod, v10, out);
+        write(mod, version, out);
       }
       MessageType.finish(start, out);
     } catch (RuntimeException e) {
@@ -247,13 +247,14 @@ public final class Commands {
 
   // ---- port-mod (OpenFlow 1.3, section A.3.4.3; 1.0, section 5.3.3)
 
-  private static void write(PortMod mod, boolean v10, ByteBuf out) {
-    if (v10) {
+  private static void write(PortMod mod, OpenFlowVersion version, ByteBuf out) {
+    if (version == OpenFlowVersion.OF_1_0) {
       out.writeShort(PortNumbers10.toWire(mod.port())).writeBytes(mod.mac().toBytes());
     } else {
       out.writeInt(mod.port()).writeInt(0).writeBytes(mod.mac().toBytes()).writeShort(0);
     }
-    out.writeInt(mod.enabled() ? 0 : PORT_DOWN).writeInt(PORT_DOWN).writeZero(8);
+    out.writeInt(mod.enabled() ? 0 : PORT_DOWN).writeInt(PORT_DOWN);
+    out.writeZero(version == OpenFlowVersion.OF_1_4 ? 0 : 8); // the features to advertise
   }
 
   // ---- meter-mod (OpenFlow 1.3, section A.3.4.4)

@@ -3,12 +3,14 @@ package io.vantage.openflow.protocol;
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
+import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
+import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.southbound.Cookies;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 
 /**
  * Encodes and decodes packet-in and flow-removed messages. The controller reads them, and emulated
@@ -33,7 +35,7 @@ public final class Events {
       out.writeByte(packet.reason()).writeByte(0);
     } else {
       out.writeByte(packet.reason()).writeByte(packet.table()).writeLong(packet.cookie());
-      Oxm.write(Match.of(Field.IN_PORT.is(packet.inPort())), out);
+      Oxm.write(packet.context().and(Field.IN_PORT.is(packet.inPort())), out);
       out.writeShort(0);
     }
     MessageType.finish(start, out.writeBytes(packet.data()));
@@ -51,13 +53,16 @@ public final class Events {
     int match = start + MATCH_OFFSET_13;
     int length = Oxm.length(message, match);
     byte[] data = data(message, match + length + Oxm.padding(length) + 2);
+    int reason = message.getUnsignedByte(start + 14);
     return new PacketIn(
         dpid,
         Oxm.inPort(message, match + 4, match + length),
         message.getInt(start + 8),
-        message.getUnsignedByte(start + 14),
+        // OpenFlow 1.4 has further reasons for actions in groups and elsewhere.
+        reason > PacketIn.INVALID_TTL ? PacketIn.ACTION : reason,
         message.getUnsignedByte(start + 15),
         Cookies.withoutTag(message.getLong(start + 16)),
+        Oxm.context(message, match + 4, match + length),
         data);
   }
 
@@ -73,7 +78,6 @@ public final class Events {
 
   // ---- flow-removed (OpenFlow 1.3, section A.4.2; 1.0, section 5.4.2)
 
-  /** Writes a flow-removed message, with all durations and timeouts set to 0. */
   public static void write(OpenFlowVersion version, FlowRemoved removed, ByteBuf out) {
     boolean v10 = version == OpenFlowVersion.OF_1_0;
     FlowKey key = removed.key();
@@ -82,7 +86,12 @@ public final class Events {
       Match10.write(key.match(), out);
     }
     out.writeLong(removed.cookie()).writeShort(key.priority());
-    out.writeByte(removed.reason().ordinal()).writeByte(key.table()).writeZero(28);
+    out.writeByte(removed.reason().ordinal()).writeByte(key.table());
+    FlowCounters flow = removed.flow();
+    MultipartType.writeDuration(flow.durationMillis(), out);
+    out.writeShort(flow.rule().idleTimeoutSeconds())
+        .writeShort(v10 ? 0 : flow.rule().hardTimeoutSeconds());
+    out.writeLong(flow.packets()).writeLong(flow.bytes());
     if (!v10) {
       Oxm.write(key.match(), out);
     }
@@ -106,8 +115,13 @@ public final class Events {
     FlowRemoved.Reason[] known = FlowRemoved.Reason.values();
     FlowRemoved.Reason reason = code < known.length ? known[code] : FlowRemoved.Reason.DELETE;
     int table = in.readUnsignedByte();
-    in.skipBytes(28);
-    FlowKey key = new FlowKey(dpid, v10 ? 0 : table, priority, v10 ? match : Oxm.readMatch(in));
-    return new FlowRemoved(key, cookie, reason);
+    long durationMillis = MultipartType.readDuration(in);
+    FlowRule.Builder rule =
+        FlowRule.on(dpid).table(v10 ? 0 : table).priority(priority).cookie(cookie);
+    rule.idleTimeoutSeconds(in.readUnsignedShort()).hardTimeoutSeconds(in.readUnsignedShort());
+    long packets = in.readLong();
+    long bytes = in.readLong();
+    rule.match(v10 ? match : Oxm.readMatch(in));
+    return new FlowRemoved(new FlowCounters(rule.build(), packets, bytes, durationMillis), reason);
   }
 }

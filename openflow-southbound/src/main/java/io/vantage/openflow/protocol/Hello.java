@@ -2,8 +2,10 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.OpenFlowVersion;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Negotiates the OpenFlow version (OpenFlow 1.3, section 6.3.1). The peer is still unknown at this
@@ -12,20 +14,31 @@ import java.util.stream.Stream;
 public final class Hello {
   private static final int BITMAP = 1;
 
+  /** The versions, best first. OpenFlow 1.3 is first, because switches support it best. */
+  private static final List<OpenFlowVersion> PREFERENCE =
+      List.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_4, OpenFlowVersion.OF_1_0);
+
   private Hello() {}
 
   /**
-   * Returns the newest version that both sides support, or empty if there is none. It uses the
-   * peer's version bitmap. Without a bitmap, it takes the lower of our newest version and the
-   * version in the header.
+   * Returns the best version that both sides support, or empty if there is none. It uses the peer's
+   * version bitmap. Without a bitmap, it takes the lower of 1.3 and the version in the header.
    */
   public static Optional<OpenFlowVersion> negotiate(ByteBuf message) {
     int bitmap = bitmap(message);
     int lowerVersion = Math.min(MessageType.version(message), OpenFlowVersion.OF_1_3.wire());
     int offered = bitmap != 0 ? bitmap : 1 << lowerVersion;
-    return Stream.of(OpenFlowVersion.OF_1_3, OpenFlowVersion.OF_1_0)
-        .filter(version -> (offered & bit(version)) != 0)
-        .findFirst();
+    return PREFERENCE.stream().filter(version -> (offered & bit(version)) != 0).findFirst();
+  }
+
+  /** Returns the versions that a peer offers, as text such as {@code 1.1 and 1.5}. */
+  public static String offered(ByteBuf message) {
+    int bitmap = bitmap(message);
+    return (bitmap == 0
+            ? IntStream.of(MessageType.version(message))
+            : IntStream.range(1, 32).filter(wire -> (bitmap >> wire & 1) == 1))
+        .mapToObj(wire -> "1." + (wire - 1))
+        .collect(Collectors.joining(" and "));
   }
 
   private static int bit(OpenFlowVersion version) {
@@ -51,11 +64,15 @@ public final class Hello {
     return 0;
   }
 
-  /** Appends OFPT_HELLO of version 1.3 with a bitmap of 1.0 and 1.3. */
-  public static void write(int xid, ByteBuf out) {
-    int start = MessageType.begin(OpenFlowVersion.OF_1_3, MessageType.HELLO, xid, out);
+  /**
+   * Appends OFPT_HELLO. Both sides take the newest version that they share. So it offers 1.0 and
+   * 1.3, but 1.4 only if that is the {@code chosen} version.
+   */
+  public static void write(OpenFlowVersion chosen, int xid, ByteBuf out) {
+    OpenFlowVersion newest = chosen == OpenFlowVersion.OF_1_4 ? chosen : OpenFlowVersion.OF_1_3;
+    int start = MessageType.begin(newest, MessageType.HELLO, xid, out);
     out.writeShort(BITMAP).writeShort(8);
-    out.writeInt(bit(OpenFlowVersion.OF_1_0) | bit(OpenFlowVersion.OF_1_3));
+    out.writeInt(bit(OpenFlowVersion.OF_1_0) | bit(OpenFlowVersion.OF_1_3) | bit(newest));
     MessageType.finish(start, out);
   }
 }

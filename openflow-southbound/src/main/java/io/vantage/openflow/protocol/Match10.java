@@ -34,12 +34,14 @@ final class Match10 {
     int wildcards = ALL_WILDCARDS;
     out.writeZero(BYTES);
     for (MatchField field : match.fields()) {
+      if (field.equals(MatchField.TAGGED) && match.get(Field.VLAN_PCP).isPresent()) {
+        continue; // A priority implies a tag.
+      }
       OpenFlow10Layout layout = field.field().openFlow10Layout();
       boolean isIpAddress = layout.bytes() == Integer.BYTES;
       if (layout.bytes() == 0
-          || !(field.isExact() || isIpAddress)
-          || isInsideIpv6(field.field(), match.fields())
-          || isPriorityOfUntagged(field.field(), match.fields())) {
+          || !(field.isExact() || (isIpAddress && field.isPrefix()))
+          || isInsideIpv6(field.field(), match.fields())) {
         throw new UnsupportedOperationException("OpenFlow 1.0 cannot match " + field);
       }
       out.writerIndex(start + layout.offset());
@@ -61,19 +63,11 @@ final class Match10 {
   }
 
   /**
-   * Returns whether the field is the VLAN priority of untagged packets. Switches ignore it, and
-   * Open vSwitch reports it as 0.
-   */
-  private static boolean isPriorityOfUntagged(Field field, List<MatchField> fields) {
-    return field == Field.VLAN_PCP && fields.contains(MatchField.UNTAGGED);
-  }
-
-  /**
    * Returns whether the field is inside an IPv6 packet. OpenFlow 1.0 can match only the Ethernet
    * type of such packets.
    */
   private static boolean isInsideIpv6(Field field, List<MatchField> fields) {
-    return field.protocol().number() != 0 && fields.contains(MatchField.IPV6);
+    return field.protocol().isAboveEthernet() && fields.contains(MatchField.IPV6);
   }
 
   /**
@@ -91,7 +85,7 @@ final class Match10 {
           default -> field.value();
         };
     int bytes = field.field().openFlow10Layout().bytes();
-    if (field.isIpv6() || value >>> 8 * bytes != 0) {
+    if (value >>> 8 * bytes != 0) {
       throw new UnsupportedOperationException("OpenFlow 1.0 has no room for " + field);
     }
     Oxm.write(bytes, 0, value, out);
@@ -132,7 +126,12 @@ final class Match10 {
         continue;
       }
       MatchField read = readValue(field, wildcardValue, all.readerIndex(layout.offset()));
-      if (read.missingPrerequisite(fields).isEmpty() && !isPriorityOfUntagged(field, fields)) {
+      if (field == Field.VLAN_PCP
+          && (wildcards >>> Field.VLAN_VID.openFlow10Layout().wildcard() & 1) == 1) {
+        fields.add(MatchField.TAGGED);
+      }
+      // For example, Open vSwitch reports the priority of untagged packets as 0.
+      if (read.missingPrerequisite(fields).isEmpty()) {
         fields.add(read);
       }
     }

@@ -40,6 +40,7 @@ public final class MessageType {
   public static final int BARRIER_REPLY = 21;
   public static final int ROLE_REQUEST = 24;
   public static final int ROLE_REPLY = 25;
+  public static final int SET_ASYNC = 28;
   public static final int METER_MOD = 29;
 
   /** Length in bytes of the header that every message starts with. */
@@ -61,6 +62,12 @@ public final class MessageType {
   /** Returns the version number of a message. */
   public static int version(ByteBuf message) {
     return message.getUnsignedByte(message.readerIndex());
+  }
+
+  /** Returns the version of a message from a connection that has negotiated one. */
+  static OpenFlowVersion negotiatedVersion(ByteBuf message) {
+    return OpenFlowVersion.fromWire(version(message))
+        .orElseThrow(() -> new MalformedMessageException("wire version " + version(message)));
   }
 
   /** Returns the message type of a message, with its number in OpenFlow 1.3. */

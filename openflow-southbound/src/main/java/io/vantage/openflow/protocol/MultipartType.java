@@ -13,6 +13,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.TableCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,6 +38,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
       new MultipartType<>(0, 0, MultipartType::descriptions, MultipartType::write);
   public static final MultipartType<FlowCounters> FLOWS =
       new MultipartType<>(1, 0, itemByItem(MultipartType::flow), MultipartType::write);
+  public static final MultipartType<TableCounters> TABLES =
+      new MultipartType<>(3, 0, itemByItem(MultipartType::table), MultipartType::write);
   public static final MultipartType<PortCounters> PORT_COUNTERS =
       new MultipartType<>(
           4, PortNumbers.ANY, itemByItem(MultipartType::counters), MultipartType::write);
@@ -74,12 +77,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Reads an item. */
   private interface ItemReader<T> {
-    T read(ByteBuf in, boolean v10, DatapathId dpid);
+    T read(ByteBuf in, OpenFlowVersion version, DatapathId dpid);
   }
 
   /** Appends an item. */
   interface Writer<T> {
-    void write(T item, boolean v10, ByteBuf out);
+    void write(T item, OpenFlowVersion version, ByteBuf out);
   }
 
   public void writeRequest(OpenFlowVersion version, int xid, ByteBuf out) {
@@ -134,12 +137,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   private static <T> Reader<T> itemByItem(ItemReader<T> reader) {
     return (message, dpid) -> {
-      boolean v10 = MessageType.isVersion10(message);
-      ByteBuf in = MessageType.body(message).skipBytes(v10 ? 4 : 8);
+      OpenFlowVersion version = MessageType.negotiatedVersion(message);
+      ByteBuf in = MessageType.body(message).skipBytes(version == OpenFlowVersion.OF_1_0 ? 4 : 8);
       List<T> items = new ArrayList<>();
       while (in.readableBytes() >= MIN_ITEM_BYTES) {
         try {
-          items.add(reader.read(in, v10, dpid));
+          items.add(reader.read(in, version, dpid));
         } catch (UnsupportedFeatureException | IllegalArgumentException e) {
           continue;
         }
@@ -150,14 +153,13 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   /** Returns the parts of the reply to a request, each short enough for the 16-bit length. */
   public List<ByteBuf> reply(ByteBuf request, List<T> items, ByteBufAllocator alloc) {
-    boolean v10 = MessageType.isVersion10(request);
-    OpenFlowVersion version = v10 ? OpenFlowVersion.OF_1_0 : OpenFlowVersion.OF_1_3;
+    OpenFlowVersion version = MessageType.negotiatedVersion(request);
     List<ByteBuf> parts = new ArrayList<>();
     for (int i = 0; i < items.size() || parts.isEmpty(); ) {
       ByteBuf part = alloc.buffer();
       begin(version, MessageType.MULTIPART_REPLY, MessageType.xid(request), part);
       while (i < items.size() && part.readableBytes() < FULL_PART_BYTES) {
-        writer.write(items.get(i++), v10, part);
+        writer.write(items.get(i++), version, part);
       }
       part.setShort(MessageType.HEADER_BYTES + 2, i < items.size() ? MORE : 0);
       MessageType.finish(0, part);
@@ -168,7 +170,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
 
   // ---- items
 
-  private static void write(SwitchDescription text, boolean v10, ByteBuf out) {
+  private static void write(SwitchDescription text, OpenFlowVersion version, ByteBuf out) {
     Setup.write(text.manufacturer(), 256, out);
     Setup.write(text.hardware(), 256, out);
     Setup.write(text.software(), 256, out);
@@ -193,6 +195,9 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   }
 
   private static List<Port> ports(ByteBuf message, DatapathId dpid) {
+    if (MessageType.negotiatedVersion(message) == OpenFlowVersion.OF_1_4) {
+      return itemByItem((in, version, id) -> Setup.port14(in, id)).read(message, dpid);
+    }
     // Some switches append port properties, as in later OpenFlow versions. OpenFlowJava cannot read
     // them.
     int ports = (message.readableBytes() - HEADER_BYTES) / PORT_BYTES;
@@ -201,15 +206,16 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return Setup.ports(reply.nonnullPorts(), false, dpid);
   }
 
-  private static void write(FlowCounters flow, boolean v10, ByteBuf out) {
+  private static void write(FlowCounters flow, OpenFlowVersion version, ByteBuf out) {
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
     int start = out.writerIndex();
     FlowRule rule = flow.rule();
     out.writeShort(0).writeByte(rule.table()).writeByte(0);
     if (v10) {
       Match10.write(rule.match(), out);
     }
-    out.writeInt((int) (flow.durationMillis() / 1000));
-    out.writeInt((int) (flow.durationMillis() % 1000) * 1_000_000).writeShort(rule.priority());
+    writeDuration(flow.durationMillis(), out);
+    out.writeShort(rule.priority());
     out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
     out.writeZero(6).writeLong(rule.cookie()).writeLong(flow.packets()).writeLong(flow.bytes());
     if (!v10) {
@@ -219,7 +225,8 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     out.setShort(start, out.writerIndex() - start);
   }
 
-  private static FlowCounters flow(ByteBuf all, boolean v10, DatapathId dpid) {
+  private static FlowCounters flow(ByteBuf all, OpenFlowVersion version, DatapathId dpid) {
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
     int length = all.readUnsignedShort();
     if (length < 2) {
       throw new MalformedMessageException("flow statistics of " + length + " bytes");
@@ -228,8 +235,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     int table = in.readUnsignedByte();
     Match match = v10 ? Match10.read(in.skipBytes(1)) : Match.ANY;
     FlowRule.Builder rule = FlowRule.on(dpid).table(v10 ? 0 : table);
-    long durationMillis =
-        in.skipBytes(v10 ? 0 : 1).readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
+    long durationMillis = readDuration(in.skipBytes(v10 ? 0 : 1));
     rule.priority(in.readUnsignedShort());
     rule.idleTimeoutSeconds(in.readUnsignedShort()).hardTimeoutSeconds(in.readUnsignedShort());
     rule.cookie(in.skipBytes(6).readLong());
@@ -242,6 +248,27 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     return new FlowCounters(rule.build(), packets, bytes, durationMillis, fields, actions);
   }
 
+  /** Appends a duration as seconds and nanoseconds. */
+  static void writeDuration(long millis, ByteBuf out) {
+    out.writeInt((int) (millis / 1000)).writeInt((int) (millis % 1000) * 1_000_000);
+  }
+
+  /** Reads a duration, and returns it in milliseconds. */
+  static long readDuration(ByteBuf in) {
+    return in.readUnsignedInt() * 1000 + in.readUnsignedInt() / 1_000_000;
+  }
+
+  private static void write(TableCounters table, OpenFlowVersion version, ByteBuf out) {
+    out.writeByte(table.table()).writeZero(version == OpenFlowVersion.OF_1_0 ? 43 : 3);
+    out.writeInt((int) table.rules()).writeLong(table.lookups()).writeLong(table.matches());
+  }
+
+  private static TableCounters table(ByteBuf in, OpenFlowVersion version, DatapathId dpid) {
+    int table = in.readUnsignedByte();
+    in.skipBytes(version == OpenFlowVersion.OF_1_0 ? 43 : 3);
+    return new TableCounters(table, in.readUnsignedInt(), in.readLong(), in.readLong());
+  }
+
   private static Consumer<RuntimeException> collectReasonsIn(List<String> unknown) {
     return part -> {
       if (unknown.size() < MAX_UNKNOWN && !unknown.contains(part.getMessage())) {
@@ -250,51 +277,73 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     };
   }
 
-  private static void write(PortCounters port, boolean v10, ByteBuf out) {
-    if (v10) {
-      out.writeShort(PortNumbers10.toWire(port.port())).writeZero(6);
-    } else {
-      out.writeInt(port.port()).writeInt(0);
+  private static void write(PortCounters port, OpenFlowVersion version, ByteBuf out) {
+    int start = out.writerIndex();
+    switch (version) {
+      case OF_1_0 -> out.writeShort(PortNumbers10.toWire(port.port())).writeZero(6);
+      case OF_1_3 -> out.writeInt(port.port()).writeInt(0);
+      case OF_1_4 ->
+          out.writeShort(portCounterBytes(version))
+              .writeShort(0)
+              .writeInt(port.port())
+              .writeZero(8);
     }
     out.writeLong(port.receivedPackets()).writeLong(port.sentPackets());
     out.writeLong(port.receivedBytes()).writeLong(port.sentBytes());
     out.writeLong(port.receivedDropped()).writeLong(port.sentDropped());
-    out.writeLong(port.receivedErrors()).writeLong(port.sentErrors()).writeZero(v10 ? 32 : 40);
+    out.writeLong(port.receivedErrors()).writeLong(port.sentErrors());
+    out.writeZero(start + portCounterBytes(version) - out.writerIndex());
   }
 
-  private static PortCounters counters(ByteBuf in, boolean v10, DatapathId dpid) {
-    int port = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
-    in.skipBytes(v10 ? 6 : 4);
-    PortCounters counters =
-        new PortCounters(
-            port,
-            in.readLong(),
-            in.readLong(),
-            in.readLong(),
-            in.readLong(),
-            in.readLong(),
-            in.readLong(),
-            in.readLong(),
-            in.readLong());
-    in.skipBytes(v10 ? 32 : 40);
-    return counters;
+  /** Returns the length of a port's statistics. In OpenFlow 1.4, properties may follow. */
+  private static int portCounterBytes(OpenFlowVersion version) {
+    return switch (version) {
+      case OF_1_0 -> 104;
+      case OF_1_3 -> 112;
+      case OF_1_4 -> 80;
+    };
   }
 
-  private static void writeGroup(EntryCounters group, boolean v10, ByteBuf out) {
+  private static PortCounters counters(ByteBuf all, OpenFlowVersion version, DatapathId dpid) {
+    ByteBuf in =
+        all.readSlice(
+            version == OpenFlowVersion.OF_1_4
+                ? all.getUnsignedShort(all.readerIndex())
+                : portCounterBytes(version));
+    int port =
+        switch (version) {
+          case OF_1_0 -> PortNumbers10.fromWire(in.getUnsignedShort(0));
+          case OF_1_3 -> in.getInt(0);
+          case OF_1_4 -> in.getInt(4);
+        };
+    in.skipBytes(version == OpenFlowVersion.OF_1_4 ? 16 : 8);
+    return new PortCounters(
+        port,
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong(),
+        in.readLong());
+  }
+
+  private static void writeGroup(EntryCounters group, OpenFlowVersion version, ByteBuf out) {
     out.writeShort(length(group)).writeShort(0).writeInt(group.id()).writeZero(8);
     writeCounts(group, out);
   }
 
-  private static EntryCounters group(ByteBuf all, boolean v10, DatapathId dpid) {
+  private static EntryCounters group(ByteBuf all, OpenFlowVersion version, DatapathId dpid) {
     int length = all.readUnsignedShort();
     return counts(all.skipBytes(2).readInt(), all.readSlice(length - 8).skipBytes(8));
   }
 
-  private static void writeMeter(EntryCounters meter, boolean v10, ByteBuf out) {
+  private static void writeMeter(EntryCounters meter, OpenFlowVersion version, ByteBuf out) {
     writeCounts(meter, out.writeInt(meter.id()).writeShort(length(meter)).writeZero(10));
   }
 
-  private static EntryCounters meter(ByteBuf all, boolean v10, DatapathId dpid) {
+  private static EntryCounters meter(ByteBuf all, OpenFlowVersion version, DatapathId dpid) {
     return counts(all.readInt(), all.readSlice(all.readUnsignedShort() - 6).skipBytes(10));
   }
 

@@ -1,6 +1,7 @@
 package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.vantage.model.OpenFlowVersion;
 import org.opendaylight.openflowjava.protocol.impl.deserialization.DeserializationFactory;
 import org.opendaylight.openflowjava.protocol.impl.deserialization.DeserializerRegistryImpl;
 import org.opendaylight.yangtools.yang.binding.DataObject;
@@ -28,6 +29,8 @@ final class OpenFlowJavaReader {
    */
   static <T extends DataObject> T read(ByteBuf message, Class<T> type) {
     ByteBuf in = message.slice();
-    return type.cast(READER.deserialize(in, Uint8.valueOf(in.readUnsignedByte())));
+    // The library lacks OpenFlow 1.4, so use it only for messages that are the same as in 1.3.
+    int version = Math.min(in.readUnsignedByte(), OpenFlowVersion.OF_1_3.wire());
+    return type.cast(READER.deserialize(in, Uint8.valueOf(version)));
   }
 }

@@ -8,7 +8,10 @@ import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +20,25 @@ import java.util.function.Consumer;
  */
 final class Oxm {
   private static final int BASIC_CLASS = 0x8000;
+
+  private static final int EXPERIMENTER_CLASS = 0xffff;
+
+  /** The experimenter ID under which OpenFlow 1.3 has the fields of later versions. */
+  private static final int ONF = 0x4f4e4600;
+
+  private static final int LAST_BASIC_FIELD = 39;
+
+  /** The fields by the top 23 bits of their header, which are the class and the field's code. */
+  private static final Map<Integer, Field> BY_CODE = new HashMap<>();
+
+  static {
+    for (Field field : Field.values()) {
+      BY_CODE.put(code(field), field);
+      if (field.nxm() >= 0) {
+        BY_CODE.put(field.nxm(), field);
+      }
+    }
+  }
 
   /** The OXM header of the ingress port: field 0, without a mask. */
   private static final int IN_PORT = BASIC_CLASS << 16 | Integer.BYTES;
@@ -42,23 +64,51 @@ final class Oxm {
     return Math.floorMod(-length, 8);
   }
 
+  private static int code(Field field) {
+    int oxmClass = field.oxm() > LAST_BASIC_FIELD ? EXPERIMENTER_CLASS : BASIC_CLASS;
+    return field.oxm() < 0 ? field.nxm() : oxmClass << 7 | field.oxm();
+  }
+
   static void write(MatchField field, ByteBuf out) {
-    boolean ipv6 = field.isIpv6();
-    int bytes = bytes(field.field(), ipv6);
+    int bytes = bytes(field.field());
     boolean exact = field.isExact();
-    // An OXM header has the class (16 bits), the field (7), a "has mask" flag (1) and the length
-    // (8). With a mask, the flag (bit 8) is set and the length is doubled.
-    int maskFlagAndLength = exact ? bytes : 1 << 8 | 2 * bytes;
-    out.writeInt(BASIC_CLASS << 16 | field.field().oxm(ipv6) << 9 | maskFlagAndLength);
+    boolean isExperimenter = field.field().oxm() > LAST_BASIC_FIELD;
+    // A header has the class (16 bits), the field (7), a "has mask" flag (1) and the length (8).
+    int maskFlagAndLength = (exact ? bytes : 1 << 8 | 2 * bytes) + (isExperimenter ? 4 : 0);
+    out.writeInt(code(field.field()) << 9 | maskFlagAndLength);
+    if (isExperimenter) {
+      out.writeInt(ONF);
+    }
     write(bytes, field.high(), field.value(), out);
     if (!exact) {
-      long bits = ipv6 ? -1 : -1L >>> (Long.SIZE - field.field().width());
-      write(bytes, field.highMask(), field.mask() & bits, out);
+      write(bytes, field.highMask(), field.maskWithinWidth(), out);
     }
   }
 
-  private static int bytes(Field field, boolean ipv6) {
-    return ipv6 ? 16 : (field.width() + 7) / 8;
+  /** Returns the header by which the actions load and move name a field. */
+  static int header(Field field) {
+    return (field.nxm() >= 0 ? field.nxm() : code(field)) << 9 | bytes(field);
+  }
+
+  /**
+   * Returns the field that a header names.
+   *
+   * @throws UnsupportedFeatureException if {@link Field} lacks it
+   */
+  static Field field(int header) {
+    Field field = BY_CODE.get(header >>> 9);
+    if (field == null) {
+      throw new UnsupportedFeatureException(
+          "field " + (header >>> 9 & 0x7f) + " of OXM class " + (header >>> 16));
+    }
+    return field;
+  }
+
+  private static int bytes(Field field) {
+    return switch (field) {
+      case IPV6_FLABEL, MPLS_LABEL, CT_STATE -> 4; // more than their bits need
+      default -> (field.width() + 7) / 8;
+    };
   }
 
   /** Writes the last {@code bytes} bytes of a value. */
@@ -66,6 +116,7 @@ final class Oxm {
     switch (bytes) {
       case 1 -> out.writeByte((int) low);
       case 2 -> out.writeShort((int) low);
+      case 3 -> out.writeMedium((int) low);
       case 4 -> out.writeInt((int) low);
       case 6 -> out.writeShort((int) (low >>> 32)).writeInt((int) low);
       case 8 -> out.writeLong(low);
@@ -86,6 +137,26 @@ final class Oxm {
       }
     }
     return -1;
+  }
+
+  /**
+   * Returns the fields for {@link PacketIn#context} from the OXMs between two indices. Unknown ones
+   * are skipped.
+   */
+  static Match context(ByteBuf in, int from, int end) {
+    if (end - from <= 8) {
+      return Match.ANY; // There is only the ingress port.
+    }
+    Map<Field, MatchField> context = new EnumMap<>(Field.class);
+    for (int at = from, length; at + 4 <= end; at += length) {
+      length = 4 + in.getUnsignedByte(at + 3);
+      Field field = BY_CODE.get(in.getInt(at) >>> 9);
+      if (field != null && field.protocol() == Field.Protocol.NONE && field != Field.IN_PORT) {
+        ByteBuf oxm = in.slice(at, length);
+        skipIfUnsupported(ignored -> {}, () -> context.put(field, field.is(read(oxm).value())));
+      }
+    }
+    return new Match(context.values().stream().filter(each -> each.value() != 0).toList());
   }
 
   /** Returns the length of an ofp_match without its padding to a multiple of 8. */
@@ -126,29 +197,23 @@ final class Oxm {
 
   /** Reads one OXM. It throws the same exceptions as {@link #readMatch}. */
   static MatchField read(ByteBuf in) {
-    int oxmClass = in.readUnsignedShort();
-    int codeAndMask = in.readUnsignedByte();
-    int length = in.readUnsignedByte();
-    ByteBuf value = in.readSlice(length);
-    int code = codeAndMask >> 1;
-    if (oxmClass != BASIC_CLASS || Field.fromOxmCode(code).isEmpty()) {
-      throw new UnsupportedFeatureException("field " + code + " of OXM class " + oxmClass);
+    int header = in.readInt();
+    ByteBuf value = in.readSlice(header & 0xff);
+    Field field = field(header);
+    if (header >>> 16 == EXPERIMENTER_CLASS && value.readInt() != ONF) {
+      throw new UnsupportedFeatureException("experimenter field");
     }
-    Field field = Field.fromOxmCode(code).get();
-    boolean ipv6 = code != field.oxm(false);
-    boolean masked = (codeAndMask & 1) == 1;
-    int bytes = bytes(field, ipv6);
-    if (length != (masked ? 2 : 1) * bytes) {
-      throw new MalformedMessageException("OXM field " + code + " of " + length + " bytes");
+    boolean masked = (header >> 8 & 1) == 1;
+    int bytes = bytes(field);
+    if (value.readableBytes() != (masked ? 2 : 1) * bytes) {
+      throw new MalformedMessageException(
+          "OXM field " + field + " of " + (header & 0xff) + " bytes");
     }
+    boolean ipv6 = bytes > Long.BYTES;
     long high = ipv6 ? value.readLong() : 0;
     long low = readLong(value, bytes);
     long highMask = !ipv6 ? 0 : masked ? value.readLong() : -1;
-    long mask = masked ? readLong(value, bytes) : -1;
-    if (ipv6 && highMask == 0 && mask != 0) {
-      throw new UnsupportedFeatureException("an IPv6 mask that is not a prefix");
-    }
-    return new MatchField(field, high, low, highMask, mask);
+    return new MatchField(field, high, low, highMask, masked ? readLong(value, bytes) : -1);
   }
 
   /** Reads up to eight bytes. */

@@ -26,6 +26,10 @@ public final class Setup {
   private static final int MODIFIED = 2;
   private static final int DOWN = 1;
   private static final int LIVE = 4;
+  private static final int DELETED = 1;
+
+  /** The length of a port in OpenFlow 1.4, with only its Ethernet property. */
+  private static final int PORT_BYTES_14 = 72;
 
   /** A port feature flag of OpenFlow 1.0. */
   private static final int SPEED_10_GB = 0x40;
@@ -67,13 +71,33 @@ public final class Setup {
     MessageType.finish(start, out.writeShort(0).writeShort(WHOLE_PACKET));
   }
 
+  /**
+   * Appends an OFPT_SET_ASYNC (OpenFlow 1.3, section A.3.10). It differs from a switch's defaults
+   * only in that a master also gets the packets whose time to live has expired.
+   */
+  public static void writeSetAsync(OpenFlowVersion version, int xid, ByteBuf out) {
+    int start = MessageType.begin(version, MessageType.SET_ASYNC, xid, out);
+    // The reasons of packet-ins, port changes and removed rules, each for a master and a slave.
+    int[] reasons =
+        version == OpenFlowVersion.OF_1_3
+            ? new int[] {7, 0, 7, 7, 15, 0}
+            : new int[] {63, 0, 7, 7, 63, 0};
+    for (int i = 0; i < reasons.length; i++) {
+      if (version == OpenFlowVersion.OF_1_4) {
+        out.writeShort(i ^ 1).writeShort(8); // Its properties have the slave first.
+      }
+      out.writeInt(reasons[i]);
+    }
+    MessageType.finish(start, out);
+  }
+
   // ---- features (OpenFlow 1.3, section A.3.1; 1.0, section 5.3.1)
 
   public static void write(OpenFlowVersion version, Features features, int xid, ByteBuf out) {
     int start = MessageType.begin(version, MessageType.FEATURES_REPLY, xid, out);
     out.writeLong(features.dpid().value()).writeInt(0).writeByte(features.tables());
     out.writeByte(features.auxiliary()).writeZero(10);
-    features.ports().forEach(port -> write(port, /* v10= */ true, out));
+    features.ports().forEach(port -> write(port, version, out));
     MessageType.finish(start, out);
   }
 
@@ -92,8 +116,9 @@ public final class Setup {
    *
    * @param type OFPT_ROLE_REQUEST or OFPT_ROLE_REPLY
    */
-  public static void write(int type, RoleReply role, int xid, ByteBuf out) {
-    int start = MessageType.begin(OpenFlowVersion.OF_1_3, type, xid, out);
+  public static void write(
+      OpenFlowVersion version, int type, RoleReply role, int xid, ByteBuf out) {
+    int start = MessageType.begin(version, type, xid, out);
     out.writeInt(role.role().ordinal()).writeInt(0).writeLong(role.generation());
     MessageType.finish(start, out);
   }
@@ -109,29 +134,62 @@ public final class Setup {
   /** Appends a port-status message for a modified port. */
   public static void writeChanged(OpenFlowVersion version, Port port, ByteBuf out) {
     int start = MessageType.begin(version, MessageType.PORT_STATUS, 0, out);
-    write(port, version == OpenFlowVersion.OF_1_0, out.writeByte(MODIFIED).writeZero(7));
+    write(port, version, out.writeByte(MODIFIED).writeZero(7));
     MessageType.finish(start, out);
   }
 
   public static PortStatus portStatus(ByteBuf message, DatapathId dpid) {
+    if (MessageType.negotiatedVersion(message) == OpenFlowVersion.OF_1_4) {
+      ByteBuf in = MessageType.body(message);
+      return new PortStatus(in.readByte() == DELETED, port14(in.skipBytes(7), dpid));
+    }
     PortStatusMessage status = OpenFlowJavaReader.read(message, PortStatusMessage.class);
     boolean removed = status.getReason() == PortReason.OFPPRDELETE;
     return new PortStatus(removed, port(status, MessageType.isVersion10(message), dpid));
   }
 
   /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */
-  static void write(Port port, boolean v10, ByteBuf out) {
+  static void write(Port port, OpenFlowVersion version, ByteBuf out) {
+    boolean v10 = version == OpenFlowVersion.OF_1_0;
+    boolean v14 = version == OpenFlowVersion.OF_1_4;
     if (v10) {
       out.writeShort(PortNumbers10.toWire(port.number())).writeBytes(port.mac().toBytes());
     } else {
-      out.writeInt(port.number()).writeInt(0).writeBytes(port.mac().toBytes()).writeShort(0);
+      out.writeInt(port.number()).writeShort(v14 ? PORT_BYTES_14 : 0).writeShort(0);
+      out.writeBytes(port.mac().toBytes()).writeShort(0);
     }
     write(port.name(), NAME_BYTES, out);
     out.writeInt(0).writeInt(port.up() ? v10 ? 0 : LIVE : DOWN);
+    if (v14) {
+      out.writeShort(0).writeShort(32).writeInt(0);
+    }
     out.writeInt(SPEED_10_GB).writeZero(12);
     if (!v10) {
       out.writeInt((int) port.speedKbps()).writeInt((int) port.speedKbps());
     }
+  }
+
+  /** Reads an ofp_port of OpenFlow 1.4 (section 7.2.1), whose speed is in a property. */
+  static Port port14(ByteBuf all, DatapathId dpid) {
+    ByteBuf in = all.readSlice(all.getUnsignedShort(all.readerIndex() + 4));
+    int number = in.readInt();
+    MacAddress mac = new MacAddress(Oxm.readLong(in.skipBytes(4), 6));
+    String name =
+        in.skipBytes(2)
+            .readCharSequence(NAME_BYTES, StandardCharsets.UTF_8)
+            .toString()
+            .split("\0", 2)[0];
+    int configuration = in.readInt();
+    int state = in.readInt();
+    boolean up = ((configuration | state) & DOWN) == 0;
+    long speedKbps = 0;
+    while (in.isReadable(4)) {
+      int type = in.readUnsignedShort();
+      int length = in.readUnsignedShort();
+      ByteBuf property = in.readSlice(Math.max(0, length - 4 + Oxm.padding(length)));
+      speedKbps = type == 0 ? property.getUnsignedInt(20) : speedKbps;
+    }
+    return new Port(dpid, number, name, mac, up, speedKbps);
   }
 
   static List<Port> ports(List<? extends PortGrouping> all, boolean v10, DatapathId dpid) {

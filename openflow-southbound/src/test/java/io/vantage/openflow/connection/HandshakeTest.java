@@ -57,6 +57,8 @@ class HandshakeTest extends ServerTest {
     "7, '', 4",
     "6, 0001000800000002, 1",
     "6, 0001000800000052, 4",
+    "6, 0001000800000060, 5",
+    "5, 0001000800000030, 4",
     "5, 0007000400000000 00010008 00000010, 4"
   })
   void shouldChooseTheNewestCommonVersion(int version, String elements, int chosen)
@@ -68,7 +70,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, ''", "3, ''", "5, 0001000800000020"})
+  @CsvSource({"2, ''", "3, ''", "6, 0001000800000040"})
   void shouldTellAPeerWithoutACommonVersionAndHangUp(int version, String elements)
       throws Exception {
     try (RawSwitch peer = new RawSwitch(address())) {

@@ -20,7 +20,7 @@ import io.vantage.openflow.protocol.Setup;
 import java.util.List;
 
 /**
- * What a switch can send, in OpenFlow 1.0 and 1.3; the first byte tells which. Any {@link
+ * What a switch can send, in OpenFlow 1.0, 1.3 and 1.4. The first byte tells which. Any {@link
  * RuntimeException} of a reader is a refusal, as in {@link Connection}.
  */
 class OpenFlowFuzzTest extends FuzzTarget {
@@ -30,6 +30,7 @@ class OpenFlowFuzzTest extends FuzzTarget {
           MultipartType.DESCRIPTION,
           MultipartType.FLOWS,
           MultipartType.PORT_COUNTERS,
+          MultipartType.TABLES,
           MultipartType.GROUPS,
           MultipartType.METERS,
           MultipartType.PORTS);
@@ -43,7 +44,10 @@ class OpenFlowFuzzTest extends FuzzTarget {
     if (input.length < MessageType.HEADER_BYTES) {
       return false;
     }
-    OpenFlowVersion version = input[0] == 1 ? OpenFlowVersion.OF_1_0 : OpenFlowVersion.OF_1_3;
+    OpenFlowVersion version =
+        input[0] == 1
+            ? OpenFlowVersion.OF_1_0
+            : input[0] == 5 ? OpenFlowVersion.OF_1_4 : OpenFlowVersion.OF_1_3;
     split(input, version);
     // As one message too, because few mutations keep the length right.
     return accepts(Unpooled.wrappedBuffer(input).setShort(2, input.length), version);
@@ -80,7 +84,7 @@ class OpenFlowFuzzTest extends FuzzTarget {
 
   private static Object read(ByteBuf frame, OpenFlowVersion version) {
     return switch (MessageType.of(frame)) {
-      case MessageType.HELLO -> Hello.negotiate(frame);
+      case MessageType.HELLO -> Hello.negotiate(frame) + Hello.offered(frame);
       case MessageType.ERROR -> Errors.read(frame, version);
       case MessageType.FEATURES_REPLY -> Setup.features(frame);
       case MessageType.PACKET_IN -> Events.packetIn(frame, DPID);

@@ -10,6 +10,7 @@ import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Meter;
@@ -24,7 +25,6 @@ import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchRefusedException;
@@ -94,7 +94,7 @@ class OpenVSwitchTest {
           "bridge",
           BRIDGE,
           "datapath_type=netdev",
-          "protocols=OpenFlow" + (version == OpenFlowVersion.OF_1_0 ? "10" : "13"),
+          "protocols=" + ofctl(),
           "fail_mode=secure",
           "other-config:datapath-id=00000000000000f7",
           "--",
@@ -118,7 +118,7 @@ class OpenVSwitchTest {
           "ports",
           ((List<?>) connected.detail()).stream().map(p -> ((Port) p).name()).toList(),
           List.of("vof1"));
-      if (version == OpenFlowVersion.OF_1_3) {
+      if (version != OpenFlowVersion.OF_1_0) {
         roles();
         groupAndMeter();
         bundles();
@@ -170,7 +170,7 @@ class OpenVSwitchTest {
         new SwitchMessage.MeterMod(SwitchMessage.Command.MODIFY, meter));
     check("groups", Lists.transform(get(channel.groupStatistics()), EntryCounters::id), List.of(1));
     check("meters", Lists.transform(get(channel.meterStatistics()), EntryCounters::id), List.of(1));
-    String shown = ovs("ovs-ofctl", "-O", "OpenFlow13", "dump-meters", BRIDGE);
+    String shown = ovs("ovs-ofctl", "-O", ofctl(), "dump-meters", BRIDGE);
     check(
         "meter flags in " + shown,
         shown.contains("kbps burst stats") && shown.contains("rate=1000"),
@@ -207,10 +207,10 @@ class OpenVSwitchTest {
             .map(rule -> new FlowMod(FlowMod.Command.ADD, rule, false))
             .toArray(SwitchMessage[]::new));
     Set<FlowRule> expected = rules.stream().map(FlowRule::withoutOwner).collect(Collectors.toSet());
-    ovs("ovs-ofctl", "-O", ofctl(), "add-flow", BRIDGE, "priority=9999,actions=resubmit(,7)");
-    if (version == OpenFlowVersion.OF_1_3) {
+    ovs("ovs-ofctl", "-O", ofctl(), "add-flow", BRIDGE, "priority=9999,actions=note:07");
+    if (version != OpenFlowVersion.OF_1_0) {
       // In version 1.0, Open vSwitch itself reports this one as a rule without conditions.
-      ovs("ovs-ofctl", "-O", ofctl(), "add-flow", BRIDGE, "priority=9998,reg0=5,actions=drop");
+      ovs("ovs-ofctl", "-O", ofctl(), "add-flow", BRIDGE, "priority=9998,pkt_mark=5,actions=drop");
     }
     check("rules", readRules(), expected);
     check(
@@ -219,7 +219,11 @@ class OpenVSwitchTest {
             .filter(flow -> flow.rule().priority() == 9999)
             .map(FlowCounters::unknownActions)
             .toList(),
-        List.of(List.of("experimenter action")));
+        List.of(
+            List.of(
+                version == OpenFlowVersion.OF_1_0
+                    ? "experimenter action"
+                    : "action 8 of Open vSwitch")));
     confirm(
         rules.stream()
             .map(rule -> new FlowMod(FlowMod.Command.DELETE, rule, false))
@@ -332,7 +336,7 @@ class OpenVSwitchTest {
   }
 
   private String ofctl() {
-    return version == OpenFlowVersion.OF_1_0 ? "OpenFlow10" : "OpenFlow13";
+    return "OpenFlow" + version.toString().replace(".", "");
   }
 
   private static FlowMod add(FlowRule rule, boolean notifyRemoval) {

@@ -2,6 +2,7 @@ package io.vantage.openflow.connection;
 
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Port;
@@ -19,7 +20,6 @@ import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchGoneException;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchRefusedException;
@@ -135,7 +135,7 @@ class RequestTest extends ServerTest {
       peer.send(1, 19, barrier.xid(), "");
       assertThat(barrier.type()).isEqualTo(18);
       assertThat(get(batch)).containsOnlyKeys(1);
-      assertThat(get(batch).get(1).text()).contains("OpenFlow 1.0 has no action ToGroup");
+      assertThat(get(batch).get(1).text()).contains("OpenFlow 1.0 has no action group:1");
       Group missing = new Group(DPID, 1, Group.Type.ALL, List.of(), "");
       assertThatThrownBy(
               () -> channel.send(new SwitchMessage.GroupMod(SwitchMessage.Command.ADD, missing)))

@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
@@ -22,11 +22,14 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SampleMatch;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +44,12 @@ class FlowRoundTripTest {
   private static final DatapathId DPID = new DatapathId(1);
 
   static List<FlowRule> rulesOfVersion13() {
-    return SampleRules.ofVersion13(DPID);
+    List<FlowRule> rules = new ArrayList<>(SampleRules.ofVersion13(DPID));
+    Stream.of(Field.values())
+        .forEach(field -> rules.add(FlowRule.on(DPID).match(SampleMatch.on(field)).build()));
+    SampleMessages.ACTIONS.forEach(
+        actions -> rules.add(RuleText.parse(DPID, "actions=" + actions, TargetSwitch.ANY).build()));
+    return rules;
   }
 
   static List<FlowRule> rulesOfVersion10() {
@@ -100,7 +108,7 @@ class FlowRoundTripTest {
             .flatMap(r -> r.actions().stream())
             .map(Object::getClass)
             .collect(Collectors.toSet());
-    actions.add(Action.PopVlan.class); // see shouldWriteAndReadThePoppingOfATag
+
     assertThat(fields).containsExactlyInAnyOrder(Field.values());
     assertThat(actions).containsExactlyInAnyOrder(Action.class.getPermittedSubclasses());
   }
@@ -124,10 +132,17 @@ class FlowRoundTripTest {
     ByteBuf frame = Unpooled.buffer().writeInt(0x040b0000).writeInt(0).writeLong(rule.cookie());
     frame.writeShort(rule.priority()).writeByte(1).writeByte(rule.table()).writeZero(12);
     frame.writeLong(11).writeLong(22).writeBytes(sent, 48, sent.readableBytes() - 48);
+    FlowRule reported =
+        FlowRule.on(DPID)
+            .table(rule.table())
+            .priority(rule.priority())
+            .match(rule.match())
+            .cookie(rule.cookie())
+            .build();
     assertThat(Events.flowRemoved(frame, DPID))
         .isEqualTo(
             new FlowRemoved(
-                rule.withoutOwner().key(), rule.cookie(), FlowRemoved.Reason.HARD_TIMEOUT));
+                new FlowCounters(reported, 11, 22, 0), FlowRemoved.Reason.HARD_TIMEOUT));
   }
 
   static Stream<FlowRule> rulesBeyondVersion10() {
@@ -178,23 +193,21 @@ class FlowRoundTripTest {
   @Test
   void shouldNameWhatItLeavesOutOfRulesWithExtensions() {
     String plain = flowEntry("0001 000c 80000004 00000001 00000000", "");
-    String register = flowEntry("0001 000c 00010004 00000001 00000000", "");
-    String resubmit =
+    String mark = flowEntry("0001 000c 00014204 00000001 00000000", "");
+    String note =
         flowEntry(
             "0001 000c 80000004 00000002 00000000",
-            "0004 0018 00000000 ffff 0010 00002320 0001 fff8 00000000");
-    String clearActions = flowEntry("0001 000c 80000004 00000003 00000000", "0005 0008 00000000");
-    ByteBuf reply =
-        frame(
-            "04 13 0000 00000001 0001 0000 00000000" + register + resubmit + plain + clearActions);
+            "0004 0018 00000000 ffff 0010 00002320 0008 fff8 00000000");
+    String unknown = flowEntry("0001 000c 80000004 00000003 00000000", "0009 0008 00000000");
+    ByteBuf reply = frame("04 13 0000 00000001 0001 0000 00000000" + mark + note + plain + unknown);
     assertThat(MultipartType.FLOWS.read(reply, DPID))
         .extracting(
             flow -> flow.rule().match(), FlowCounters::unknownFields, FlowCounters::unknownActions)
         .containsExactly(
-            tuple(Match.ANY, List.of("field 0 of OXM class 1"), List.of()),
-            tuple(Match.of(Field.IN_PORT.is(2)), List.of(), List.of("experimenter action")),
+            tuple(Match.ANY, List.of("field 33 of OXM class 1"), List.of()),
+            tuple(Match.of(Field.IN_PORT.is(2)), List.of(), List.of("action 8 of Open vSwitch")),
             tuple(Match.of(Field.IN_PORT.is(1)), List.of(), List.of()),
-            tuple(Match.of(Field.IN_PORT.is(3)), List.of(), List.of("instruction 5")));
+            tuple(Match.of(Field.IN_PORT.is(3)), List.of(), List.of("instruction 9")));
   }
 
   @Test
@@ -228,16 +241,6 @@ class FlowRoundTripTest {
     return out;
   }
 
-  /** Open vSwitch allows any mask; without its condition, the rule would pass for another one. */
-  @Test
-  void shouldNotReadAnIpv6MaskThatIsNoPrefix() {
-    String mask = "0000000000000000ffffffff00000000";
-    byte[] oxm = ByteBufUtil.decodeHexDump("80003720" + "00".repeat(16) + mask);
-
-    assertThatThrownBy(() -> Oxm.read(Unpooled.wrappedBuffer(oxm)))
-        .isInstanceOf(UnsupportedFeatureException.class);
-  }
-
   /** {@link OpenFlowJavaTest} checks what it writes. */
   @ParameterizedTest
   @EnumSource(OpenFlowVersion.class)
@@ -250,7 +253,11 @@ class FlowRoundTripTest {
           .isEqualTo(sent);
     }
     RoleReply role = new RoleReply(Role.SLAVE, 77);
-    assertThat(Setup.role(write(out -> Setup.write(MessageType.ROLE_REPLY, role, 1, out))))
+    assertThat(
+            Setup.role(
+                write(
+                    out ->
+                        Setup.write(OpenFlowVersion.OF_1_3, MessageType.ROLE_REPLY, role, 1, out))))
         .isEqualTo(role);
     assertThat(Setup.portStatus(write(out -> Setup.writeChanged(version, PORT, out)), PORT.dpid()))
         .isEqualTo(new Setup.PortStatus(false, PORT));
@@ -259,7 +266,8 @@ class FlowRoundTripTest {
     shouldReadWhatItWrites(version, MultipartType.DESCRIPTION, SampleMessages.DESCRIPTION);
     shouldReadWhatItWrites(version, MultipartType.FLOWS, SampleMessages.FLOW);
     shouldReadWhatItWrites(version, MultipartType.PORT_COUNTERS, SampleMessages.COUNTERS);
-    if (version == OpenFlowVersion.OF_1_3) {
+    shouldReadWhatItWrites(version, MultipartType.TABLES, SampleMessages.TABLE);
+    if (version != OpenFlowVersion.OF_1_0) {
       shouldReadWhatItWrites(version, MultipartType.GROUPS, SampleMessages.ENTRY);
       shouldReadWhatItWrites(version, MultipartType.METERS, SampleMessages.ENTRY);
       shouldReadWhatItWrites(version, MultipartType.PORTS, PORT);

@@ -91,7 +91,7 @@ class ForeignReaderTest {
   @ParameterizedTest
   @EnumSource(OpenFlowVersion.class)
   void shouldSayWhatItMeansInEveryMessage(OpenFlowVersion version) throws Exception {
-    String text = read(SampleMessages.all(version)).replaceAll(" \\(OF1.3\\)", "");
+    String text = read(SampleMessages.all(version)).replaceAll(" \\(OF1.[34]\\)", "");
 
     assertThat(text)
         .contains(
@@ -110,7 +110,7 @@ class ForeignReaderTest {
             "duration=3.500s, table=0, n_packets=11, n_bytes=22, idle_timeout=10, hard_timeout=20, ",
             "port  1: rx pkts=2, bytes=4, drop=6, errs=8, ",
             "tx pkts=3, bytes=5, drop=7, errs=9, ");
-    if (version == OpenFlowVersion.OF_1_3) {
+    if (version != OpenFlowVersion.OF_1_0) {
       assertThat(text)
           .contains(
               "MOD group_id=9,type=ff,bucket=watch_port:7,actions=output:7",

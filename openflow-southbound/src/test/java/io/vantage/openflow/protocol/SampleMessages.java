@@ -10,6 +10,7 @@ import io.vantage.model.EntryCounters;
 import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
@@ -21,9 +22,9 @@ import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.TableCounters;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -50,13 +51,28 @@ final class SampleMessages {
           .hardTimeoutSeconds(20)
           .build();
   static final FlowRemoved REMOVED =
-      new FlowRemoved(RULE.key(), 4660, FlowRemoved.Reason.HARD_TIMEOUT);
+      new FlowRemoved(
+          new FlowCounters(
+              RULE.toBuilder().actions(List.of()).hardTimeoutSeconds(0).build(), 33, 44, 5_500),
+          FlowRemoved.Reason.HARD_TIMEOUT);
   static final SwitchDescription DESCRIPTION =
       new SwitchDescription("maker", "hardware", "software", "serial", "datapath");
   static final FlowCounters FLOW = new FlowCounters(RULE, 11, 22, 3_500);
   static final EntryCounters ENTRY =
       new EntryCounters(1, new Count(5, 500), List.of(new Count(2, 200), new Count(3, 300)));
   static final PortCounters COUNTERS = new PortCounters(1, 2, 3, 4, 5, 6, 7, 8, 9);
+
+  static final TableCounters TABLE = new TableCounters(5, 6, 70, 60);
+
+  /** Lists of the actions and instructions that {@link SampleRules} lacks. */
+  static final List<String> ACTIONS =
+      List.of(
+          "pop_vlan,mod_nw_ttl:9,copy_ttl_out,copy_ttl_in,push_pbb:0x88e7,pop_pbb",
+          "push_mpls:0x8848,set_mpls_ttl:7,dec_mpls_ttl,pop_mpls:0x0800",
+          "clear_actions,write_actions(dec_ttl,output:3),write_metadata:0x10/0xf0",
+          "load:5->reg1[4..9],move:eth_src[0..15]->reg2[16..31],resubmit(3,7),resubmit:2,pop_queue",
+          "ct(commit,force,table=3,zone=9,exec(set_field:1->ct_mark)),ct_clear,ct(nat)",
+          "ct(commit,nat(src=10.0.0.1-10.0.0.9:100-200,random)),ct(commit,nat(dst=[fd00::1]:80))");
 
   private SampleMessages() {}
 
@@ -69,7 +85,7 @@ final class SampleMessages {
                 new FlowMod(FlowMod.Command.DELETE, RULE, false),
                 new SwitchMessage.PacketOut(
                     258, PortNumbers.CONTROLLER, List.of(new Action.Output(2)), new byte[0])));
-    if (version == OpenFlowVersion.OF_1_3) {
+    if (version != OpenFlowVersion.OF_1_0) {
       Group.Bucket bucket = new Group.Bucket(0, 7, List.of(new Action.Output(7)));
       Group group = new Group(DPID, 9, Group.Type.FAST_FAILOVER, List.of(bucket), "");
       Meter meter = new Meter(DPID, 3, Meter.Unit.PACKETS_PER_SECOND, 1000, 50, "");
@@ -94,8 +110,9 @@ final class SampleMessages {
     all.add(write(out -> Setup.writeSetConfig(version, 1, out)));
     if (!old) {
       RoleReply role = new RoleReply(Role.SLAVE, 77);
-      all.add(write(out -> Setup.write(MessageType.ROLE_REQUEST, role, 1, out)));
-      all.add(write(out -> Setup.write(MessageType.ROLE_REPLY, role, 1, out)));
+      all.add(write(out -> Setup.write(version, MessageType.ROLE_REQUEST, role, 1, out)));
+      all.add(write(out -> Setup.writeSetAsync(version, 1, out)));
+      all.add(write(out -> Setup.write(version, MessageType.ROLE_REPLY, role, 1, out)));
     }
     Setup.Features features = new Setup.Features(DPID, 8, 0, old ? List.of(PORT) : List.of());
     all.add(write(out -> Setup.write(version, features, 1, out)));
@@ -105,6 +122,7 @@ final class SampleMessages {
     add(version, MultipartType.DESCRIPTION, DESCRIPTION, all);
     add(version, MultipartType.FLOWS, FLOW, all);
     add(version, MultipartType.PORT_COUNTERS, COUNTERS, all);
+    add(version, MultipartType.TABLES, TABLE, all);
     if (!old) {
       add(version, MultipartType.GROUPS, ENTRY, all);
       add(version, MultipartType.METERS, ENTRY, all);

@@ -168,7 +168,7 @@ class WireBytesTest {
 
   @Test
   void shouldWriteSetUpAndRequests() {
-    assertThat(write(out -> Hello.write(1, out)))
+    assertThat(write(out -> Hello.write(V13, 1, out)))
         .isEqualTo(hex("04 00 0010 00000001 0001 0008 00000012"));
     assertThat(write(out -> Setup.writeSetConfig(V10, 1, out)))
         .isEqualTo(hex("01 09 000c 00000001 0000 ffff"));
@@ -177,7 +177,8 @@ class WireBytesTest {
     assertThat(
             write(
                 out ->
-                    Setup.write(MessageType.ROLE_REQUEST, new RoleReply(Role.MASTER, -2), 1, out)))
+                    Setup.write(
+                        V13, MessageType.ROLE_REQUEST, new RoleReply(Role.MASTER, -2), 1, out)))
         .isEqualTo(hex("04 18 0018 00000001 00000002 00000000 fffffffffffffffe"));
     assertThat(write(out -> MultipartType.GROUPS.writeRequest(V13, 1, out)))
         .isEqualTo(hex("04 12 0018 00000001 0006 0000 00000000 fffffffc 00000000"));

@@ -19,18 +19,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Collects the active alarms of the cluster, its switches and their ports.
  *
  * @param isUnreachable whether a replica does not respond to this one
+ * @param versionAlarms describes the switches that were refused for their OpenFlow version
  */
 public record Alarms(
     ReplicatedState state,
     ClusterHealth health,
     SwitchAccess access,
-    Predicate<ReplicaId> isUnreachable) {
+    Predicate<ReplicaId> isUnreachable,
+    Supplier<List<String>> versionAlarms) {
 
   /** Returns all alarms, or only those of one switch. */
   public List<AlarmResponse> list(Optional<DatapathId> switchFilter) {
@@ -53,6 +56,9 @@ public record Alarms(
             id ->
                 alarms.add(
                     alarm(Optional.empty(), AlarmKind.UNREACHABLE, id + " does not answer")));
+    versionAlarms
+        .get()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));
     for (PartitionLog log : state.cluster().partitions().values()) {
       for (PartitionAlarm alarm : log.alarms()) {
         AlarmKind kind = AlarmKind.valueOf(alarm.kind().name());

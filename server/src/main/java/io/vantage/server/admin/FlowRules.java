@@ -11,6 +11,7 @@ import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.server.api.ApiException;
@@ -18,7 +19,6 @@ import io.vantage.server.api.Commit;
 import io.vantage.server.api.FlowApi.FlowResponse;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.switches.SwitchRequests;
-import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,9 +50,13 @@ public record FlowRules(
    * Returns the selected rules of some switches, with their counters.
    *
    * @param unmanaged whether to include rules that are only on the switches
+   * @param fresh whether to read the counters from the switches now
    */
   public List<FlowResponse> list(
-      List<DatapathId> switches, BiPredicate<FlowState, FlowRule> selected, boolean unmanaged) {
+      List<DatapathId> switches,
+      BiPredicate<FlowState, FlowRule> selected,
+      boolean unmanaged,
+      boolean fresh) {
     NetworkView view = state.view();
     List<FlowEntry> entries =
         switches.stream()
@@ -64,12 +68,18 @@ public record FlowRules(
         onSwitches.read(
             unmanaged
                 ? Set.copyOf(switches)
-                : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()));
+                : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()),
+            fresh);
     MissingReferences missing = new MissingReferences(view);
     List<FlowResponse> managed =
         Lists.transform(
             entries,
-            entry -> FlowResponse.of(entry, missing.reason(entry), found.get(entry.rule().key())));
+            entry ->
+                FlowResponse.of(
+                    entry,
+                    missing.reason(entry),
+                    found.get(entry.rule().key()),
+                    found.readAt(entry.rule().dpid())));
     if (!unmanaged) {
       return managed;
     }
@@ -78,7 +88,10 @@ public record FlowRules(
             .flatMap(found::on)
             .filter(flow -> !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
             .filter(flow -> selected.test(FlowState.ADDED, remoteApps.withOwner(flow.rule())))
-            .map(flow -> FlowResponse.ofUnmanaged(remoteApps.withOwner(flow.rule()), flow));
+            .map(
+                flow ->
+                    FlowResponse.ofUnmanaged(
+                        remoteApps.withOwner(flow.rule()), flow, found.readAt(flow.rule().dpid())));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
   }
 
@@ -124,7 +137,7 @@ public record FlowRules(
     keys.stream().filter(isUnmanaged).map(FlowKey::dpid).distinct().forEach(state::catchUp);
     Map<DatapathId, List<FlowKey>> foreign =
         keys.stream().filter(isUnmanaged).collect(groupingBy(FlowKey::dpid));
-    RulesOnSwitches.Listing found = onSwitches.read(foreign.keySet());
+    RulesOnSwitches.Listing found = onSwitches.read(foreign.keySet(), /* fresh= */ true);
     Iterables.concat(foreign.values()).forEach(key -> requireForeignRule(key, found));
     foreign.forEach((dpid, rules) -> Await.switchReply(requests.delete(dpid, rules)));
     return state.commitAll(NetworkCommands.removeFlows(keys));

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds likely mistakes in flow rules and groups. One mistake is a reference to a port, group,
@@ -36,6 +37,9 @@ public final class MissingReferences {
   /** The match fields that do not exclude the ARP requests of a host. */
   private static final Set<Field> ARP_COMPATIBLE_FIELDS =
       Set.of(Field.IN_PORT, Field.ETH_SRC, Field.VLAN_VID, Field.VLAN_PCP);
+
+  private static final String INCONSISTENT_HINT =
+      " (an action needs a header that the match does not require. For example, dec_ttl needs ip, and pop_vlan needs dl_vlan=N or vlan_vid=any)";
 
   private final NetworkView view;
   private final Topology topology;
@@ -58,7 +62,9 @@ public final class MissingReferences {
     }
     Set<String> missing = missingReferences(entry.rule());
     if (missing.isEmpty()) {
-      return entry.reason();
+      return entry.reason().endsWith("MATCH_INCONSISTENT")
+          ? entry.reason() + INCONSISTENT_HINT
+          : entry.reason();
     }
     String error = entry.reason().isEmpty() ? "" : " (" + entry.reason() + ")";
     return "the switch has no " + String.join(" and no ", missing) + error;
@@ -117,7 +123,7 @@ public final class MissingReferences {
     DatapathId dpid = rule.dpid();
     Set<String> missing = new LinkedHashSet<>();
     rule.match().get(Field.IN_PORT).ifPresent(in -> checkPort(dpid, in.number(), missing));
-    checkActions(dpid, rule.actions(), missing);
+    checkActions(dpid, rule.allActions().toList(), missing);
     rule.meter().ifPresent(id -> checkGroupOrMeter(dpid, "meter " + id, missing));
     if (!isReachable(dpid, rule.table())) {
       missing.add("rule that leads to table " + rule.table());
@@ -177,6 +183,19 @@ public final class MissingReferences {
   private Set<Integer> findGotoTargets(DatapathId dpid) {
     Set<Integer> tables = new HashSet<>();
     view.flows(dpid).forEach(entry -> entry.rule().gotoTable().ifPresent(tables::add));
+    Stream.concat(
+            view.flows(dpid).stream().flatMap(entry -> entry.rule().allActions()),
+            view.groups(dpid).stream()
+                .flatMap(entry -> entry.group().buckets().stream())
+                .flatMap(bucket -> bucket.actions().stream()))
+        .forEach(
+            action -> {
+              if (action instanceof Action.Resubmit resubmit) {
+                tables.add(resubmit.table());
+              } else if (action instanceof Action.Conntrack conntrack) {
+                conntrack.table().ifPresent(tables::add);
+              }
+            });
     return tables;
   }
 }

@@ -5,6 +5,8 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
@@ -135,5 +137,12 @@ public record ReplicatedState(Cluster cluster, Network network) {
     Commit commit = commit(new NetworkCommand.RemoveSwitch(dpid));
     commitAll(topology().linksTo(dpid).stream().map(NetworkCommand.RemoveLink::new).toList());
     return commit;
+  }
+
+  /** Returns what a parser of rules must know about a switch. */
+  public TargetSwitch target(DatapathId dpid) {
+    Topology topology = topology();
+    SwitchInfo sw = topology.switches().get(dpid);
+    return sw == null ? TargetSwitch.ANY : new TargetSwitch(sw.version(), topology.portsOf(dpid));
   }
 }

@@ -2,10 +2,12 @@ package io.vantage.server.admin;
 
 import static java.util.stream.Collectors.toMap;
 
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +23,17 @@ import java.util.stream.Stream;
  *
  * @param reader returns the rules of one switch, including those of other controllers
  */
-public record RulesOnSwitches(
-    ReplicatedState state, Function<DatapathId, CompletableFuture<List<FlowCounters>>> reader) {
+public record RulesOnSwitches(ReplicatedState state, Reader reader) {
+
+  /**
+   * Returns the rules on a switch, as {@link io.vantage.server.switches.SwitchCounters#rules} does.
+   */
+  public interface Reader {
+    CompletableFuture<Counters<FlowCounters>> read(DatapathId dpid, boolean fresh);
+  }
+
+  /** Leaves time for the last reading, if a switch is too slow for a fresh one. */
+  private static final Duration FRESH_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -34,9 +44,14 @@ public record RulesOnSwitches(
   private static final int MAX_REMOTE_RULES = 10_000;
 
   /** The rules that were found. A switch whose master did not respond in time has none. */
-  record Listing(Map<DatapathId, List<FlowCounters>> bySwitch, Map<FlowKey, FlowCounters> byKey) {
+  record Listing(
+      Map<DatapathId, Counters<FlowCounters>> bySwitch, Map<FlowKey, FlowCounters> byKey) {
     Stream<FlowCounters> on(DatapathId dpid) {
-      return bySwitch.getOrDefault(dpid, List.of()).stream();
+      return Stream.ofNullable(bySwitch.get(dpid)).flatMap(each -> each.items().stream());
+    }
+
+    Optional<Instant> readAt(DatapathId dpid) {
+      return Optional.ofNullable(bySwitch.get(dpid)).map(Counters::time);
     }
 
     /** Returns a rule, unless it has parts that Vantage cannot express. */
@@ -45,7 +60,7 @@ public record RulesOnSwitches(
     }
   }
 
-  Listing read(Set<DatapathId> switches) {
+  Listing read(Set<DatapathId> switches, boolean fresh) {
     List<DatapathId> asked = new ArrayList<>();
     int remoteRules = 0;
     for (DatapathId dpid : new TreeSet<>(switches)) {
@@ -55,11 +70,12 @@ public record RulesOnSwitches(
         asked.add(dpid);
       }
     }
-    Map<DatapathId, List<FlowCounters>> found = Await.all(asked, reader, TIMEOUT);
+    Map<DatapathId, Counters<FlowCounters>> found =
+        Await.all(asked, dpid -> reader.read(dpid, fresh), fresh ? FRESH_TIMEOUT : TIMEOUT);
     return new Listing(
         found,
         found.values().stream()
-            .flatMap(List::stream)
+            .flatMap(each -> each.items().stream())
             .filter(FlowCounters::isFullyDecoded)
             .collect(toMap(flow -> flow.rule().key(), flow -> flow, (first, second) -> first)));
   }

@@ -25,13 +25,14 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     return PacketTracer.ofDesiredRules(state.view(), anAppForwards());
   }
 
-  public PacketTracer ofRulesOnSwitches() {
+  /** Returns a tracer for the rules on the switches, as read now or as last read. */
+  public PacketTracer ofRulesOnSwitches(boolean fresh) {
     return PacketTracer.ofSwitches(
         state.view(),
         anAppForwards(),
         dpid ->
             onSwitches
-                .read(Set.of(dpid))
+                .read(Set.of(dpid), fresh)
                 .on(dpid)
                 .filter(FlowCounters::isFullyDecoded)
                 .map(flow -> apps.remote.withOwner(flow.rule())));

@@ -18,6 +18,7 @@ public interface AlarmApi {
     DAMPED,
     UNREACHABLE,
     DUPLICATE_ID,
+    UNSUPPORTED_VERSION,
     NO_MAJORITY,
     STATE_DIFFERS,
     UPDATE_SKIPPED

@@ -12,14 +12,21 @@ public record Cookie(long value) {
    * them. In that case, Vantage's upper 16 bits are removed.
    */
   public static Cookie parse(String text) {
-    String rule = "must be a 48-bit number, for example 0x1f or 31";
+    long value;
     try {
-      long value = Field.unsigned(text);
-      checkArgument(value >>> 48 == 0 || Cookies.isReplicated(value));
-      return new Cookie(Cookies.withoutTag(value));
+      value = Field.unsigned(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(rule, e);
+      throw new IllegalArgumentException("must be a 48-bit number, for example 0x1f or 31", e);
     }
+    return of(value);
+  }
+
+  /** Returns the cookie with this value. See {@link #parse}. */
+  public static Cookie of(long value) {
+    checkArgument(
+        value >>> 48 == 0 || Cookies.isReplicated(value),
+        "must be a 48-bit number, because Vantage reserves the upper 16 bits of a cookie");
+    return new Cookie(Cookies.withoutTag(value));
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads port counters from the switches. */
-@Description("Counters of ports and links.")
+/** Reads the counters of ports and flow tables from the switches. */
+@Description("Counters of ports, links and flow tables.")
 public interface CounterApi {
   String RATES =
       "Also measures rates, over this many seconds. The response is delayed by that time.";
@@ -45,6 +45,15 @@ public interface CounterApi {
       @Description("Ports, sorted by switch and number.") List<PortCountersResponse> counters,
       @Description("Switches that have not responded.") List<DatapathId> missing) {}
 
+  @Description("Counters of a flow table since its switch started.")
+  record TableResponse(
+      DatapathId dpid,
+      @Description("Table number.") int table,
+      @Description("Rules in the table.") long rules,
+      @Description("Packets that were looked up in the table.") long lookups,
+      @Description("Those of them that matched a rule.") long matches,
+      @Description("When the counters were read.") Instant readAt) {}
+
   /** Returns a counter unless it is negative, which is how switches mark unsupported ones. */
   static Optional<Long> ifSupported(long counter) {
     return Optional.of(counter).filter(value -> value >= 0);
@@ -58,6 +67,14 @@ public interface CounterApi {
   CountersResponse getCounters(
       Optional<DatapathId> dpid,
       @Description(RATES) @Bounds(min = 1, max = 60) Optional<Integer> seconds);
+
+  @Route(
+      value = {"GET tables", "GET switches/{dpid}/tables"},
+      waits = true,
+      notes =
+          "Leaves out tables without rules or lookups, and switches that do not respond within two seconds.")
+  @Description("Reads the counters of the flow tables of all switches or one")
+  List<TableResponse> listTables(Optional<DatapathId> dpid);
 
   @Route(value = "GET counters.csv", waits = true, produces = "text/csv")
   @Description("Reads the counters as CSV, one line per port")

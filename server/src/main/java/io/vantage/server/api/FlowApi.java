@@ -5,14 +5,18 @@ import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.cluster.PartitionId;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Match;
+import io.vantage.model.TableLayout;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.schema.Body;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
@@ -22,8 +26,11 @@ import io.vantage.server.api.schema.QueryParameters;
 import io.vantage.server.api.schema.RequestBody;
 import io.vantage.server.api.schema.Route;
 import io.vantage.southbound.Cookies;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Lists, adds and removes flow rules. */
 @Description("Flow rules and their state on the switches.")
@@ -43,7 +50,7 @@ public interface FlowApi {
         """
         {"table": 0, "priority": 200,
          "match": {"in_port": 1, "eth_type": "0x0800", "ip_dst": "10.0.0.0/24"},
-         "actions": ["set_field:eth_dst=00:00:00:00:00:02", "output:2"],
+         "actions": ["set_field:00:00:00:00:00:02->eth_dst", "output:2"],
          "cookie": "0x1f", "idleTimeoutSeconds": 10, "owner": "me"}
         """,
         "{\"dpid\": \"1\", \"match\": \"in_port=1\", \"actions\": \"output:2\"}"
@@ -55,8 +62,8 @@ public interface FlowApi {
           @Bounds(max = 0xffff)
           @Default("100")
           int priority,
-      @Default("{}") Match match,
-      @Description("Actions in order. Without any, the packet is dropped.") List<Action> actions,
+      @Default("{}") MatchSpec match,
+      @Description("Actions in order. Without any, the packet is dropped.") ActionSpec actions,
       @Description("Next table for the packet. It must be a later one.") @Bounds(min = 1, max = 254)
           Optional<Integer> gotoTable,
       @Description("Meter to apply before the actions.") @Bounds(min = 1, max = Integer.MAX_VALUE)
@@ -94,8 +101,8 @@ public interface FlowApi {
           Optional.of(rule.dpid()),
           rule.table(),
           rule.priority(),
-          rule.match(),
-          rule.actions(),
+          MatchSpec.of(rule.match()),
+          ActionSpec.of(rule.actions()),
           rule.gotoTable().stream().boxed().findFirst(),
           rule.meter().stream().boxed().findFirst(),
           new Cookie(cookie),
@@ -104,14 +111,42 @@ public interface FlowApi {
           rule.owner());
     }
 
-    public FlowRule toRule(DatapathId id) {
-      FlowRule.Builder rule = FlowRule.on(id).table(table).priority(priority).match(match);
-      gotoTable.ifPresent(rule::gotoTable);
-      meter.ifPresent(rule::meter);
+    /**
+     * Returns the rule for a switch.
+     *
+     * @throws InvalidFieldException if the match or the actions are invalid
+     */
+    public FlowRule toRule(DatapathId id, TargetSwitch target) {
+      Match parsed = match.toMatch(target);
+      FlowRule.Builder rule = FlowRule.on(id).table(table).priority(priority).match(parsed);
       rule.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
-      return rule.actions(actions).cookie(cookie.value()).owner(owner).build();
+      String text =
+          Stream.of(
+                  meter.map(it -> "meter:" + it),
+                  Optional.of(actions.text()).filter(it -> !it.equalsIgnoreCase("drop")),
+                  gotoTable.map(it -> "goto_table:" + it))
+              .flatMap(Optional::stream)
+              .collect(Collectors.joining(","));
+      try {
+        ActionText.parse(text, parsed, target, rule);
+        FlowRule built = rule.cookie(cookie.value()).owner(owner).build();
+        TableLayout.checkUnreserved(built.actions());
+        return built;
+      } catch (IllegalArgumentException e) {
+        throw new InvalidFieldException("actions", e.getMessage());
+      }
     }
   }
+
+  @Description("Flow rules in the syntax of ovs-ofctl.")
+  @RequestBody(
+      examples = "{\"text\": \"table=5,priority=200,ip,nw_dst=10.0.0.2,actions=output:2\"}")
+  record FlowTextRequest(
+      @Description(
+              "One rule on each line, as for 'ovs-ofctl add-flows' or from 'ovs-ofctl dump-flows'. As there, the default priority is 32768.")
+          @Bounds(min = 1, max = 8 << 20)
+          String text,
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {}
 
   @Description("Identifies a flow rule on its switch.")
   @RequestBody(examples = "{\"table\": 0, \"priority\": 200, \"match\": {\"in_port\": 1}}")
@@ -119,10 +154,10 @@ public interface FlowApi {
       @Description(DPID) Optional<DatapathId> dpid,
       @Description("Flow table.") @Bounds(max = 254) @Default("0") int table,
       @Description("Priority of the rule.") @Bounds(max = 0xffff) int priority,
-      @Default("{}") Match match) {
+      @Default("{}") MatchSpec match) {
 
-    public FlowKey toKey(DatapathId id) {
-      return new FlowKey(id, table, priority, match);
+    public FlowKey toKey(DatapathId id, TargetSwitch target) {
+      return new FlowKey(id, table, priority, match.toMatch(target));
     }
   }
 
@@ -130,8 +165,14 @@ public interface FlowApi {
   record FlowResponse(
       @JsonUnwrapped FlowRequest rule,
       @JsonUnwrapped EntryStatus status,
+      @Description(
+              "The whole rule in the syntax of ovs-ofctl, without Vantage's tag in the cookie.")
+          String text,
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
+      @Description("How long the rule had been on the switch when its counters were read.")
+          Optional<Double> ageSeconds,
+      @Description("When the counters were read.") Optional<Instant> readAt,
       @Description(
               "True for a foreign rule: one whose cookie shows that Vantage has not installed it.")
           Optional<Boolean> foreign,
@@ -143,24 +184,34 @@ public interface FlowApi {
           Optional<List<String>> unknownActions) {
 
     /** Returns the response for a rule of the replicated state. */
-    public static FlowResponse of(FlowEntry entry, String reason, Optional<FlowCounters> counters) {
+    public static FlowResponse of(
+        FlowEntry entry, String reason, Optional<FlowCounters> counters, Optional<Instant> readAt) {
       return new FlowResponse(
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
+          RuleText.text(entry.rule()),
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
+          counters.map(it -> it.durationMillis() / 1000.0),
+          readAt.filter(time -> counters.isPresent()),
           Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }
 
     /** Returns the response for a rule that is on a switch, but not in the replicated state. */
-    public static FlowResponse ofUnmanaged(FlowRule rule, FlowCounters found) {
+    public static FlowResponse ofUnmanaged(
+        FlowRule rule, FlowCounters found, Optional<Instant> readAt) {
       return new FlowResponse(
-          FlowRequest.of(rule, found.rule().cookie()),
+          FlowRequest.of(rule),
           new EntryStatus(FlowState.ADDED, "", 0),
+          // An incomplete rule would mean something else, so it becomes a comment.
+          (found.isFullyDecoded() ? "" : "# incomplete: ")
+              + RuleText.text(rule.withCookie(Cookies.withoutTag(rule.cookie()))),
           Optional.of(found.packets()),
           Optional.of(found.bytes()),
+          Optional.of(found.durationMillis() / 1000.0),
+          readAt,
           Optional.of(Cookies.isForeign(found.rule().cookie())),
           Optional.of(found.unknownFields()).filter(not(List::isEmpty)),
           Optional.of(found.unknownActions()).filter(not(List::isEmpty)));
@@ -196,7 +247,11 @@ public interface FlowApi {
               "Also lists rules that are only on the switches: those of other controllers,"
                   + " and ephemeral rules, which apps install without storing them in the cluster.")
           @Default("false")
-          boolean all);
+          boolean all,
+      @Description(
+              "Reads the counters from the switches now. Otherwise they can be five seconds old, or older in a large network.")
+          @Default("false")
+          boolean fresh);
 
   @Route(
       value = {"POST flows", "POST switches/{dpid}/flows"},
@@ -212,6 +267,25 @@ public interface FlowApi {
           @Bounds(min = 1, max = 120_000)
           Optional<Integer> timeoutMs,
       @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES) OneOrMany<FlowRequest> rules);
+
+  @Route(
+      value = "POST switches/{dpid}/flows/text",
+      notes = "If any line is invalid, no rule is added.")
+  @Description("Adds flow rules in the syntax of ovs-ofctl")
+  FlowChangeResponse addFlowsFromText(
+      DatapathId dpid,
+      @Description("Wait until the switch has confirmed every rule.") Optional<Wait> wait,
+      @Description("How long to wait, in milliseconds. The default is 10 s.")
+          @Bounds(min = 1, max = 120_000)
+          Optional<Integer> timeoutMs,
+      @Body FlowTextRequest rules);
+
+  @Route(
+      value = "DELETE switches/{dpid}/flows/text",
+      notes =
+          "Each line must have exactly the table, priority and match of a rule. Its actions are ignored.")
+  @Description("Deletes flow rules that are given in the syntax of ovs-ofctl")
+  FlowChangeResponse removeFlowsFromText(DatapathId dpid, @Body FlowTextRequest rules);
 
   @Route(
       value = "DELETE flows",
@@ -236,7 +310,7 @@ public interface FlowApi {
       @Description("Table of the rule.") @Bounds(max = 254) Optional<Integer> table,
       @Description("Priority of the rule.") @Bounds(max = 0xffff) Optional<Integer> priority,
       @Description("Match of the rule, for example in_port=1. The default matches all packets.")
-          Optional<Match> match,
+          Optional<MatchSpec> match,
       @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)
           Optional<OneOrMany<FlowKeyRequest>> rules);
 }

@@ -8,6 +8,7 @@ import io.vantage.model.EntryCounters.Count;
 import io.vantage.model.Group;
 import io.vantage.model.GroupEntry;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.TableLayout;
 import io.vantage.server.api.schema.Body;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
@@ -17,6 +18,7 @@ import io.vantage.server.api.schema.QueryParameters;
 import io.vantage.server.api.schema.RequestBody;
 import io.vantage.server.api.schema.Route;
 import io.vantage.server.api.schema.Tagged;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -72,6 +74,7 @@ public interface GroupApi {
     }
 
     Group.Bucket toBucket(Group.Type type) {
+      TableLayout.checkUnreserved(actions);
       return new Group.Bucket(
           weight.orElse(type == Group.Type.SELECT ? 1 : 0),
           watchPort.map(PortNumber::number).orElse(PortNumbers.ANY),
@@ -89,14 +92,16 @@ public interface GroupApi {
       @Description("Packets that have entered the group.") Optional<Long> packets,
       @Description("Bytes that have entered the group.") Optional<Long> bytes,
       @Description("Packets that each bucket has taken.") Optional<List<Long>> bucketPackets,
-      @Description("Bytes that each bucket has taken.") Optional<List<Long>> bucketBytes) {
+      @Description("Bytes that each bucket has taken.") Optional<List<Long>> bucketBytes,
+      @Description("When the counters were read.") Optional<Instant> readAt) {
 
     /** Returns the response without counters. */
     public static GroupResponse of(GroupEntry entry) {
-      return of(entry, EntryCounters.unsupported(entry.group().id()));
+      return of(entry, EntryCounters.unsupported(entry.group().id()), Optional.empty());
     }
 
-    public static GroupResponse of(GroupEntry entry, EntryCounters counters) {
+    public static GroupResponse of(
+        GroupEntry entry, EntryCounters counters, Optional<Instant> readAt) {
       return new GroupResponse(
           entry.group().dpid(),
           Integer.toUnsignedLong(entry.group().id()),
@@ -105,7 +110,8 @@ public interface GroupApi {
           CounterApi.ifSupported(counters.total().packets()),
           CounterApi.ifSupported(counters.total().bytes()),
           perBucket(counters, Count::packets),
-          perBucket(counters, Count::bytes));
+          perBucket(counters, Count::bytes),
+          readAt);
     }
 
     private static Optional<List<Long>> perBucket(

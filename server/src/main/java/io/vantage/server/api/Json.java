@@ -21,11 +21,11 @@ import io.vantage.model.FlowState;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.api.schema.Types;
-import io.vantage.server.text.ActionText;
-import io.vantage.server.text.MatchText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -65,7 +65,7 @@ public final class Json {
   private static final String ACTION =
       """
       {"type": "string", "description":
-        "output:PORT, group:ID, set_field:FIELD=VALUE, push_vlan, pop_vlan, set_queue:ID or dec_ttl."}
+        "An action in the syntax of ovs-ofctl, for example output:2 or set_field:10.0.0.1->ip_dst."}
       """;
   private static final String ACTIONS =
       """
@@ -75,6 +75,9 @@ public final class Json {
       """
           + ACTION
           + "}]}";
+  private static final String ACTION_LIST =
+      "{\"type\": \"array\", \"description\": \"Actions in order.\", \"items\": " + ACTION + "}";
+
   private static final String COOKIE =
       """
       {"description": "A 48-bit value of your choice.",
@@ -121,14 +124,21 @@ public final class Json {
               PortNumber.class, PORT, PortNumber::toJson, port -> PortNumber.parse(port.asText()))
           .custom(ConnectPoint.class, CONNECT_POINT, Json::fields, Json::connectPoint)
           .inRequests(ConnectPoint.class, CONNECT_POINT_OR_TEXT, Json::connectPoint)
-          .custom(Match.class, MATCH, Json::fields, Json::match)
-          .inRequests(Match.class, MATCH_OR_TEXT, Json::match)
+          .custom(MatchSpec.class, MATCH, Json::fields, Json::match)
+          .inRequests(MatchSpec.class, MATCH_OR_TEXT, Json::match)
+          .custom(Match.class, MATCH, match -> fields(MatchSpec.of(match)), Json::parsedMatch)
+          .inRequests(Match.class, MATCH_OR_TEXT, Json::parsedMatch)
+          .custom(ActionSpec.class, ACTION_LIST, ActionSpec::items, Json::actions)
+          .inRequests(ActionSpec.class, ACTIONS, Json::actions)
           .custom(
               Action.class,
               ACTION,
               ActionText::text,
-              action -> ActionText.parseListed(text(action)))
-          .inRequests(new TypeToken<List<Action>>() {}.getType(), ACTIONS, Json::actions)
+              action -> ActionText.parseList(text(action)).get(0))
+          .inRequests(
+              new TypeToken<List<Action>>() {}.getType(),
+              ACTIONS,
+              node -> ActionText.parseList(actions(node).text()))
           .custom(
               Cookie.class,
               COOKIE,
@@ -224,13 +234,20 @@ public final class Json {
     return ImmutableMap.of("dpid", point.dpid(), "port", new PortNumber(point.port()));
   }
 
-  private static Map<String, Object> fields(Match match) {
-    return Maps.transformValues(MatchText.values(match), Json::matchValue);
+  private static Object fields(MatchSpec match) {
+    return match.text().isEmpty()
+        ? Maps.transformValues(match.fields(), Json::matchValue)
+        : match.text();
   }
 
-  private static Match match(JsonNode node) {
+  /** Reads a match that belongs to no single switch, such as that of an intent. */
+  private static Match parsedMatch(JsonNode node) {
+    return match(node).parse(TargetSwitch.ANY);
+  }
+
+  private static MatchSpec match(JsonNode node) {
     if (node.isTextual()) {
-      return MatchText.parse(node.asText());
+      return MatchSpec.of(node.asText());
     }
     checkArgument(
         node.isObject(), "must be an object of fields or a string, got %s", Types.kind(node));
@@ -244,14 +261,12 @@ public final class Json {
           Types.kind(value));
       values.put(field.getKey(), value.asText());
     }
-    return MatchText.of(values.entrySet());
+    return new MatchSpec("", values);
   }
 
-  private static List<Action> actions(JsonNode node) {
+  private static ActionSpec actions(JsonNode node) {
     List<JsonNode> items = node.isArray() ? ImmutableList.copyOf(node) : List.of(node);
-    return items.size() == 1
-        ? ActionText.parseList(text(items.get(0))) // It may be "drop".
-        : items.stream().map(item -> ActionText.parse(text(item))).toList();
+    return new ActionSpec(items.stream().map(Json::text).toList());
   }
 
   private static String text(JsonNode action) {

@@ -15,6 +15,7 @@ import io.vantage.server.api.schema.QueryParameters;
 import io.vantage.server.api.schema.RequestBody;
 import io.vantage.server.api.schema.Route;
 import io.vantage.server.api.schema.Tagged;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,14 +57,16 @@ public interface MeterApi {
       @Description("Packets that have entered the meter.") Optional<Long> packets,
       @Description("Bytes that have entered the meter.") Optional<Long> bytes,
       @Description("Packets that the meter has dropped.") Optional<Long> droppedPackets,
-      @Description("Bytes that the meter has dropped.") Optional<Long> droppedBytes) {
+      @Description("Bytes that the meter has dropped.") Optional<Long> droppedBytes,
+      @Description("When the counters were read.") Optional<Instant> readAt) {
 
     /** Returns the response without counters. */
     public static MeterResponse of(MeterEntry entry) {
-      return of(entry, EntryCounters.unsupported(entry.meter().id()));
+      return of(entry, EntryCounters.unsupported(entry.meter().id()), Optional.empty());
     }
 
-    public static MeterResponse of(MeterEntry entry, EntryCounters counters) {
+    public static MeterResponse of(
+        MeterEntry entry, EntryCounters counters, Optional<Instant> readAt) {
       Optional<Count> dropped = counters.parts().stream().findFirst();
       return new MeterResponse(
           entry.meter().dpid(),
@@ -73,7 +76,8 @@ public interface MeterApi {
           CounterApi.ifSupported(counters.total().packets()),
           CounterApi.ifSupported(counters.total().bytes()),
           dropped.map(Count::packets).flatMap(CounterApi::ifSupported),
-          dropped.map(Count::bytes).flatMap(CounterApi::ifSupported));
+          dropped.map(Count::bytes).flatMap(CounterApi::ifSupported),
+          readAt);
     }
   }
 

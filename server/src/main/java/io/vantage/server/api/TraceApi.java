@@ -56,6 +56,22 @@ public interface TraceApi {
   @Description("A trace through the desired rules, and one through those on the switches.")
   record TraceResponse(TracedExchange desired, TracedExchange onSwitches) {}
 
+  @Description("A packet that leaves a switch.")
+  record TracedOutput(
+      PortNumber port,
+      @Description("The fields that the rules have changed, in the form of a match.")
+          String changes,
+      @Description("The whole frame, in hexadecimal.") String frame) {}
+
+  @Description("The way of a packet through the tables of one switch.")
+  record SwitchTraceResponse(
+      @Description("The rules that the packet matches, in order.") List<TracedRule> rules,
+      @Description("The copies that leave the switch. Without any, the packet is dropped.")
+          List<TracedOutput> outputs,
+      @Description(
+              "Why rules and outputs may be missing, for example because of connection tracking.")
+          Optional<String> incomplete) {}
+
   @Description("Expectations to check.")
   @RequestBody(examples = "{\"tests\": [\"h1 to h5 tcp/80: denied\"]}")
   record PolicyTestRequest(
@@ -93,6 +109,19 @@ public interface TraceApi {
       @Description("Kind of packet: 'tcp/PORT', 'udp/PORT', 'ip/NUMBER' or 'ping'.")
           @Default("\"ping\"")
           String traffic);
+
+  @Route(
+      value = "GET switches/{dpid}/trace",
+      notes =
+          "Sends no packet. It uses the rules that are on the switch now, including those of other controllers.")
+  @Description("Follows any packet through the tables of one switch, like ofproto/trace")
+  SwitchTraceResponse traceInSwitch(
+      DatapathId dpid,
+      @Description(
+              "The packet's fields in the form of a match, for example in_port=1,tcp,tcp_dst=80. Other fields are 0.")
+          String packet,
+      @Description("A whole frame in hexadecimal, to which these fields are applied.")
+          Optional<String> frame);
 
   @RequiresRole(Role.VIEWER)
   @Route(

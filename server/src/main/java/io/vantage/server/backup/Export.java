@@ -1,19 +1,18 @@
 package io.vantage.server.backup;
 
-import static java.util.stream.Collectors.joining;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.StoredIntent;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Match;
 import io.vantage.model.Meter;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.DesiredState;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.Apps;
@@ -26,10 +25,7 @@ import io.vantage.server.api.Json;
 import io.vantage.server.api.MeterApi.MeterRequest;
 import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.JsonSettings;
-import io.vantage.server.text.ActionText;
-import io.vantage.server.text.MatchText;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -144,19 +140,13 @@ record Export(DesiredState state, Map<String, DesiredApp> apps, Predicate<String
     ObjectNode json = Json.MAPPER.valueToTree(FlowRequest.of(rule));
     json.remove("dpid");
     json.put("match", MatchText.text(rule.match()));
-    json.put("actions", text(rule.actions()));
+    json.put("actions", ActionText.text(rule.actions()));
     json.properties()
         .removeIf(
             it ->
                 !it.getKey().equals("priority")
                     && it.getValue().equals(DEFAULT_RULE.get(it.getKey())));
     return rule.match().equals(Match.ANY) ? json.without("match") : json;
-  }
-
-  private static String text(List<Action> actions) {
-    return actions.isEmpty()
-        ? "drop"
-        : actions.stream().map(ActionText::text).collect(joining(","));
   }
 
   static ObjectNode of(Group group) {

@@ -20,6 +20,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Meter;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.DesiredState;
 import io.vantage.network.StateKey;
 import io.vantage.runtime.Apps;
@@ -281,7 +282,7 @@ final class Import {
 
   private void flow(DatapathId dpid, FlowRequest request) {
     checkField(request.dpid().orElse(dpid).equals(dpid), "dpid", "must be %s", dpid);
-    FlowRule rule = request.toRule(dpid);
+    FlowRule rule = request.toRule(dpid, TargetSwitch.ANY);
     checkArgument(
         !rule.hasTimeout(), "a rule with a timeout cannot be kept. Use 'vantage flow add'");
     add(flows, rule.key(), rule, FlowRule::owner, "table, priority and match");

@@ -160,7 +160,7 @@ final class EventMapper {
   }
 
   private static FlowResponse flow(FlowEntry entry) {
-    return FlowResponse.of(entry, entry.reason(), Optional.empty());
+    return FlowResponse.of(entry, entry.reason(), Optional.empty(), Optional.empty());
   }
 
   private static AppStateEntry state(StateEntry entry) {

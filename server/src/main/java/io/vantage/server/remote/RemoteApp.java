@@ -6,6 +6,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
 import io.vantage.server.remote.RemoteMessage.Lease;
 import io.vantage.server.remote.RemoteMessage.Offer;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Acts as the proxy of a remote app on one replica. A remote app runs in its own process, and its
@@ -31,6 +33,8 @@ final class RemoteApp {
   private static final int MIN_PACKET_COST = 4 << 10;
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(25);
+
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
   private final RemoteApps remoteApps;
   private final Semaphore capacity = new Semaphore(MAX_PENDING_BYTES);
@@ -60,7 +64,11 @@ final class RemoteApp {
     @Override
     public void start(AppContext context) {
       RemoteApp app = new RemoteApp(this, context);
-      context.onPacketIn(app::handle);
+      Stream.of(PacketKind.values()).forEach(kind -> context.onPacketIn(kind, app::handle));
+      context.onError(refusal -> app.sendHome(new RemoteMessage.SwitchRefusal(name(), refusal)));
+      if (lease.subscription().removals()) {
+        context.onFlowRemoved(removed -> app.sendHome(new RemoteMessage.Removal(name(), removed)));
+      }
       context.onStop(app::stop);
       remoteApps.register(app);
     }
@@ -76,6 +84,10 @@ final class RemoteApp {
 
   String name() {
     return lease.app();
+  }
+
+  private void sendHome(RemoteMessage report) {
+    var unused = remoteApps.request(lease.home(), report, REPORT_TIMEOUT);
   }
 
   private void stop() {
@@ -101,7 +113,7 @@ final class RemoteApp {
 
   private boolean handle(PacketIn packet, Switch from) {
     Subscription subscription = lease.subscription();
-    if (!subscription.takes(packet.dpid(), new PacketFields(packet.inPort(), 0, packet.data()))) {
+    if (!subscription.takes(packet.dpid(), new PacketFields(packet))) {
       return false;
     }
     if (!capacity.tryAcquire(cost(packet))) {
@@ -110,7 +122,7 @@ final class RemoteApp {
     }
     offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(subscription.deadlineMillis()));
     // Learn the sender here, because no other app sees the packet if this app claims it.
-    if (context.isEdge(packet.receivedAt())) {
+    if (PacketKind.of(packet) == PacketKind.ORDINARY && context.isEdge(packet.receivedAt())) {
       EthernetFrame.parse(packet.data())
           .ifPresent(frame -> neighbours.learnSender(frame, packet.receivedAt()));
     }

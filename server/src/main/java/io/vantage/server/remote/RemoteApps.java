@@ -4,6 +4,8 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
@@ -27,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -101,14 +104,19 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /**
-   * Adds the owner to a rule that was read from a switch, if it is an ephemeral rule of a remote
-   * app.
+   * Gives a rule that was read from a switch its owner and the cookie that the owner chose, if it
+   * is an ephemeral rule of a remote app.
    */
   public FlowRule withOwner(FlowRule found) {
     return running.keySet().stream()
-        .filter(app -> SwitchCommand.cookie(app) == Cookies.withoutTag(found.cookie()))
+        .filter(app -> SwitchCommand.isOf(app, Cookies.withoutTag(found.cookie())))
         .findAny()
-        .map(app -> found.toBuilder().owner(app).build())
+        .map(
+            app ->
+                found.toBuilder()
+                    .owner(app)
+                    .cookie(found.cookie() & SwitchCommand.MAX_COOKIE)
+                    .build())
         .orElse(found);
   }
 
@@ -219,7 +227,8 @@ public final class RemoteApps implements AutoCloseable {
     RemoteApp app = running.get(lease.app());
     if (app != null
         && !app.stopped
-        && app.descriptor.isFallbackPacketHandler() == lease.subscription().late()) {
+        && app.descriptor.isFallbackPacketHandler() == lease.subscription().late()
+        && app.lease.subscription().removals() == lease.subscription().removals()) {
       app.renew(lease);
       return;
     }
@@ -312,8 +321,17 @@ public final class RemoteApps implements AutoCloseable {
       return CompletableFuture.completedFuture(
           new byte[] {(byte) commands.execute(request).ordinal()});
     } else if (message instanceof Loss loss) {
-      Optional.ofNullable(subscribers.get(loss.app())).ifPresent(app -> app.lost(loss.commands()));
-      return CompletableFuture.completedFuture(DONE);
+      return notifyApp(loss.app(), app -> app.lost(loss.commands()));
+    } else if (message instanceof RemoteMessage.SwitchRefusal report) {
+      return notifyApp(report.app(), app -> app.outlet.refused(report.refusal()));
+    } else if (message instanceof RemoteMessage.Removal report) {
+      FlowCounters flow = report.removed().flow();
+      FlowRemoved owned =
+          new FlowRemoved(
+              new FlowCounters(
+                  withOwner(flow.rule()), flow.packets(), flow.bytes(), flow.durationMillis()),
+              report.removed().reason());
+      return notifyApp(report.app(), app -> app.outlet.flowRemoved(owned));
     }
     return CompletableFuture.supplyAsync(
         () -> {
@@ -323,6 +341,11 @@ public final class RemoteApps implements AutoCloseable {
           return DONE;
         },
         worker);
+  }
+
+  private CompletableFuture<byte[]> notifyApp(String app, Consumer<Subscriber> notification) {
+    Optional.ofNullable(subscribers.get(app)).ifPresent(notification);
+    return CompletableFuture.completedFuture(DONE);
   }
 
   /**

@@ -3,7 +3,9 @@ package io.vantage.server.remote;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.Action;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
+import io.vantage.northbound.Refusal;
 import java.util.Comparator;
 import java.util.List;
 
@@ -39,6 +41,12 @@ sealed interface RemoteMessage {
 
   /** Reports to the app's home how many of its commands have not reached their switches. */
   record Loss(String app, long commands) implements RemoteMessage {}
+
+  /** Passes a removed rule from the switch's master to the app's home. */
+  record Removal(String app, FlowRemoved removed) implements RemoteMessage {}
+
+  /** Passes an error from the switch's master to the app's home. */
+  record SwitchRefusal(String app, Refusal refusal) implements RemoteMessage {}
 
   /** Carries a command from the app's home to the master of the switch. */
   record Command(String app, SwitchCommand command) implements RemoteMessage {}

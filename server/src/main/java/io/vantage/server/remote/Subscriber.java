@@ -1,6 +1,8 @@
 package io.vantage.server.remote;
 
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
+import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.RemoteMessage.Lease;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,10 @@ public final class Subscriber {
 
     /** Sends a packet to the app. Returns false if the send buffer is full. */
     boolean packet(long id, PacketIn packet);
+
+    void flowRemoved(FlowRemoved removed);
+
+    void refused(Refusal refusal);
 
     /** Shows the app that this replica is alive. It is called twice a second. */
     void heartbeat();
@@ -126,8 +132,7 @@ public final class Subscriber {
 
   void lost(long commands) {
     outlet.warn(
-        "packets and ephemeral rules lost because their switch is not connected, is overloaded, or"
-            + " lacks one of their actions: "
+        "packets and ephemeral rules lost because their switch is not connected or is overloaded: "
             + commands);
   }
 

@@ -2,6 +2,8 @@ package io.vantage.server.remote;
 
 import io.vantage.model.DatapathId;
 import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
 import java.util.List;
 
@@ -11,6 +13,7 @@ import java.util.List;
  * @param filters the app gets the packets that match any of these
  * @param late whether the app comes after the built-in apps that handle only some packets, instead
  *     of before all built-in apps
+ * @param removals whether the app gets the rules that switches remove
  * @param deadlineMillis the time without an answer after which a packet goes to the next app
  * @param started when the app's process started, in milliseconds since 1970
  * @param attempt how often that process has tried to subscribe before
@@ -19,6 +22,7 @@ public record Subscription(
     String app,
     List<Filter> filters,
     boolean late,
+    boolean removals,
     int deadlineMillis,
     long started,
     long attempt) {
@@ -29,7 +33,11 @@ public record Subscription(
    */
   public record Filter(List<DatapathId> switches, Match match) {
     public boolean takes(DatapathId dpid, PacketFields packet) {
-      return (switches.isEmpty() || switches.contains(dpid)) && packet.meets(match);
+      // A filter for all packets does not cover LLDP, which must not be forwarded.
+      return (switches.isEmpty() || switches.contains(dpid))
+          && packet.meets(match)
+          && (!EthernetHeader.isDiscovery(packet.frame())
+              || match.fields().contains(MatchField.LLDP));
     }
   }
 

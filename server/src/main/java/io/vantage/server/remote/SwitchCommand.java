@@ -3,6 +3,7 @@ package io.vantage.server.remote;
 import com.google.common.hash.Hashing;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
@@ -12,6 +13,12 @@ import java.util.List;
 
 /** A command that a remote app sends directly to a switch, without a commit. */
 public sealed interface SwitchCommand {
+  /**
+   * The highest cookie that an app can choose for an ephemeral rule. The bits above it identify the
+   * app.
+   */
+  long MAX_COOKIE = 0xff_ffff;
+
   DatapathId dpid();
 
   /**
@@ -22,12 +29,17 @@ public sealed interface SwitchCommand {
   boolean sendTo(Switch to, String app);
 
   /**
-   * Returns the cookie of all ephemeral rules of an app. Its top bit distinguishes it from the
-   * cookies of built-in apps.
+   * Returns the upper bits of the cookies of an app's ephemeral rules. The top bit distinguishes
+   * them from the cookies of built-in apps.
    */
-  static long cookie(String app) {
+  private static long tag(String app) {
     int hash = Hashing.murmur3_32_fixed().hashString(app, StandardCharsets.UTF_8).asInt();
-    return 1L << 47 | Integer.toUnsignedLong(hash);
+    return 1L << 47 | (long) (hash >>> 9) << 24;
+  }
+
+  /** Returns whether a cookie belongs to an ephemeral rule of this app. */
+  static boolean isOf(String app, long cookie) {
+    return (cookie & ~MAX_COOKIE) == tag(app);
   }
 
   /** A packet-out. If its only action is to flood, it follows the spanning tree. */
@@ -45,7 +57,7 @@ public sealed interface SwitchCommand {
     }
   }
 
-  /** Installs an ephemeral rule, whose cookie becomes that of the app. */
+  /** Installs an ephemeral rule, whose cookie gets the tag of the app. */
   record InstallRule(FlowRule rule) implements SwitchCommand {
     @Override
     public DatapathId dpid() {
@@ -54,7 +66,25 @@ public sealed interface SwitchCommand {
 
     @Override
     public boolean sendTo(Switch to, String app) {
-      return to.installEphemeral(rule.withCookie(cookie(app)));
+      return to.installEphemeral(rule.withCookie(tag(app) | rule.cookie()));
+    }
+  }
+
+  /** Removes an ephemeral rule. */
+  record RemoveRule(FlowKey key) implements SwitchCommand {
+    @Override
+    public DatapathId dpid() {
+      return key.dpid();
+    }
+
+    @Override
+    public boolean sendTo(Switch to, String app) {
+      return to.removeEphemeral(
+          FlowRule.on(dpid())
+              .table(key.table())
+              .priority(key.priority())
+              .match(key.match())
+              .build());
     }
   }
 
@@ -62,7 +92,7 @@ public sealed interface SwitchCommand {
   record ClearRules(DatapathId dpid) implements SwitchCommand {
     @Override
     public boolean sendTo(Switch to, String app) {
-      return to.removeEphemeral(cookie(app), -1);
+      return to.removeEphemeral(tag(app), ~MAX_COOKIE);
     }
   }
 }

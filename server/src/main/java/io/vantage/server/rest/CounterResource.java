@@ -9,6 +9,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
+import io.vantage.model.TableCounters;
 import io.vantage.network.Topology;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.PortCounterReader;
@@ -21,10 +22,14 @@ import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.http.ConcurrencyLimit;
 import io.vantage.server.http.HttpServer;
+import io.vantage.server.switches.SwitchRequests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +37,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Serves port counters for one request, which blocks its HTTP thread. */
-record CounterResource(PortCounterReader reader, ConcurrencyLimit streams, Context http)
+/** Serves counters for one request, which blocks its HTTP thread. */
+record CounterResource(
+    PortCounterReader reader, SwitchRequests requests, ConcurrencyLimit streams, Context http)
     implements CounterApi {
   static final int MAX_STREAMS = 16;
 
@@ -44,6 +50,27 @@ record CounterResource(PortCounterReader reader, ConcurrencyLimit streams, Conte
     seconds.ifPresent(
         interval -> Await.time(System.nanoTime() + TimeUnit.SECONDS.toNanos(interval)));
     return toResponse(first, seconds.isEmpty() ? first : read.get());
+  }
+
+  @Override
+  public List<TableResponse> listTables(Optional<DatapathId> dpid) {
+    return Await.all(
+            reader.state().switches(dpid),
+            id -> requests.tableCounters(id).thenApply(tables -> toResponses(id, tables)),
+            Duration.ofSeconds(2))
+        .values()
+        .stream()
+        .flatMap(List::stream)
+        .sorted(Comparator.comparing(TableResponse::dpid).thenComparing(TableResponse::table))
+        .toList();
+  }
+
+  private static List<TableResponse> toResponses(DatapathId dpid, List<TableCounters> tables) {
+    Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
+    return tables.stream()
+        .filter(it -> it.rules() > 0 || it.lookups() > 0)
+        .map(it -> new TableResponse(dpid, it.table(), it.rules(), it.lookups(), it.matches(), now))
+        .toList();
   }
 
   @Override

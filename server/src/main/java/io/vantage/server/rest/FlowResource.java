@@ -7,36 +7,53 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
+import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Match;
+import io.vantage.model.TableLayout;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.Cookie;
 import io.vantage.server.api.EntryFilter;
 import io.vantage.server.api.FlowApi;
+import io.vantage.server.api.MatchSpec;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.server.api.schema.OneOrMany;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Serves the operations on flow rules. */
 record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
   private static final int DEFAULT_WAIT_MILLIS = 10_000;
+  private static final int MAX_ERRORS = 20;
+
+  /** Converts an item of a request for its switch. */
+  private interface Converter<R, T> {
+    T convert(R item, DatapathId dpid, TargetSwitch target);
+  }
 
   @Override
   public List<FlowResponse> listFlows(
-      Optional<DatapathId> dpid, EntryFilter filter, Optional<Integer> table, boolean all) {
+      Optional<DatapathId> dpid,
+      EntryFilter filter,
+      Optional<Integer> table,
+      boolean all,
+      boolean fresh) {
     return flows.list(
         state.switches(dpid),
         (flowState, rule) ->
             filter.accepts(flowState, rule.owner()) && table.orElse(rule.table()) == rule.table(),
-        all);
+        all,
+        fresh);
   }
 
   @Override
@@ -45,9 +62,61 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
       Optional<Wait> wait,
       Optional<Integer> timeoutMs,
       OneOrMany<FlowRequest> requests) {
+    return add(
+        dpid,
+        wait,
+        timeoutMs,
+        resolve(dpid, requests.all(), FlowRequest::dpid, FlowRequest::toRule));
+  }
+
+  @Override
+  public FlowChangeResponse addFlowsFromText(
+      DatapathId dpid, Optional<Wait> wait, Optional<Integer> timeoutMs, FlowTextRequest request) {
+    TargetSwitch target = state.target(dpid);
+    return add(
+        Optional.of(dpid),
+        wait,
+        timeoutMs,
+        parseLines(
+            request.text(),
+            line -> {
+              FlowRule rule = RuleText.parse(dpid, line, target).owner(request.owner()).build();
+              TableLayout.checkUnreserved(rule.actions());
+              return rule.withCookie(Cookie.of(rule.cookie()).value());
+            }));
+  }
+
+  @Override
+  public FlowChangeResponse removeFlowsFromText(DatapathId dpid, FlowTextRequest request) {
+    TargetSwitch target = state.target(dpid);
+    return remove(
+        Optional.of(dpid),
+        parseLines(request.text(), line -> RuleText.parseKey(dpid, line, target)));
+  }
+
+  private static <T> List<T> parseLines(String text, Function<String, T> parser) {
+    List<String> lines = text.lines().toList();
+    List<T> parsed = new ArrayList<>();
+    List<FieldError> errors = new ArrayList<>();
+    for (int i = 0; i < lines.size() && errors.size() < MAX_ERRORS; i++) {
+      try {
+        RuleText.ruleIn(lines.get(i)).map(parser).ifPresent(parsed::add);
+      } catch (IllegalArgumentException e) {
+        errors.add(new FieldError(lines.size() == 1 ? "rule" : "line " + (i + 1), e.getMessage()));
+      }
+    }
+    ApiException.check(errors);
+    checkField(!parsed.isEmpty(), "text", "has no rule");
+    return parsed;
+  }
+
+  private FlowChangeResponse add(
+      Optional<DatapathId> dpid,
+      Optional<Wait> wait,
+      Optional<Integer> timeoutMs,
+      List<FlowRule> rules) {
     checkField(
         wait.isPresent() || timeoutMs.isEmpty(), "timeoutMs", "is allowed only with wait=ADDED");
-    List<FlowRule> rules = resolve(dpid, requests.all(), FlowRequest::dpid, FlowRequest::toRule);
     FlowRules.Added added =
         flows.add(rules, wait.map(any -> Duration.ofMillis(timeoutMs.orElse(DEFAULT_WAIT_MILLIS))));
     return toResponse(dpid, rules.size(), added.commits(), wait, added.warnings());
@@ -72,11 +141,16 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
       DatapathId dpid,
       Optional<Integer> table,
       Optional<Integer> priority,
-      Optional<Match> match,
+      Optional<MatchSpec> match,
       Optional<OneOrMany<FlowKeyRequest>> rules) {
     if (priority.isPresent()) {
       checkField(rules.isEmpty(), "priority", "identifies the rule already. Send no body");
-      FlowKey key = new FlowKey(dpid, table.orElse(0), priority.get(), match.orElse(Match.ANY));
+      FlowKey key =
+          new FlowKey(
+              dpid,
+              table.orElse(0),
+              priority.get(),
+              match.map(it -> it.toMatch(state.target(dpid))).orElse(Match.ANY));
       return remove(Optional.of(dpid), List.of(key));
     }
     checkField(
@@ -99,13 +173,15 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
       Optional<DatapathId> inPath,
       List<R> items,
       Function<R, Optional<DatapathId>> ownSwitch,
-      BiFunction<R, DatapathId, T> converter) {
+      Converter<R, T> converter) {
+    Map<DatapathId, TargetSwitch> targets = new HashMap<>();
     List<T> converted = new ArrayList<>();
     List<FieldError> errors = new ArrayList<>();
-    for (int i = 0; i < items.size(); i++) {
+    for (int i = 0; i < items.size() && errors.size() < MAX_ERRORS; i++) {
       Optional<DatapathId> own = ownSwitch.apply(items.get(i));
       Optional<DatapathId> dpid = inPath.or(() -> own);
-      String field = items.size() == 1 ? "dpid" : "[" + i + "].dpid";
+      String prefix = items.size() == 1 ? "" : "[" + i + "].";
+      String field = prefix + "dpid";
       if (dpid.isEmpty()) {
         errors.add(new FieldError(field, "is missing: " + DPID));
       } else if (own.isPresent() && !own.equals(dpid)) {
@@ -113,7 +189,13 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
       } else if (!state.topology().switches().containsKey(dpid.get())) {
         errors.add(new FieldError(field, "no switch " + dpid.get()));
       } else {
-        converted.add(converter.apply(items.get(i), dpid.get()));
+        try {
+          converted.add(
+              converter.convert(
+                  items.get(i), dpid.get(), targets.computeIfAbsent(dpid.get(), state::target)));
+        } catch (InvalidFieldException e) {
+          errors.add(new FieldError(prefix + e.field(), e.getMessage()));
+        }
       }
     }
     ApiException.check(errors);

@@ -32,7 +32,11 @@ record GroupResource(ReplicatedState state, SwitchRequests requests) implements 
             Lists.transform(entries, entry -> entry.group().dpid()), requests::groupCounters);
     return Lists.transform(
         entries,
-        entry -> GroupResponse.of(entry, counters.get(entry.group().dpid(), entry.group().id())));
+        entry ->
+            GroupResponse.of(
+                entry,
+                counters.get(entry.group().dpid(), entry.group().id()),
+                counters.readAt(entry.group().dpid())));
   }
 
   @Override

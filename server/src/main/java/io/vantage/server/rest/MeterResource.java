@@ -31,7 +31,11 @@ record MeterResource(ReplicatedState state, SwitchRequests requests) implements 
             Lists.transform(entries, entry -> entry.meter().dpid()), requests::meterCounters);
     return Lists.transform(
         entries,
-        entry -> MeterResponse.of(entry, counters.get(entry.meter().dpid(), entry.meter().id())));
+        entry ->
+            MeterResponse.of(
+                entry,
+                counters.get(entry.meter().dpid(), entry.meter().id()),
+                counters.readAt(entry.meter().dpid())));
   }
 
   @Override

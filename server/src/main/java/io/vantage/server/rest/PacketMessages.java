@@ -4,12 +4,18 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FailureCause;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRemoved;
+import io.vantage.model.FlowState;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
+import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.schema.Bounds;
@@ -17,6 +23,7 @@ import io.vantage.server.api.schema.Default;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
 import io.vantage.server.remote.Verdict;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +38,8 @@ final class PacketMessages {
    * message.
    */
   private static final int MAX_FRAME_BYTES = 32_768;
+
+  private static final List<String> REASONS = List.of("no-match", "action", "invalid-ttl");
 
   private PacketMessages() {}
 
@@ -49,6 +58,7 @@ final class PacketMessages {
       @Default("\"early\"") Order order,
       @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
       @Default("true") boolean decode,
+      @Default("false") boolean removals,
       Optional<Long> started,
       @Default("0") long attempt) {
     SubscribeMessage {
@@ -68,6 +78,7 @@ final class PacketMessages {
           app,
           all,
           order == Order.LATE,
+          removals,
           deadlineMs,
           started.orElseGet(System::currentTimeMillis),
           attempt);
@@ -76,6 +87,7 @@ final class PacketMessages {
 
   record AnswerMessage(long id, Optional<List<Action>> actions) {
     Verdict verdict() {
+      actions.ifPresent(TableLayout::checkUnreserved);
       return actions.map(Verdict::claim).orElse(Verdict.PASS);
     }
   }
@@ -86,6 +98,7 @@ final class PacketMessages {
       List<Action> actions,
       String data) {
     SwitchCommand command() {
+      TableLayout.checkUnreserved(actions);
       byte[] frame = Base64.getDecoder().decode(data);
       checkArgument(
           EthernetHeader.isComplete(frame) && frame.length <= MAX_FRAME_BYTES,
@@ -100,6 +113,22 @@ final class PacketMessages {
 
   record ClearFlowsMessage(DatapathId dpid) {}
 
+  /** A removed rule, with its final counters. */
+  record FlowRemovedMessage(String type, FlowRemoved.Reason reason, FlowApi.FlowResponse flow) {
+    static FlowRemovedMessage of(FlowRemoved removed) {
+      FlowEntry entry =
+          new FlowEntry(removed.flow().rule(), FlowState.PENDING_REMOVE, FailureCause.NONE, "", 0);
+      return new FlowRemovedMessage(
+          "flow-removed",
+          removed.reason(),
+          FlowApi.FlowResponse.of(
+              entry,
+              "",
+              Optional.of(removed.flow()),
+              Optional.of(Instant.ofEpochMilli(System.currentTimeMillis()))));
+    }
+  }
+
   record FailureMessage(@Bounds(max = 100) String during, @Bounds(max = 500) String error) {}
 
   /**
@@ -113,9 +142,14 @@ final class PacketMessages {
         new StringBuilder(512).append("{\"type\":\"packet-in\",\"id\":").append(id);
     json.append(",\"dpid\":\"").append(packet.dpid()).append("\",\"inPort\":");
     appendValue(new PortNumber(packet.inPort()).toJson(), json).append(",\"reason\":");
-    appendValue(packet.reason() == PacketIn.NO_MATCH ? "no-match" : "action", json);
+    appendValue(REASONS.get(Math.min(packet.reason(), PacketIn.INVALID_TTL)), json);
+    long cookie =
+        SwitchCommand.isOf(subscription.app(), packet.cookie())
+            ? packet.cookie() & SwitchCommand.MAX_COOKIE
+            : packet.cookie();
+    json.append(",\"cookie\":\"0x").append(Long.toHexString(cookie)).append('"');
     json.append(",\"table\":").append(packet.table()).append(",\"filters\":[");
-    PacketFields fields = new PacketFields(packet.inPort(), 0, packet.data());
+    PacketFields fields = new PacketFields(packet);
     String comma = "";
     for (int i = 0; i < subscription.filters().size(); i++) {
       if (subscription.filters().get(i).takes(packet.dpid(), fields)) {

@@ -11,10 +11,15 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.websocket.WsContext;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
+import io.vantage.model.InvalidFieldException;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Spelling;
+import io.vantage.northbound.Refusal;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.FlowApi.FlowRequest;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.schema.Operation;
@@ -77,6 +82,8 @@ final class PacketSocket implements Subscriber.Outlet {
           handler(PacketOutMessage.class, (target, request) -> target.command(request.command())),
           "add-flow",
           handler(FlowRequest.class, PacketSocket::addFlow),
+          "remove-flow",
+          handler(FlowApi.FlowKeyRequest.class, PacketSocket::removeFlow),
           "failure",
           handler(
               FailureMessage.class,
@@ -171,7 +178,8 @@ final class PacketSocket implements Subscriber.Outlet {
           "the first message, and only that, must have the type subscribe");
       HANDLERS.get(type).accept(this, ((ObjectNode) message).without("type"));
     } catch (ApiException | IllegalArgumentException e) {
-      String problem = quote(e.getMessage()).replaceFirst("^body: ", "");
+      String field = e instanceof InvalidFieldException invalid ? invalid.field() + ": " : "";
+      String problem = field + quote(e.getMessage()).replaceFirst("^body: ", "");
       if (subscriber.isEmpty()) {
         end(problem);
         return;
@@ -207,10 +215,22 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private void addFlow(FlowRequest request) {
-    DatapathId dpid =
-        request.dpid().orElseThrow(() -> ApiException.badRequest("dpid", "is missing"));
-    checkArgument(request.cookie().value() == 0, "cookie: an ephemeral rule has that of its app");
-    command(new SwitchCommand.InstallRule(request.toRule(dpid)));
+    DatapathId dpid = requireSwitch(request.dpid());
+    checkArgument(
+        request.cookie().value() <= SwitchCommand.MAX_COOKIE,
+        "cookie: an ephemeral rule has 24 bits for it, because Vantage reserves the others");
+    command(new SwitchCommand.InstallRule(request.toRule(dpid, state.target(dpid))));
+  }
+
+  private void removeFlow(FlowApi.FlowKeyRequest request) {
+    DatapathId dpid = requireSwitch(request.dpid());
+    FlowKey key = request.toKey(dpid, state.target(dpid));
+    checkArgument(state.view().flow(key).isEmpty(), "this rule is stored, and not ephemeral");
+    command(new SwitchCommand.RemoveRule(key));
+  }
+
+  private static DatapathId requireSwitch(Optional<DatapathId> dpid) {
+    return dpid.orElseThrow(() -> ApiException.badRequest("dpid", "is missing"));
   }
 
   private void command(SwitchCommand command) {
@@ -227,7 +247,7 @@ final class PacketSocket implements Subscriber.Outlet {
 
   @Override
   public void subscribed() {
-    send(Map.of("type", "subscribed", "replica", state.cluster().local()));
+    sendJson(Map.of("type", "subscribed", "replica", state.cluster().local()));
   }
 
   @Override
@@ -236,8 +256,29 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   @Override
+  public void flowRemoved(FlowRemoved removed) {
+    sendJson(PacketMessages.FlowRemovedMessage.of(removed));
+  }
+
+  @Override
+  public void refused(Refusal refusal) {
+    sendJson(
+        Map.of(
+            "type",
+            "refused",
+            "dpid",
+            refusal.dpid(),
+            "request",
+            refusal.request(),
+            "error",
+            refusal.error(),
+            "stored",
+            refusal.isStored()));
+  }
+
+  @Override
   public void heartbeat() {
-    send(Map.of("type", "heartbeat"));
+    sendJson(Map.of("type", "heartbeat"));
   }
 
   @Override
@@ -258,10 +299,10 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private void sendNotice(String type, String message) {
-    send(Map.of("type", type, "message", message));
+    sendJson(Map.of("type", type, "message", message));
   }
 
-  private void send(Map<String, ?> message) {
+  private void sendJson(Object message) {
     send(new String(Json.write(message), StandardCharsets.UTF_8));
   }
 

@@ -75,6 +75,7 @@ import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import java.io.UncheckedIOException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -105,6 +106,7 @@ public final class RestServer implements AutoCloseable {
    * The parts of a replica that talk to switches.
    *
    * @param isUnreachable whether a replica does not respond to this one
+   * @param versionAlarms describes the switches that were refused for their OpenFlow version
    */
   public record Switches(
       SwitchAccess access,
@@ -112,7 +114,8 @@ public final class RestServer implements AutoCloseable {
       Queues queues,
       RulesOnSwitches rules,
       PortCounterReader counters,
-      Predicate<ReplicaId> isUnreachable) {}
+      Predicate<ReplicaId> isUnreachable,
+      Supplier<List<String>> versionAlarms) {}
 
   private final ReplicaSettings settings;
   private final Services services;
@@ -193,11 +196,12 @@ public final class RestServer implements AutoCloseable {
     router.add(
         "alarms",
         AlarmApi.class,
-        new Alarms(state, health, switches.access, switches.isUnreachable)::list);
+        new Alarms(state, health, switches.access, switches.isUnreachable, switches.versionAlarms)
+            ::list);
     router.addPerRequest(
         "counters",
         CounterApi.class,
-        http -> new CounterResource(switches.counters, counterStreams, http));
+        http -> new CounterResource(switches.counters, switches.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, services.events::serve);
     router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster)));
     router.add("maps", AppMapApi.class, new AppMapResource(state.network()));

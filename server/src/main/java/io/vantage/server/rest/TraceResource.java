@@ -1,23 +1,30 @@
 package io.vantage.server.rest;
 
+import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
 import io.vantage.apps.verification.Expectation;
 import io.vantage.apps.verification.PacketTracer;
+import io.vantage.apps.verification.SwitchTrace;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
 import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.MatchText;
 import io.vantage.server.admin.Tracers;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.TraceApi;
 import io.vantage.server.api.schema.FieldError;
-import io.vantage.server.text.ActionText;
-import io.vantage.server.text.MatchText;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Serves traces of packets, and tests of policies. */
 record TraceResource(Tracers tracers) implements TraceApi {
@@ -33,7 +40,43 @@ record TraceResource(Tracers tracers) implements TraceApi {
     }
     return new TraceResponse(
         exchange(packets, tracers.ofDesiredRules()),
-        exchange(packets, tracers.ofRulesOnSwitches()));
+        exchange(packets, tracers.ofRulesOnSwitches(/* fresh= */ false)));
+  }
+
+  @Override
+  public SwitchTraceResponse traceInSwitch(DatapathId dpid, String fields, Optional<String> frame) {
+    checkField(
+        frame.isEmpty() || frame.get().matches("(\\p{XDigit}{2}){14,}+"),
+        "frame",
+        "must be at least 14 bytes in hexadecimal");
+    PacketFields packet;
+    try {
+      packet =
+          SwitchTrace.packet(
+              MatchText.parse(fields, tracers.state().target(dpid)),
+              frame.map(HexFormat.of()::parseHex));
+    } catch (IllegalArgumentException e) {
+      throw ApiException.badRequest("packet", String.valueOf(e.getMessage()));
+    }
+    SwitchTrace trace = tracers.ofRulesOnSwitches(/* fresh= */ true).inSwitch(dpid, packet);
+    return new SwitchTraceResponse(
+        trace.rules().stream().map(rule -> toRule(rule, Optional.empty())).toList(),
+        trace.outputs().stream()
+            .map(
+                out ->
+                    new TracedOutput(
+                        new PortNumber(out.port()),
+                        changes(packet, out.packet()),
+                        HexFormat.of().formatHex(out.packet().frame())))
+            .toList(),
+        trace.incomplete());
+  }
+
+  private static String changes(PacketFields before, PacketFields after) {
+    return after.exactMatch().fields().stream()
+        .filter(value -> !before.meets(value))
+        .map(MatchText::text)
+        .collect(Collectors.joining(","));
   }
 
   private TracedExchange exchange(TestTraffic packets, PacketTracer tracer) {
@@ -79,15 +122,11 @@ record TraceResource(Tracers tracers) implements TraceApi {
   }
 
   private static TracedRule toRule(FlowRule rule, Optional<String> refusal) {
-    List<String> actions = new ArrayList<>();
-    rule.meter().ifPresent(meter -> actions.add("meter:" + meter));
-    rule.actions().forEach(action -> actions.add(ActionText.text(action)));
-    rule.gotoTable().ifPresent(table -> actions.add("goto_table:" + table));
     return new TracedRule(
         rule.table(),
         rule.priority(),
         rule.match().fields().isEmpty() ? "any" : MatchText.text(rule.match()),
-        actions.isEmpty() ? "drop" : String.join(",", actions),
+        ActionText.text(rule),
         rule.owner(),
         refusal);
   }

@@ -5,16 +5,21 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.PortCounters;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -26,30 +31,43 @@ public final class SwitchCounters {
   private static final String PORTS = "port-counters";
   private static final String RULES = "listed-rules";
 
+  private static final String FRESH_RULES = "fresh-rules";
+  private static final long FRESH_TIMEOUT_MILLIS = 2000;
+  private static final Counters<FlowCounters> NO_RULES = new Counters<>(Instant.EPOCH, List.of());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final RecordCodec CODEC =
       RecordCodec.forMessages(DatapathId.class, Ports.class, Action.class, Rules.class);
 
   private record Ports(List<PortCounters> all) {}
 
-  private record Rules(List<FlowCounters> all) {
+  private record Rules(long timeMillis, List<FlowCounters> all) {
     /**
      * Returns as many rules as fit into one message. That is at least 10,000, unless the rules have
      * many actions.
      */
-    static Rules limitedToOneMessage(List<FlowCounters> all) {
+    static Rules limitedToOneMessage(Counters<FlowCounters> read) {
       int[] bytes = {0};
       Predicate<FlowCounters> fits =
           rule ->
-              (bytes[0] += CODEC.encode(new Rules(List.of(rule))).length) < RecordCodec.MAX_BYTES;
-      return new Rules(all.stream().takeWhile(fits).toList());
+              (bytes[0] += CODEC.encode(new Rules(0, List.of(rule))).length)
+                  < RecordCodec.MAX_BYTES;
+      return new Rules(read.time().toEpochMilli(), read.items().stream().takeWhile(fits).toList());
+    }
+
+    Counters<FlowCounters> toCounters() {
+      return new Counters<>(Instant.ofEpochMilli(timeMillis), all);
     }
   }
 
   private final ClusterMessaging messaging;
   private final Function<DatapathId, Optional<ReplicaId>> leaders;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
-  private final Function<DatapathId, Optional<List<FlowCounters>>> localRules;
+  private final Function<DatapathId, Optional<Counters<FlowCounters>>> localRules;
+
+  /** The readings in progress. Requests share them, so that clients cannot keep a switch busy. */
+  private final Map<DatapathId, CompletableFuture<List<FlowCounters>>> readings =
+      new ConcurrentHashMap<>();
+
   private final Executor codecExecutor = Async.workers("rule-counters", 1, 10_000);
 
   /** Creates the service, which immediately starts to handle requests from other replicas. */
@@ -57,23 +75,38 @@ public final class SwitchCounters {
       ClusterMessaging messaging,
       Function<DatapathId, Optional<ReplicaId>> leaders,
       Function<DatapathId, Optional<SwitchChannel>> channels,
-      Function<DatapathId, Optional<List<FlowCounters>>> localRules) {
+      Function<DatapathId, Optional<Counters<FlowCounters>>> localRules) {
     this.messaging = messaging;
     this.leaders = leaders;
     this.channels = channels;
     this.localRules = localRules;
     serve(PORTS, dpid -> readLocalPorts(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, this::encodeLocalRules);
+    serve(RULES, dpid -> encodeLocalRules(dpid, /* fresh= */ false));
+    serve(FRESH_RULES, dpid -> encodeLocalRules(dpid, /* fresh= */ true));
   }
 
   /**
    * Encodes the rules on a worker thread, because the network threads also carry Raft messages and
    * must not be delayed.
    */
-  private CompletableFuture<byte[]> encodeLocalRules(DatapathId dpid) {
-    return CompletableFuture.supplyAsync(
-        () -> CODEC.encode(Rules.limitedToOneMessage(localRules.apply(dpid).orElse(List.of()))),
-        codecExecutor);
+  private CompletableFuture<byte[]> encodeLocalRules(DatapathId dpid, boolean fresh) {
+    return readLocalRules(dpid, fresh)
+        .thenApplyAsync(read -> CODEC.encode(Rules.limitedToOneMessage(read)), codecExecutor);
+  }
+
+  private CompletableFuture<Counters<FlowCounters>> readLocalRules(DatapathId dpid, boolean fresh) {
+    Counters<FlowCounters> last = localRules.apply(dpid).orElse(NO_RULES);
+    Optional<SwitchChannel> channel = channels.apply(dpid);
+    if (!fresh || channel.isEmpty()) {
+      return CompletableFuture.completedFuture(last);
+    }
+    CompletableFuture<List<FlowCounters>> reading =
+        readings.computeIfAbsent(dpid, id -> channel.get().flowStatistics());
+    return reading
+        .whenComplete((all, error) -> readings.remove(dpid, reading))
+        .thenApply(all -> new Counters<>(Instant.ofEpochMilli(System.currentTimeMillis()), all))
+        .exceptionally(error -> last)
+        .completeOnTimeout(last, FRESH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> handler) {
@@ -103,14 +136,16 @@ public final class SwitchCounters {
   /**
    * Returns the rules that the master last read from the switch, including the rules of other
    * controllers. If there are more than 10,000, some may be missing.
+   *
+   * @param fresh whether the master first tries to read them again, for up to two seconds
    */
-  public CompletableFuture<List<FlowCounters>> rules(DatapathId dpid) {
-    Optional<List<FlowCounters>> local = localRules.apply(dpid);
+  public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
     Optional<ReplicaId> leader = leaders.apply(dpid);
-    return local.isPresent() || leader.isEmpty()
-        ? CompletableFuture.completedFuture(local.orElse(List.of()))
-        : send(leader.get(), RULES, dpid)
-            .thenApplyAsync(response -> CODEC.decode(response, Rules.class).all, codecExecutor);
+    return localRules.apply(dpid).isPresent() || leader.isEmpty()
+        ? readLocalRules(dpid, fresh)
+        : send(leader.get(), fresh ? FRESH_RULES : RULES, dpid)
+            .thenApplyAsync(
+                response -> CODEC.decode(response, Rules.class).toCounters(), codecExecutor);
   }
 
   private CompletableFuture<byte[]> send(ReplicaId leader, String subject, DatapathId dpid) {

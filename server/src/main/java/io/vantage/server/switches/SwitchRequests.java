@@ -12,6 +12,7 @@ import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Port;
+import io.vantage.model.TableCounters;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
@@ -52,7 +53,11 @@ public final class SwitchRequests {
 
   private record CountMeters(DatapathId dpid) implements SwitchRequest {}
 
+  private record CountTables(DatapathId dpid) implements SwitchRequest {}
+
   private sealed interface SwitchResponse {}
+
+  private record Tables(List<TableCounters> counters) implements SwitchResponse {}
 
   /** The response to a successful request. The list is empty unless counters were requested. */
   private record Served(List<EntryCounters> counters) implements SwitchResponse {}
@@ -92,18 +97,22 @@ public final class SwitchRequests {
   }
 
   public CompletableFuture<List<EntryCounters>> groupCounters(DatapathId dpid) {
-    return sendToMaster(new CountGroups(dpid));
+    return sendToMaster(new CountGroups(dpid)).thenApply(response -> ((Served) response).counters);
   }
 
   public CompletableFuture<List<EntryCounters>> meterCounters(DatapathId dpid) {
-    return sendToMaster(new CountMeters(dpid));
+    return sendToMaster(new CountMeters(dpid)).thenApply(response -> ((Served) response).counters);
+  }
+
+  public CompletableFuture<List<TableCounters>> tableCounters(DatapathId dpid) {
+    return sendToMaster(new CountTables(dpid)).thenApply(response -> ((Tables) response).counters);
   }
 
   /**
    * Sends a request, and retries with back-off if it could not be sent. The retries last about as
    * long as a change of master.
    */
-  private CompletableFuture<List<EntryCounters>> sendWithRetries(
+  private CompletableFuture<SwitchResponse> sendWithRetries(
       SwitchRequest request, long backoffMillis) {
     return sendToMaster(request)
         .exceptionallyComposeAsync(
@@ -115,7 +124,7 @@ public final class SwitchRequests {
             CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS));
   }
 
-  private CompletableFuture<List<EntryCounters>> sendToMaster(SwitchRequest request) {
+  private CompletableFuture<SwitchResponse> sendToMaster(SwitchRequest request) {
     String name = "switch " + request.dpid();
     return leaders
         .apply(request.dpid())
@@ -130,7 +139,7 @@ public final class SwitchRequests {
                     ? new RefusedException(message)
                     : new SwitchGoneException(message);
               }
-              return ((Served) response).counters;
+              return response;
             });
   }
 
@@ -140,6 +149,8 @@ public final class SwitchRequests {
       return completedFuture(new NotServed(false, "is not connected to its master"));
     } else if (request instanceof SetPort set) {
       return send(channel.get(), List.of(set.change));
+    } else if (request instanceof CountTables) {
+      return channel.get().tableStatistics().thenApply(Tables::new);
     } else if (request instanceof DeleteRules delete) {
       return send(channel.get(), delete.keys.stream().map(SwitchRequests::deletion).toList());
     }

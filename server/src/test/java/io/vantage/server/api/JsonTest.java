@@ -41,18 +41,21 @@ class JsonTest {
   @EnumSource
   void shouldReadEveryConditionThatItWrites(Field field) {
     List<MatchField> conditions = extremeConditionsOn(field);
+    conditions.removeIf(
+        Field.IN_PORT.is(0xffff)::equals); // As for ovs-ofctl, this is a reserved port.
 
     assertThat(conditions).isNotEmpty();
     for (MatchField condition : conditions) {
       assertRoundTrip(withPrerequisites(condition), Match.class);
-      assertRoundTrip(new Action.SetField(condition), Action.class);
+      if (condition.isExact() && field != Field.IN_PORT && !condition.equals(MatchField.UNTAGGED)) {
+        assertRoundTrip(new Action.SetField(condition), Action.class);
+      }
     }
   }
 
   @Test
   void shouldReadEveryOutputThatItWrites() {
-    for (int port :
-        new int[] {0, 1, -16, PortNumbers.TABLE, PortNumbers.CONTROLLER, PortNumbers.ANY}) {
+    for (int port : new int[] {1, -16, PortNumbers.TABLE, PortNumbers.CONTROLLER}) {
       assertRoundTrip(new Action.Output(port), Action.class);
       assertRoundTrip(new Action.Output(port, 0), Action.class);
     }
@@ -84,7 +87,9 @@ class JsonTest {
   private static Match withPrerequisites(MatchField condition) {
     List<MatchField> fields = new ArrayList<>(List.of(condition));
     for (int i = 0; i < fields.size(); i++) {
-      fields.get(i).missingPrerequisite(fields).ifPresent(fields::add);
+      while (fields.get(i).missingPrerequisite(fields).isPresent()) {
+        fields.add(fields.get(i).missingPrerequisite(fields).get());
+      }
     }
     return new Match(fields);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -13,10 +14,10 @@ import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Match;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.server.rest.TestApi.Answer;
-import io.vantage.server.text.MatchText;
 import io.vantage.southbound.Cookies;
 import java.util.List;
 import java.util.Optional;
@@ -292,7 +293,7 @@ class ApiTest {
     assertThat(answer.join().body().path("detail").asText())
         .contains(
             "the switch has no port 99 and no group 5 (OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP). It stays")
-        .contains("vantage flow remove 0000000000000001 --priority 200 --match 'in_port=1,");
+        .contains("vantage flow remove 0000000000000001 --priority 200 --match 'ip,in_port=1,");
   }
 
   @Test
@@ -334,7 +335,7 @@ class ApiTest {
     JsonNode listed = api.get("/api/v1/groups").path("groups").get(0);
 
     assertThat(listed.path("id").asLong()).isEqualTo(2_147_483_649L);
-    assertThat(api.get(path)).isEqualTo(listed);
+    assertThat(api.get(path)).isEqualTo(((ObjectNode) listed).without("readAt"));
     assertThat(listed.path("buckets").findValuesAsText("weight")).containsExactly("1", "3");
   }
 

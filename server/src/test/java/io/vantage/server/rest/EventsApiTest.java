@@ -57,7 +57,7 @@ class EventsApiTest {
   /** Counters are read from the switch; they are no part of a change. */
   private JsonNode firstWithoutCounters(String list) {
     ObjectNode first = (ObjectNode) api.get("/api/v1/" + list).path(list).get(0);
-    return first.without(List.of("packets", "bytes", "droppedPackets", "droppedBytes"));
+    return first.without(List.of("packets", "bytes", "droppedPackets", "droppedBytes", "readAt"));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.raft.AtomixCluster;
 import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
@@ -49,6 +50,7 @@ import io.vantage.server.switches.Queues;
 import io.vantage.server.switches.SwitchRequests;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -155,9 +157,13 @@ class EventsClusterTest {
                 cluster.messaging(), dpid -> Optional.empty(), dpid -> Optional.empty()),
             new Queues(
                 cluster.messaging(), dpid -> List.of(), dpid -> Optional.empty(), Path.of("")),
-            new RulesOnSwitches(state, dpid -> CompletableFuture.completedFuture(List.of())),
+            new RulesOnSwitches(
+                state,
+                (dpid, fresh) ->
+                    CompletableFuture.completedFuture(new Counters<>(Instant.EPOCH, List.of()))),
             new PortCounterReader(state, dpid -> CompletableFuture.completedFuture(List.of())),
-            other -> false);
+            other -> false,
+            List::of);
     AppControl apps = apps(cluster, network);
     RestServer.Services services =
         new RestServer.Services(

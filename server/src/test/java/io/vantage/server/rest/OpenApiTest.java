@@ -97,6 +97,8 @@ class OpenApiTest {
       getCountersOfSwitch  | 404 | GET    /api/v1/switches/77/ports/counters
       getCountersOfSwitch  | 503 | GET    /api/v1/switches/2/ports/counters
       getCounters          | 200 | GET    /api/v1/counters
+      listTables           | 200 | GET    /api/v1/tables
+      listTablesOfSwitch   | 200 | GET    /api/v1/switches/1/tables
       exportCounters       | 200 | GET    /api/v1/counters.csv?dpid=1
       followCounters       | 404 | GET    /api/v1/counters/stream?dpid=77
       listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
@@ -192,6 +194,10 @@ class OpenApiTest {
       testPolicy           | 200 | POST   /api/v1/policy/tests | {"tests":["h1 to h2: denied"]}
       testPolicy           | 400 | POST   /api/v1/policy/tests | {"tests":["h1"]}
       tracePacket          | 200 | GET    /api/v1/trace?from=h1&to=h2&traffic=tcp/80
+      addFlowsFromText     | 200 | POST   /api/v1/switches/1/flows/text | {"text":"arp,actions=1"}
+      addFlowsFromText     | 400 | POST   /api/v1/switches/1/flows/text | {"text":"arp"}
+      removeFlowsFromText  | 200 | DELETE /api/v1/switches/1/flows/text | {"text":"arp"}
+      traceInSwitch        | 200 | GET    /api/v1/switches/1/trace?packet=in_port=1,tcp
       tracePacket          | 400 | GET    /api/v1/trace?from=h1
       followEvents         | 400 | GET    /api/v1/events?types=zzz
       getBackup            | 200 | GET    /api/v1/backup

@@ -15,6 +15,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.EntryCounters.Count;
@@ -93,6 +94,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -237,12 +239,15 @@ public final class TestApi implements AutoCloseable {
                 jars.resolve("db.sock")),
             new RulesOnSwitches(
                 state,
-                dpid ->
+                (dpid, fresh) ->
                     silent.get()
                         ? new CompletableFuture<>()
-                        : completedFuture(onSwitches.getOrDefault(dpid, List.of()))),
+                        : completedFuture(
+                            new Counters<>(
+                                Instant.EPOCH, onSwitches.getOrDefault(dpid, List.of())))),
             new PortCounterReader(state, this::portCounters),
-            deadReplicas::contains);
+            deadReplicas::contains,
+            List::of);
     subscriptions = new Subscribers(events, cluster, eventLimits);
     Backups backups =
         new Backups(

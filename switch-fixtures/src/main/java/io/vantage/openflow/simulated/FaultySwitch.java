@@ -2,13 +2,13 @@ package io.vantage.openflow.simulated;
 
 import com.google.common.collect.ImmutableSet;
 import io.vantage.model.Action;
+import io.vantage.model.FlowRemoved.Reason;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PortNumbers;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
-import io.vantage.southbound.SwitchListener.FlowRemoved.Reason;
 import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;

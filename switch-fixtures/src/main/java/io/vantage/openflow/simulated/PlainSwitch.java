@@ -5,6 +5,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
@@ -18,7 +19,6 @@ import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
 import java.util.HashMap;
@@ -297,7 +297,7 @@ public class PlainSwitch {
   }
 
   void notifyRemoved(FlowRule rule, FlowRemoved.Reason reason) {
-    FlowRemoved removed = new FlowRemoved(rule.key(), rule.cookie(), reason);
+    FlowRemoved removed = new FlowRemoved(new FlowCounters(rule, 0, 0, 0), reason);
     listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
   }
 

@@ -18,6 +18,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
@@ -33,7 +34,6 @@ import io.vantage.openflow.protocol.UnsupportedFeatureException;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchRefusedException;
 import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
@@ -142,6 +142,7 @@ final class EmulatedSwitch implements Datapath.Outlet {
     return switch (MultipartType.of(request)) {
       case 0 -> MultipartType.DESCRIPTION.reply(request, List.of(description), alloc);
       case 1 -> MultipartType.FLOWS.reply(request, datapath.flowStatistics(), alloc);
+      case 3 -> MultipartType.TABLES.reply(request, datapath.tableStatistics(), alloc);
       case 4 -> MultipartType.PORT_COUNTERS.reply(request, datapath.portStatistics(), alloc);
       case 6 -> MultipartType.GROUPS.reply(request, withoutCounters(datapath.groups()), alloc);
       case 9 -> MultipartType.METERS.reply(request, withoutCounters(datapath.meters()), alloc);
@@ -298,10 +299,13 @@ final class EmulatedSwitch implements Datapath.Outlet {
         case MessageType.MULTIPART_REQUEST -> answer(message, channel.alloc()).forEach(this::send);
         case MessageType.ROLE_REQUEST -> {
           RoleReply reply = controllers.change(this, Setup.role(message));
-          send(out -> Setup.write(MessageType.ROLE_REPLY, reply, xid, out));
+          send(out -> Setup.write(VERSION, MessageType.ROLE_REPLY, reply, xid, out));
         }
-        case MessageType.ERROR, MessageType.ECHO_REPLY, MessageType.SET_CONFIG -> {
-          // SET_CONFIG is ignored, because the switch always sends whole packets.
+        case MessageType.ERROR,
+            MessageType.ECHO_REPLY,
+            MessageType.SET_CONFIG,
+            MessageType.SET_ASYNC -> {
+          // The switch always sends whole packets, and for all reasons.
         }
         default -> {
           if (controllers.isSlave(this)) {

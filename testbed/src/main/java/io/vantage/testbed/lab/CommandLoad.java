@@ -9,6 +9,7 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.EntryFilter;
 import io.vantage.server.api.FlowApi;
@@ -154,8 +155,11 @@ public final class CommandLoad implements AutoCloseable {
     Set<Acknowledged> missing = new HashSet<>(acknowledged);
     FlowApi api = replica.of(FlowApi.class);
     for (DatapathId dpid : switches) {
-      api.listFlows(Optional.of(dpid), EntryFilter.ALL, Optional.empty(), false)
-          .forEach(flow -> missing.remove(new Acknowledged(dpid, flow.rule().match())));
+      api.listFlows(Optional.of(dpid), EntryFilter.ALL, Optional.empty(), false, false)
+          .forEach(
+              flow ->
+                  missing.remove(
+                      new Acknowledged(dpid, flow.rule().match().toMatch(TargetSwitch.ANY))));
     }
     return missing;
   }

@@ -119,7 +119,7 @@ final class LoadOptions {
 
   OpenFlowVersion version() {
     return Stream.of(OpenFlowVersion.values())
-        .filter(each -> each.toString().equals(version))
+        .filter(each -> each != OpenFlowVersion.OF_1_4 && each.toString().equals(version))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("--openflow must be 1.0 or 1.3"));
   }

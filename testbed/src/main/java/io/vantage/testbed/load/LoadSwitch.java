@@ -221,7 +221,7 @@ final class LoadSwitch {
         RoleReply requested = Setup.role(request);
         boolean query = requested.role() == Role.NO_CHANGE;
         RoleReply granted = query ? new RoleReply(Role.EQUAL, -1) : requested;
-        Setup.write(MessageType.ROLE_REPLY, granted, xid, reply);
+        Setup.write(OpenFlowVersion.OF_1_3, MessageType.ROLE_REPLY, granted, xid, reply);
       }
       default -> {}
     }

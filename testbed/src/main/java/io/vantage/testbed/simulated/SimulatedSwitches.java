@@ -1,10 +1,10 @@
 package io.vantage.testbed.simulated;
 
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.simulator.Simulation;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.testbed.emulation.ControllerRoles;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.emulation.datapath.Datapath;

@@ -11,6 +11,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.IpPrefix;
@@ -25,7 +26,6 @@ import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
 import io.vantage.southbound.SwitchMessage.FlowMod;
@@ -133,7 +133,8 @@ class EmulatedSwitchTest {
     assertThat(rules()).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(refusal(new FlowMod(FlowMod.Command.DELETE, web, false))).isEmpty();
     assertThat(controller.next(FlowRemoved.class))
-        .isEqualTo(new FlowRemoved(web.key(), 7, FlowRemoved.Reason.DELETE));
+        .extracting(FlowRemoved::key, FlowRemoved::cookie, FlowRemoved::reason)
+        .containsExactly(web.key(), 7L, FlowRemoved.Reason.DELETE);
     assertThat(refusal(SwitchMessage.ClearCookies.ALL)).isEmpty();
     assertThat(rules()).isEmpty();
   }

@@ -2,6 +2,7 @@ package io.vantage.testbed.emulation;
 
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;

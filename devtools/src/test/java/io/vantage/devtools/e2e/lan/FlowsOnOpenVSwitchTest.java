@@ -11,6 +11,8 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Stage;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.MatchText;
 import io.vantage.server.api.EntryFilter;
 import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.FlowApi.FlowRequest;
@@ -20,8 +22,6 @@ import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.PartitionApi.PartitionResponse;
 import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.cli.Main;
-import io.vantage.server.text.ActionText;
-import io.vantage.server.text.MatchText;
 import io.vantage.testbed.lab.CommandLoad;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -214,7 +214,7 @@ class FlowsOnOpenVSwitchTest {
             .until(
                 () ->
                     lab.api(FlowApi.class)
-                        .listFlows(Optional.of(DPID), onlyFailed, Optional.empty(), false),
+                        .listFlows(Optional.of(DPID), onlyFailed, Optional.empty(), false, false),
                 found -> found.size() == 1);
     assertThat(failed.get(0).status().reason()).contains("OFPBAC_BAD_OUT_GROUP");
   }

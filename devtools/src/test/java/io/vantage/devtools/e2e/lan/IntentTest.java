@@ -92,7 +92,11 @@ class IntentTest {
         () ->
             lab.api(FlowApi.class)
                 .listFlows(
-                    Optional.empty(), EntryFilter.ownedBy("forwarding"), Optional.empty(), false)
+                    Optional.empty(),
+                    EntryFilter.ownedBy("forwarding"),
+                    Optional.empty(),
+                    false,
+                    false)
                 .isEmpty());
     awaitPings(3);
   }

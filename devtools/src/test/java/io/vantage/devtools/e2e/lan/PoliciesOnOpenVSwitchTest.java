@@ -227,7 +227,9 @@ class PoliciesOnOpenVSwitchTest {
 
   /** Desired rules of s1. */
   private Stream<FlowRequest> rules(EntryFilter filter) {
-    return api(FlowApi.class).listFlows(Optional.of(S1), filter, Optional.empty(), false).stream()
+    return api(FlowApi.class)
+        .listFlows(Optional.of(S1), filter, Optional.empty(), false, false)
+        .stream()
         .map(FlowResponse::rule);
   }
 

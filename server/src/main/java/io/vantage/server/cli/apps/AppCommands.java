@@ -106,7 +106,7 @@ public final class AppCommands {
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
           .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
     } else if (!change.json
-        && !flows.listFlows(Optional.empty(), owned, Optional.empty(), false).isEmpty()) {
+        && !flows.listFlows(Optional.empty(), owned, Optional.empty(), false, false).isEmpty()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");
     }
   }

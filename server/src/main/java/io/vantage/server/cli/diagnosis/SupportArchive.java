@@ -127,7 +127,8 @@ final class SupportArchive {
     parts.put("hosts", () -> api.of(TopologyApi.class).listHosts(all));
     parts.put(
         "flows",
-        () -> api.of(FlowApi.class).listFlows(all, EntryFilter.ALL, Optional.empty(), false));
+        () ->
+            api.of(FlowApi.class).listFlows(all, EntryFilter.ALL, Optional.empty(), false, false));
     parts.put("groups", () -> api.of(GroupApi.class).listGroups(all, EntryFilter.ALL));
     parts.put("meters", () -> api.of(MeterApi.class).listMeters(all, EntryFilter.ALL));
     parts.put("intents", () -> api.of(IntentApi.class).listIntents(Optional.empty()));

@@ -2,38 +2,61 @@ package io.vantage.server.cli.network;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Streams;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowState;
-import io.vantage.model.Match;
+import io.vantage.model.text.MatchText;
+import io.vantage.model.text.TargetSwitch;
+import io.vantage.server.api.ActionSpec;
 import io.vantage.server.api.Cookie;
 import io.vantage.server.api.EntryFilter;
 import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.FlowApi.FlowChangeResponse;
+import io.vantage.server.api.FlowApi.FlowKeyRequest;
 import io.vantage.server.api.FlowApi.FlowRequest;
 import io.vantage.server.api.FlowApi.FlowResponse;
+import io.vantage.server.api.FlowApi.FlowTextRequest;
+import io.vantage.server.api.MatchSpec;
 import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
-import io.vantage.server.text.ActionText;
-import io.vantage.server.text.MatchText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The commands for flow rules. */
 @Command(name = "flow", description = "Lists, adds or removes flow rules.")
 public final class FlowCommands {
   private static final int MAX_WAIT_SECONDS = 120;
+  private static final String OWNER = "cli";
+  private static final List<String> RULE_OPTIONS =
+      List.of(
+          "--table",
+          "--priority",
+          "--match",
+          "--actions",
+          "--goto-table",
+          "--meter",
+          "--cookie",
+          "--idle-timeout",
+          "--hard-timeout");
 
   @Command(
       description = {
         "Lists the flow rules of all switches or one.",
-        "STATE shows whether the switch has confirmed a rule. PACKETS is '-' until the switch's master has"
-            + " read the counters."
+        "STATE shows whether the switch has confirmed a rule. The counters are read from the switches now."
       },
       footer = "  vantage flow list 1 --owner cli")
   static void list(
@@ -55,12 +78,31 @@ public final class FlowCommands {
                   "Also lists rules that are only on the switches: those of other controllers,"
                       + " and ephemeral rules, which apps install without storing them in the cluster."
                       + " Shows at most about 10,000 per switch.")
-          boolean all) {
-    api.list(
-        "flows",
+          boolean all,
+      @Option(
+              names = "--ofctl",
+              description =
+                  "Prints one line for each rule, which 'ovs-ofctl add-flows' and 'vantage flow add --file' accept.")
+          boolean asLines) {
+    if (asLines && switchFilter.dpid.isEmpty()) {
+      throw api.wrongUsage("--ofctl needs a SWITCH, because its lines do not name one");
+    }
+    Supplier<List<FlowResponse>> read =
         () ->
             api.of(FlowApi.class)
-                .listFlows(switchFilter.dpid, new EntryFilter(state, owner), Optional.empty(), all),
+                .listFlows(
+                    switchFilter.dpid,
+                    new EntryFilter(state, owner),
+                    Optional.empty(),
+                    all,
+                    /* fresh= */ true);
+    if (asLines) {
+      api.list("flows", read, flows -> flows.forEach(flow -> api.out().println(flow.text())));
+      return;
+    }
+    api.list(
+        "flows",
+        read,
         new Columns<FlowResponse>()
             .add("SWITCH", FlowResponse::dpid)
             .add("TABLE", flow -> flow.rule().table())
@@ -73,16 +115,21 @@ public final class FlowCommands {
   }
 
   static String match(FlowResponse flow) {
-    String text = (MatchText.text(flow.rule().match()) + notShown(flow.unknownFields())).strip();
+    String text =
+        (MatchText.text(flow.rule().match().toMatch(TargetSwitch.ANY))
+                + notShown(flow.unknownFields()))
+            .strip();
     return text.isEmpty() ? "any" : text;
   }
 
   static String actions(FlowResponse flow) {
     FlowRequest rule = flow.rule();
     String text =
-        rule.actions().stream().map(ActionText::text).collect(joining(", "))
-            + rule.meter().map(meter -> " meter:" + meter).orElse("")
-            + rule.gotoTable().map(table -> " goto_table:" + table).orElse("")
+        Streams.concat(
+                    rule.meter().map(meter -> "meter:" + meter).stream(),
+                    rule.actions().items().stream(),
+                    rule.gotoTable().map(table -> "goto_table:" + table).stream())
+                .collect(joining(","))
             + notShown(flow.unknownActions());
     return text.isEmpty() ? "drop" : text.strip();
   }
@@ -99,8 +146,23 @@ public final class FlowCommands {
 
   /** The arguments that identify a flow rule. */
   static final class RuleKey {
-    @Parameters(paramLabel = "SWITCH", description = SwitchArgument.DPID)
+    @Parameters(index = "0", paramLabel = "SWITCH", description = SwitchArgument.DPID)
     private DatapathId dpid;
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "RULE",
+        description =
+            "A whole rule in the syntax of ovs-ofctl, in place of the options. As there, its default priority is 32768.")
+    private Optional<String> line = Optional.empty();
+
+    @Option(
+        names = "--file",
+        paramLabel = "FILE",
+        description =
+            "A file with one such rule on each line, for example from 'ovs-ofctl dump-flows'. With '-', reads standard input.")
+    private Optional<String> file = Optional.empty();
 
     @Option(names = "--table", paramLabel = "N", description = "Flow table (default: 0).")
     private int table;
@@ -116,31 +178,63 @@ public final class FlowCommands {
     @Option(
         names = "--match",
         paramLabel = "FIELD=VALUE,...",
-        description =
-            "Packets to match, for example in_port=1,eth_type=0x800,ip_dst=10.0.0.2 (default: all)."
-                + " 'ip', 'ipv6', 'arp', 'icmp', 'tcp' and 'udp' are short for the eth_type and"
-                + " ip_proto of that protocol.")
-    private Match match = Match.ANY;
+        description = "Packets to match, for example in_port=1,tcp,ip_dst=10.0.0.2 (default: all).")
+    private String match = "";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    /**
+     * Returns the rules that were given as text, after checking that no option describes a rule
+     * too.
+     */
+    Optional<FlowTextRequest> asText(ApiOptions api) {
+      if (line.isEmpty() && file.isEmpty()) {
+        return Optional.empty();
+      }
+      Optional<String> conflict =
+          RULE_OPTIONS.stream()
+              .filter(command.commandLine().getParseResult()::hasMatchedOption)
+              .findFirst();
+      if (conflict.isPresent() || (line.isPresent() && file.isPresent())) {
+        throw api.wrongUsage(
+            conflict.orElse("--file")
+                + " cannot be combined with a whole rule. Write everything into the rule");
+      }
+      return Optional.of(
+          new FlowTextRequest(line.orElseGet(() -> read(file.orElseThrow())), OWNER));
+    }
+
+    private static String read(String file) {
+      try {
+        return new String(
+            file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file)),
+            StandardCharsets.UTF_8);
+      } catch (IOException e) {
+        throw CliException.usage("cannot read the file %s", file);
+      }
+    }
   }
 
   @Command(
       description = {
-        "Adds a flow rule.",
+        "Adds a flow rule, or a file of rules.",
         "It replaces the rule with the same table, priority and match."
       },
-      footer = "  vantage flow add 1 --priority 200 --match ip,ip_dst=10.0.0.2 --actions output:2")
+      footer = {
+        "  vantage flow add 1 priority=200,ip,nw_dst=10.0.0.2,actions=output:2",
+        "  vantage flow add 1 --priority 200 --match ip,ip_dst=10.0.0.2 --actions output:2",
+        "  vantage flow add 1 --file rules.txt --wait ADDED"
+      })
   static void add(
       @Mixin ApiOptions api,
       @Mixin RuleKey key,
       @Option(
               names = "--actions",
-              required = true,
               paramLabel = "ACTION,...",
               description =
-                  "Either 'drop', or one or more of output:PORT, group:ID, set_field:FIELD=VALUE,"
-                      + " push_vlan, pop_vlan,"
-                      + " set_queue:ID and dec_ttl.")
-          String actions,
+                  "Either 'drop', or actions in the syntax of ovs-ofctl, for example dec_ttl,output:2.")
+          Optional<String> actions,
       @Option(
               names = "--goto-table",
               paramLabel = "N",
@@ -182,23 +276,32 @@ public final class FlowCommands {
     if (seconds < 1 || seconds > MAX_WAIT_SECONDS) {
       throw api.wrongUsage("--timeout must be from 1 to " + MAX_WAIT_SECONDS + ", not " + seconds);
     }
-    FlowRequest rule =
-        new FlowRequest(
-            Optional.empty(),
-            key.table,
-            key.priority,
-            key.match,
-            api.parse("--actions", () -> ActionText.parseList(actions)),
-            gotoTable,
-            meter,
-            cookie,
-            idleTimeout,
-            hardTimeout,
-            "cli");
+    Optional<FlowTextRequest> text = key.asText(api);
+    if (text.isEmpty() && actions.isEmpty()) {
+      throw api.wrongUsage("needs a RULE, --file or --actions");
+    }
+    FlowApi flows = api.of(FlowApi.class, seconds);
+    Optional<Integer> timeoutMillis = wait.map(state -> seconds * 1000);
     FlowChangeResponse added =
-        api.of(FlowApi.class, seconds)
-            .addFlows(
-                Optional.of(key.dpid), wait, wait.map(state -> seconds * 1000), OneOrMany.of(rule));
+        text.isPresent()
+            ? flows.addFlowsFromText(key.dpid, wait, timeoutMillis, text.get())
+            : flows.addFlows(
+                Optional.of(key.dpid),
+                wait,
+                timeoutMillis,
+                OneOrMany.of(
+                    new FlowRequest(
+                        Optional.empty(),
+                        key.table,
+                        key.priority,
+                        MatchSpec.of(key.match),
+                        new ActionSpec(List.of(actions.get())),
+                        gotoTable,
+                        meter,
+                        cookie,
+                        idleTimeout,
+                        hardTimeout,
+                        OWNER)));
     print(api, added, wait.isPresent() ? "added" : "committed");
   }
 
@@ -206,19 +309,31 @@ public final class FlowCommands {
       description = "Removes the rule with exactly this table, priority and match.",
       footer = "  vantage flow remove 1 --priority 200 --match ip,ip_dst=10.0.0.2")
   static void remove(@Mixin ApiOptions api, @Mixin RuleKey key) {
+    Optional<FlowTextRequest> text = key.asText(api);
+    FlowApi flows = api.of(FlowApi.class);
     FlowChangeResponse removed =
-        api.of(FlowApi.class)
-            .removeFlowsOfSwitch(
+        text.isPresent()
+            ? flows.removeFlowsFromText(key.dpid, text.get())
+            : flows.removeFlowsOfSwitch(
                 key.dpid,
-                Optional.of(key.table),
-                Optional.of(key.priority),
-                Optional.of(key.match),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(
+                    OneOrMany.of(
+                        new FlowKeyRequest(
+                            Optional.empty(), key.table, key.priority, MatchSpec.of(key.match)))));
     print(api, removed, "removal committed");
   }
 
   private static void print(ApiOptions api, FlowChangeResponse change, String done) {
     api.warn(change.warnings());
-    api.print(change, done + " (" + Columns.text(change.commits()) + ")");
+    api.print(
+        change,
+        (change.rules() > 1 ? change.rules() + " rules: " : "")
+            + done
+            + " ("
+            + Columns.text(change.commits())
+            + ")");
   }
 }

@@ -2,13 +2,13 @@ package io.vantage.server.cli.network;
 
 import static java.util.stream.Collectors.joining;
 
+import io.vantage.model.text.ActionText;
 import io.vantage.server.api.EntryFilter;
 import io.vantage.server.api.GroupApi;
 import io.vantage.server.api.GroupApi.GroupBucket;
 import io.vantage.server.api.GroupApi.GroupResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
-import io.vantage.server.text.ActionText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +41,7 @@ public final class GroupCommands {
   private static String buckets(List<GroupBucket> buckets) {
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (GroupBucket bucket : buckets) {
-      counts.merge(
-          "[" + Columns.text(bucket.actions().stream().map(ActionText::text).toList()) + "]",
-          1,
-          Integer::sum);
+      counts.merge("[" + ActionText.text(bucket.actions()) + "]", 1, Integer::sum);
     }
     return counts.entrySet().stream()
         .map(same -> same.getValue() == 1 ? same.getKey() : same.getValue() + "*" + same.getKey())

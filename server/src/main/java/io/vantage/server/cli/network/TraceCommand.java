@@ -1,16 +1,20 @@
 package io.vantage.server.cli.network;
 
 import io.vantage.apps.verification.TestTraffic;
+import io.vantage.model.DatapathId;
 import io.vantage.server.api.TraceApi;
+import io.vantage.server.api.TraceApi.SwitchTraceResponse;
 import io.vantage.server.api.TraceApi.TraceResponse;
 import io.vantage.server.api.TraceApi.TraceStep;
 import io.vantage.server.api.TraceApi.TracedExchange;
+import io.vantage.server.api.TraceApi.TracedOutput;
 import io.vantage.server.api.TraceApi.TracedPacket;
 import io.vantage.server.api.TraceApi.TracedRule;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Table;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,29 +27,33 @@ import picocli.CommandLine.Parameters;
       "Shows why a packet arrives or not, rule by rule.",
       "Follows the packet and its reply through the desired rules, without sending anything. If the rules"
           + " on the switches give another result, it shows that too. Exits with 1 unless"
-          + " both the packet and its reply arrive."
+          + " both the packet and its reply arrive.",
+      "With a switch and a packet in place of two hosts, it follows that packet through the tables of this switch, like 'ovs-appctl ofproto/trace'."
     },
-    footer = "  vantage trace h1 h2 tcp,80")
+    footer = {"  vantage trace h1 h2 tcp,80", "  vantage trace 1 in_port=1,mpls,mpls_label=100"})
 public final class TraceCommand extends LocalCommand {
   @Mixin private ApiOptions api;
 
   @Parameters(
       index = "0",
       paramLabel = "FROM",
-      description = "IP or MAC address of the sender, or a Mininet name such as 'h1' for 10.0.0.1.")
+      description =
+          "IP or MAC address of the sender, or a Mininet name such as 'h1' for 10.0.0.1. Or the datapath ID of a switch.")
   private String from;
 
   @Parameters(
       index = "1",
       paramLabel = "TO",
-      description = "The receiver, or the virtual IP address of a load-balanced service.")
+      description =
+          "The receiver, or the virtual IP address of a load-balanced service. Or, after a switch, the fields of a packet.")
   private String to;
 
   @Parameters(
       index = "2",
       arity = "0..1",
       paramLabel = "TRAFFIC",
-      description = "Kind of packet: 'tcp,PORT', 'udp,PORT', 'ip,NUMBER' or 'ping' (default).")
+      description =
+          "Kind of packet: 'tcp,PORT', 'udp,PORT', 'ip,NUMBER' or 'ping' (default). Or, after a switch, a whole frame in hexadecimal.")
   private String traffic = "ping";
 
   @Option(
@@ -56,6 +64,9 @@ public final class TraceCommand extends LocalCommand {
 
   @Override
   public Integer call() {
+    if (to.contains("=") || from.matches("s?\\d+")) {
+      return traceInSwitch();
+    }
     orUsageError(() -> TestTraffic.parse(from, to, traffic));
     TraceResponse trace = api.of(TraceApi.class).tracePacket(from, to, traffic);
     if (api.json) {
@@ -70,6 +81,45 @@ public final class TraceCommand extends LocalCommand {
       }
     }
     return trace.desired().works() && trace.onSwitches().works() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  private int traceInSwitch() {
+    DatapathId dpid = api.parse("FROM", () -> DatapathId.parse(from));
+    SwitchTraceResponse trace =
+        api.of(TraceApi.class)
+            .traceInSwitch(dpid, to, Optional.of(traffic).filter(text -> !text.equals("ping")));
+    if (api.json) {
+      out().println(ApiOptions.toJson(trace));
+      return ExitCode.OK;
+    }
+    Table table = new Table("TABLE", "PRIORITY", "OWNER", "MATCH", "ACTIONS");
+    trace
+        .rules()
+        .forEach(
+            rule ->
+                table.row(
+                    rule.table(), rule.priority(), owner(rule), rule.match(), rule.actions()));
+    table.print(out());
+    for (TracedOutput output : trace.outputs()) {
+      out()
+          .println(
+              "The packet leaves by port "
+                  + output.port()
+                  + (output.changes().isEmpty()
+                      ? ", unchanged."
+                      : " with " + output.changes() + "."));
+    }
+    trace
+        .incomplete()
+        .ifPresent(reason -> out().println("The trace is incomplete: " + reason + "."));
+    if (trace.outputs().isEmpty() && trace.incomplete().isEmpty()) {
+      out().println("The packet is dropped.");
+    }
+    return ExitCode.OK;
+  }
+
+  private static String owner(TracedRule rule) {
+    return rule.owner().isEmpty() ? "unknown" : rule.owner();
   }
 
   /** Prints the path of the packet. The path of the reply is printed only if the reply is lost. */
@@ -104,7 +154,7 @@ public final class TraceCommand extends LocalCommand {
         label,
         rule.table(),
         rule.priority(),
-        rule.owner().isEmpty() ? "unknown" : rule.owner(),
+        owner(rule),
         rule.actions(),
         rule.match() + rule.refusal().map(why -> " (" + why + ")").orElse(""));
   }

@@ -18,6 +18,7 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
+import io.vantage.model.text.MatchText;
 import io.vantage.network.DesiredState;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand.AddFlows;
@@ -28,7 +29,6 @@ import io.vantage.server.backup.BackupFile;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.rest.TestApi;
-import io.vantage.server.text.MatchText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -350,9 +350,9 @@ class BackupCommandsTest {
 
   /** Backups must stay readable: never regenerate this file after a release. */
   @Test
-  void shouldReadTheFirstFormat() throws IOException {
+  void shouldReadTheFormatOfTheFirstRelease() throws IOException {
     BackupFile backup =
-        BackupFile.of(Resources.toByteArray(getClass().getResource("format-1.backup")));
+        BackupFile.of(Resources.toByteArray(getClass().getResource("format-2.backup")));
     succeed(api, "import", file(DOCUMENT));
 
     assertThat(backup.state().flows())

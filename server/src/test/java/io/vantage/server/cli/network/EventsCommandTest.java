@@ -61,7 +61,7 @@ class EventsCommandTest {
     String event =
         """
  {"type": "flow-changed", "partition": "p1", "change": "put", "flow": {%s"actions": [], "dpid": "1",
-  "match": {}, "cookie": "0x0", "owner": "", "state": "ADDED", "reason": ""}}"""
+  "match": {}, "text": "", "cookie": "0x0", "owner": "", "state": "ADDED", "reason": ""}}"""
             .formatted(more);
 
     assertThat(EventText.line(event.getBytes(UTF_8))).contains(" any: " + actions + ",");

@@ -2,20 +2,23 @@ package io.vantage.testbed.emulation.datapath;
 
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
-import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.TableCounters;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Pipeline;
 import io.vantage.openflow.protocol.Errors;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -25,6 +28,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -137,7 +141,8 @@ public final class Datapath {
 
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
-      Optional<RuleTable.Entry> found = tables.get(table).lookup(packet);
+      Optional<RuleTable.Entry> found =
+          table < TABLES ? tables.get(table).lookup(packet) : Optional.empty();
       found.ifPresent(entry -> entry.count(packet.frame().length, clock.getAsLong()));
       return found.map(entry -> entry.rule);
     }
@@ -158,15 +163,24 @@ public final class Datapath {
     }
 
     @Override
-    public void transmit(int port, byte[] frame) {
-      send(port, original.withBytes(frame));
+    public void transmit(int port, PacketFields packet) {
+      send(port, original.withBytes(packet.frame()));
     }
 
     @Override
-    public void packetIn(int inPort, Optional<FlowRule> rule, int reason, byte[] frame) {
+    public void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet) {
       int table = rule.map(FlowRule::table).orElse(0);
       long cookie = rule.map(FlowRule::cookie).orElse(0L);
-      outlet.packetIn(new PacketIn(dpid, inPort, PacketIn.NO_BUFFER, reason, table, cookie, frame));
+      outlet.packetIn(
+          new PacketIn(
+              dpid,
+              packet.inPort(),
+              PacketIn.NO_BUFFER,
+              reason,
+              table,
+              cookie,
+              packet.context(),
+              packet.frame()));
     }
   }
 
@@ -191,7 +205,8 @@ public final class Datapath {
       groups.change(mod);
       if (mod.command() == SwitchMessage.Command.DELETE) {
         Action used = new Action.ToGroup(mod.group().id());
-        removeIf(each -> each.rule.actions().contains(used), FlowRemoved.Reason.GROUP_DELETE);
+        removeIf(
+            each -> each.rule.allActions().anyMatch(used::equals), FlowRemoved.Reason.GROUP_DELETE);
       }
     } else if (message instanceof SwitchMessage.MeterMod mod) {
       change(mod);
@@ -217,8 +232,8 @@ public final class Datapath {
       return;
     }
     rule.meter().ifPresent(meter -> check(meters.containsKey(meter), "OFPMMFC_UNKNOWN_METER"));
-    check(rule.actions(), /* packetOut= */ false);
-    rule.actions().forEach(action -> checkField(action, rule.match()));
+    check(rule.allActions().toList(), /* packetOut= */ false);
+    checkFields(rule);
     tables.get(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
     observer.ruleAdded(rule);
   }
@@ -230,6 +245,7 @@ public final class Datapath {
       } else if (action instanceof Action.ToGroup to) {
         check(groups.has(to.group()), "OFPBAC_BAD_OUT_GROUP");
       }
+      check(!(action instanceof Action.Conntrack), "OFPBAC_BAD_EXP_TYPE");
     }
   }
 
@@ -245,10 +261,21 @@ public final class Datapath {
    * Checks that a rule that sets a field matches only packets that have this field (OpenFlow 1.3,
    * section A.2.5).
    */
-  private static void checkField(Action action, Match match) {
-    if (action instanceof Action.SetField set) {
-      boolean guaranteed = set.field().missingPrerequisite(match.fields()).isEmpty();
-      check(guaranteed, "OFPBAC_MATCH_INCONSISTENT");
+  private static void checkFields(FlowRule rule) {
+    List<MatchField> known = new ArrayList<>(rule.match().fields());
+    for (Action action : rule.allActions().toList()) {
+      if (action instanceof Action.PushVlan) {
+        known.add(MatchField.TAGGED);
+      } else if (action instanceof Action.PushMpls push) {
+        known.add(Field.ETH_TYPE.is(push.etherType()));
+      } else if (action instanceof Action.PopMpls pop) {
+        known.add(Field.ETH_TYPE.is(pop.etherType()));
+      } else if (action instanceof Action.PushPbb push) {
+        known.add(Field.ETH_TYPE.is(push.etherType()));
+      }
+      check(
+          action.writtenField().flatMap(field -> field.protocol().missingFrom(known)).isEmpty(),
+          "OFPBAC_MATCH_INCONSISTENT");
     }
   }
 
@@ -290,7 +317,7 @@ public final class Datapath {
 
   private void notifyRemoved(RuleTable.Entry removed, FlowRemoved.Reason reason) {
     if (removed.notify) {
-      outlet.flowRemoved(new FlowRemoved(removed.rule.key(), removed.rule.cookie(), reason));
+      outlet.flowRemoved(new FlowRemoved(removed.statistics(clock.getAsLong()), reason));
     }
   }
 
@@ -299,6 +326,12 @@ public final class Datapath {
   public List<FlowCounters> flowStatistics() {
     long now = clock.getAsLong();
     return tables.stream().flatMap(RuleTable::rules).map(rule -> rule.statistics(now)).toList();
+  }
+
+  public List<TableCounters> tableStatistics() {
+    return IntStream.range(0, TABLES)
+        .mapToObj(number -> tables.get(number).statistics(number))
+        .toList();
   }
 
   public List<PortCounters> portStatistics() {

@@ -5,6 +5,7 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
+import io.vantage.model.TableCounters;
 import io.vantage.model.packet.PacketFields;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,15 +30,24 @@ final class RuleTable {
   /** Whether a rule with a timeout was ever added. */
   boolean mayExpire;
 
+  private long lookups;
+  private long matches;
+
+  TableCounters statistics(int number) {
+    return new TableCounters(number, rules().count(), lookups, matches);
+  }
+
   Stream<Entry> rules() {
     return subtables.stream().flatMap(subtable -> subtable.rules.values().stream());
   }
 
   /** Returns the matching rule with the highest priority. */
   Optional<Entry> lookup(PacketFields packet) {
+    lookups++;
     for (Subtable subtable : subtables) {
       Optional<Entry> found = subtable.values(packet).map(subtable.rules::get);
       if (found.isPresent()) {
+        matches++;
         return found;
       }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.IpPrefix;
@@ -13,7 +14,6 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
-import io.vantage.southbound.SwitchListener.FlowRemoved;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.util.ArrayList;
@@ -129,13 +129,18 @@ class DatapathTest {
   }
 
   @Test
-  void shouldDropWhatHasLivedForTooLong() {
+  void shouldSendAPacketWithAnExpiredTtlToTheController() {
     add(rule(5).actions(new Action.DecrementTtl(), output(1)));
 
     receive(3, UDP);
     receive(3, UDP.replace("00004011", "00000111"));
 
-    assertThat(events).singleElement().asString().startsWith("1:" + L2 + "4500001e000100003f11");
+    assertThat(events)
+        .hasSize(2)
+        .endsWith("packet-in 5")
+        .first()
+        .asString()
+        .startsWith("1:" + L2 + "4500001e000100003f11");
   }
 
   private void group(Group.Type type, Group.Bucket... buckets) {

@@ -1,26 +1,34 @@
-package io.vantage.server.text;
+package io.vantage.server;
 
 import static com.google.common.base.Verify.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.apps.verification.Expectation;
 import io.vantage.fuzz.FuzzTarget;
+import io.vantage.model.DatapathId;
+import io.vantage.model.text.ActionText;
+import io.vantage.model.text.MatchText;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
 import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The text of a match, of actions or of a policy test. The first two must survive a round trip. */
+/**
+ * The text of a rule, a match, actions or a policy test. All but the last must survive a round
+ * trip.
+ */
 class RuleTextFuzzTest extends FuzzTarget {
   @Override
   protected boolean accepts(byte[] input) {
     String text = new String(input, UTF_8);
     return accepts(text, MatchText::parse, MatchText::text)
+        || accepts(text, ActionText::parseList, ActionText::text)
         || accepts(
             text,
-            ActionText::parseList,
-            actions -> actions.stream().map(ActionText::text).collect(joining(",")))
+            line -> RuleText.parse(new DatapathId(1), line, TargetSwitch.ANY).build(),
+            RuleText::text)
         || isExpectation(text);
   }
 

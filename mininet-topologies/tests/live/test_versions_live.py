@@ -1,0 +1,33 @@
+"""Runs a network whose switches speak OpenFlow 1.0, 1.3 and 1.4. Needs root."""
+
+from __future__ import annotations
+
+import os
+import signal
+import sys
+
+import pytest
+from harness import LAUNCHER, MODULE, LiveTest, ScenarioProgram, controllers, eventually, openvswitch, replica_process
+
+sys.path.insert(0, str(MODULE.parent / "python" / "src"))
+
+from vantage_sdn import Client
+
+
+@pytest.mark.slow
+class MixedVersionsTest(LiveTest):
+    def test_should_forward_before_and_after_a_failover(self) -> None:
+        self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
+        net, vantage = ScenarioProgram("ring,4"), Client()
+        self.addCleanup(net.end)
+        offers = {1: "OpenFlow10", 2: "OpenFlow13", 3: "OpenFlow14", 4: "OpenFlow13,OpenFlow14,OpenFlow15"}
+        for dpid, protocols in offers.items():
+            openvswitch.vsctl("set", "bridge", f"s{dpid}", f"protocols={protocols}")
+        eventually(lambda: [each.openflow for each in vantage.switches()] == ["1.0", "1.3", "1.4", "1.3"], "versions")
+        eventually(lambda: len(vantage.links()) == 8, "all links are known")
+        self.assertEqual(net.do("pingall", attempts=10)["received"], 12)
+
+        os.kill(replica_process(vantage.request("GET", "switches/3")["master"]), signal.SIGKILL)
+        net.do("link", a="s1", b="s4", up=False)  # The traffic needs new rules now.
+        eventually(lambda: net.do("pingall", attempts=10)["received"] == 12, "all hosts reach each other")
+        self.assertTrue(all(port.tx_packets for port in vantage.counters(3) if port.port <= 3))
