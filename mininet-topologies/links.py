@@ -11,6 +11,7 @@ import itertools
 import os
 import re
 import shutil
+import socket
 import subprocess
 import time
 from collections.abc import Mapping
@@ -81,7 +82,24 @@ class Wire:
         # wirefilter opens only its second end as a tap, so the first one needs a hub.
         hub = Path("/run", name)
         self._start(["vde_switch", "--hub", "--tap", self.taps[0], "--sock", str(hub)], hub / "ctl")
-        self._start(["wirefilter", "-v", f"{hub}:tap://{self.taps[1]}", *options], Path("/sys/class/net", self.taps[1]))
+        self._console = hub / "console"
+        wirefilter = ["wirefilter", "-v", f"{hub}:tap://{self.taps[1]}", "-M", str(self._console), *options]
+        self._start(wirefilter, Path("/sys/class/net", self.taps[1]))
+
+    def change(self, direction: str, params: Mapping[str, Any]) -> None:
+        """Replaces the delay, jitter and loss of one direction, as for `wirefilter_options`."""
+        options = wirefilter_options(direction, params)
+        values = dict(zip(options[::2], options[1::2]))
+        with socket.socket(socket.AF_UNIX) as console:
+            console.settimeout(WIRE_START_SECONDS)
+            console.connect(str(self._console))
+            for command, option in ("delay", "-d"), ("loss", "-l"):
+                console.sendall(f"{command} {values.get(option, direction + '0')}\n".encode())
+                answer = b""
+                while b"1000 Success" not in answer:
+                    answer += (part := console.recv(4096))
+                    if not part:
+                        raise OSError(f"wirefilter has refused the {command}: {answer!r}")
 
     def _start(self, command: list[str], ready: Path) -> None:
         """Starts a program that exits when its input is closed, in a new session that Ctrl-C does not reach."""
@@ -108,6 +126,9 @@ class VantageIntf(TCIntf):
 
     def config(self, **params: Any) -> Any:
         """Applies the parameters. If none of them needs tc, this is as fast as for a plain interface."""
+        if getattr(self.link, "wire", None) and any(params.get(key) is not None for key in NETEM_PARAMETERS):
+            self.link.wire.change("LR" if self is self.link.intf1 else "RL", params)
+            params = {key: value for key, value in params.items() if key not in NETEM_PARAMETERS}
         if all(params.get(key) is None for key in (*TC_PARAMETERS, "txo", "rxo")):
             return Intf.config(self, **params)
         # The userspace datapath does not fill in the checksums that an interface leaves to its hardware.
@@ -121,7 +142,7 @@ class VantageIntf(TCIntf):
         if any(netem.values()) and has_netem():
             return super().delayCmds(parent, max_queue_size=max_queue_size, **netem)  # type: ignore[no-any-return]
         if any(netem.values()):
-            warn(f"*** {self}: delay, jitter and loss cannot be changed later, because this kernel has no netem\n")
+            warn(f"*** {self}: this kernel has no netem, so only a link that starts with a delay can get another\n")
         if max_queue_size is None and is_userspace_switch(self.node):
             max_queue_size = USERSPACE_QUEUE_PACKETS
         queue = f"%s qdisc add dev %s {parent} handle 10: pfifo limit {max_queue_size}"
@@ -140,12 +161,12 @@ class VantageLink(Link):
         shared = {key: params.pop(key) for key in TC_PARAMETERS if key in params}
         ends = [{**(own or {}), **shared} for own in (params1, params2)]
         self.delay = ends[0].get("delay")
-        self._wire: Wire | None = None
+        self.wire: Wire | None = None
         if not has_netem():
             self._start_wire(f"{node1}-{node2}", ends)
             ends = [{key: value for key, value in end.items() if key not in NETEM_PARAMETERS} for end in ends]
         params = {"cls1": VantageIntf, "cls2": VantageIntf, **params}
-        if self._wire:
+        if self.wire:
             params["fast"] = True  # so that makeIntfPair receives the nodes
         super().__init__(node1, node2, params1=ends[0], params2=ends[1], **params)
 
@@ -154,15 +175,17 @@ class VantageLink(Link):
             options = wirefilter_options("LR", ends[0]) + wirefilter_options("RL", ends[1])
             if options and not has_wirefilter():
                 raise OSError("this kernel has no netem. As a substitute: apt-get install vde-switch vde-wirefilter")
-            self._wire = Wire(options) if options else None
+            self.wire = Wire(options) if options else None
         except (ValueError, OSError) as error:
             warn(f"*** The link {name} gets no delay, jitter or loss: {error}\n")
 
-    def makeIntfPair(self, name1: str, name2: str, mac1: Any = None, mac2: Any = None, *nodes: Node, **more: Any) -> Any:
+    def makeIntfPair(
+        self, name1: str, name2: str, mac1: Any = None, mac2: Any = None, *nodes: Node, **more: Any
+    ) -> Any:
         """Gives the two ends of the wire to the nodes, in place of a veth pair."""
-        if not self._wire:
+        if not self.wire:
             return super().makeIntfPair(name1, name2, mac1, mac2, *nodes, **more)
-        for tap, name, mac, node in zip(self._wire.taps, (name1, name2), (mac1, mac2), nodes):
+        for tap, name, mac, node in zip(self.wire.taps, (name1, name2), (mac1, mac2), nodes):
             address = ["address", mac] if mac else []
             subprocess.run(["ip", "link", "set", tap, "down"], check=True)
             subprocess.run(["ip", "link", "set", tap, "netns", str(node.pid), "name", name, *address], check=True)
@@ -170,8 +193,8 @@ class VantageLink(Link):
 
     def delete(self) -> None:
         """Removes the link."""
-        if self._wire:
-            self._wire.close()
+        if self.wire:
+            self.wire.close()
         super().delete()
 
 

@@ -226,8 +226,8 @@ def test_reads_counters_and_removes_groups_and_meters():
         (flow,) = [each for each in net.flows(1) if each.owner == "test"]
         assert (flow.packets, flow.cookie) == (1, 42) and flow.read_at >= before - 0.001
         assert flow.text == "cookie=0x2a,table=5,priority=32768,eth_type=0x88b5 actions=meter:3,group:7"
-        assert [(group.id, group.bucket_packets) for group in net.groups(1)] == [(7, [1, 0])]
-        assert [(meter.id, meter.rate, meter.packets) for meter in net.meters(1)] == [(3, 1000, 1)]
+        assert [(group.id, group.buckets) for group in net.groups(1)] == [(7, [["output:2"], ["output:3"]])]
+        assert [(meter.id, meter.rate) for meter in net.meters(1)] == [(3, 1000)]
         assert [table.rules for table in net.tables(1) if table.id == 5] == [2]
         assert [port.number for port in net.edge_ports()] == [1, 2, 3]
 

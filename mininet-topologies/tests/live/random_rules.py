@@ -110,7 +110,9 @@ class Generator(random.Random):
             actions += [self.encapsulation(protocol, tagged), self.output()]
         elif self.random() < 0.3:
             written = [self.rewrite(protocol) for _ in range(self.randint(0, 2))]
-            actions += self.sample(["clear_actions", "", ""], 1) + [f"write_actions({','.join([*written, self.output()])})"]
+            actions += self.sample(["clear_actions", "", ""], 1) + [
+                f"write_actions({','.join([*written, self.output()])})"
+            ]
         if self.random() < 0.2:
             actions.append("write_metadata:" + self.value("metadata", may_have_mask=True))
         if table < LAST_TABLE and self.random() < 0.6:

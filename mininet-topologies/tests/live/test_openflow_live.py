@@ -52,7 +52,11 @@ def dump(ovs, name: str) -> dict[int, str]:
 
 
 def assert_same(ours: dict, theirs: dict, inputs: dict) -> None:
-    wrong = [f"{inputs[key]}\n  ours:   {ours.get(key)}\n  theirs: {theirs.get(key)}" for key in inputs if ours.get(key) != theirs.get(key)]
+    wrong = [
+        f"{inputs[key]}\n  ours:   {ours.get(key)}\n  theirs: {theirs.get(key)}"
+        for key in inputs
+        if ours.get(key) != theirs.get(key)
+    ]
     if wrong:
         pytest.fail(f"{len(wrong)} of {len(inputs)} differ:\n" + "\n".join(sorted(wrong, key=len)[:2]))
 
@@ -92,7 +96,11 @@ def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
 def test_should_refuse_what_ofctl_refuses(ovs):
     generator, refusals = Generator(SEED), ({}, {})
     rules = {n: generator.rule(n, 10, consistent=False) for n in range(FIRST, FIRST + 300)}
-    lacking = ["dl_type=0x88e7,pbb_isid=1 actions=1", "ipv6,ipv6_exthdr=1 actions=1", "in_port=1,in_phy_port=1 actions=1"]
+    lacking = [
+        "dl_type=0x88e7,pbb_isid=1 actions=1",
+        "ipv6,ipv6_exthdr=1 actions=1",
+        "in_port=1,in_phy_port=1 actions=1",
+    ]
     lacking += [f"mpls actions={action}" for action in ("push_pbb:0x88e7", "pop_pbb", "copy_ttl_in", "copy_ttl_out")]
     rules.update(enumerate(lacking))
     ours, theirs = bridge(ovs, 30, controlled=True), bridge(ovs, 31, controlled=False)
@@ -108,7 +116,10 @@ def test_should_refuse_what_ofctl_refuses(ovs):
 
     assert 50 < len(refusals[1]) < 250
     assert_same(dump(ovs, ours) | refusals[0], dump(ovs, theirs) | refusals[1], rules)
-    for rule, name in ("actions=write_metadata:0x10000000000", "metadata"), ("cookie=0x1000000000000 actions=1", "cookie"):
+    for rule, name in (
+        ("actions=write_metadata:0x10000000000", "metadata"),
+        ("cookie=0x1000000000000 actions=1", "cookie"),
+    ):
         with pytest.raises(VantageError, match=name):
             Client().add_flows(30, rule)
 

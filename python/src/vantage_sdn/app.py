@@ -82,7 +82,7 @@ class App(Client):
         super().__init__(name, url)
         self.aio = AsyncClient(self)
         """The same requests as coroutines, for `async def` handlers."""
-        self._options = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
+        self._options: Json = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
         self._keep_flows = keep_flows
         self._has_earlier_rules = not keep_flows
         self._filters: list[Json] = []
@@ -107,7 +107,7 @@ class App(Client):
     def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
         """Calls a function with each `Packet` that reaches the controller because no rule forwards it.
 
-        `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims the packet.
+        `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims it.
         LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
         """
 
@@ -209,9 +209,12 @@ class App(Client):
             self._has_earlier_rules = False
 
     def _clear_stored(self) -> None:
-        super().clear_flows()
+        self._clear_entries_of(self.name)
+
+    def _clear_entries_of(self, owner: str, switch: Switch | None = None) -> None:
+        self.request("DELETE", f"switches/{switch_json(switch)}/flows" if switch else "flows", owner=owner)
         for kind in ("groups", "meters"):
-            for each in self._list(kind, owner=self.name):
+            for each in self._list(kind, switch, owner=owner):
                 if each["state"] != "PENDING_REMOVE":
                     self.request("DELETE", f"switches/{each['dpid']}/{kind}/{each['id']}")
 
@@ -259,9 +262,9 @@ class App(Client):
     async def _reconnect_forever(self) -> None:
         subscription = {
             "type": "subscribe",
+            "removals": bool(self._handlers["flow-removed"]),
             **self._options,
             "filters": self._filters,
-            "removals": bool(self._handlers["flow-removed"]),
             "started": time.time_ns() // 10**6,
         }
         attempts, delays = itertools.count(), backoff()

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import contextlib
+import importlib
 import json
 import random
 import re
 import time
-from collections.abc import Callable, Iterable, Iterator, MutableMapping, Sequence
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, Sequence
+from typing import Any, Union
 from urllib.parse import quote
 
 from .model import (
@@ -30,6 +31,8 @@ from .model import (
     switch_json,
 )
 from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
+
+Endpoint = Union[str, int, Host, Switch]
 
 _MAX_PORT = 0xFFFFFF00
 _UPDATE_SECONDS = 30.0
@@ -84,16 +87,48 @@ class Client:
         """Returns the known hosts."""
         return [Host.from_json(each) for each in self._list("hosts")]
 
-    def path(self, src: str | int | Host | Switch, dst: str | int | Host | Switch) -> list[Hop]:
-        """Returns a path with the fewest links between hosts (`"h1"`, or a MAC or IP address) or switches.
+    def path(self, src: Endpoint, dst: Endpoint, metric: str = "hops") -> list[Hop]:
+        """Returns the best path between hosts (`"h1"`, or a MAC or IP address) or switches.
 
-        It is empty if an endpoint is unknown or there is no path.
+        It is empty if an endpoint is unknown or there is no path. The metric is `"hops"`, `"latency"`,
+        `"free-capacity"` or `"weight"`.
         """
-        a, b = (e.mac if isinstance(e, Host) else e if isinstance(e, str) else switch_json(e) for e in (src, dst))
         try:
-            return Hop.along(self.request("GET", "paths", **{"from": a, "to": b}))
+            return Hop.along(self.request("GET", "paths", **_endpoints(src, dst), metric=metric))
         except NotFound:
             return []
+
+    def paths(
+        self, src: Endpoint, dst: Endpoint, count: int = 3, metric: str = "hops", *, disjoint: bool = False
+    ) -> list[list[Hop]]:
+        """Returns the best paths as for `path`, or with `disjoint` the best two that share no link, if they exist."""
+        query = {**_endpoints(src, dst), "metric": metric, "count": count, "disjoint": str(disjoint).lower()}
+        try:
+            return [Hop.along(each) for each in self.request("GET", "paths/alternatives", **query)["alternatives"]]
+        except NotFound:
+            return []
+
+    def graph(self) -> Any:
+        """Returns the switches and links as a `networkx.MultiDiGraph`. It needs NetworkX.
+
+        A node is a datapath ID. An edge has its source port as its key, and the fields of a `Link` as attributes. As in
+        `path`, a latency that is not measured yet is 1 ms.
+        """
+        graph = importlib.import_module("networkx").MultiDiGraph()
+        graph.add_nodes_from(switch.id for switch in self.switches())
+        for link in self.links():
+            latency = 1.0 if link.latency_ms is None else link.latency_ms
+            graph.add_edge(link.src, link.dst, link.src_port, **{**vars(link), "latency_ms": latency})
+        return graph
+
+    def routes(self) -> dict[str, str]:
+        """Returns the next hop for each prefix, of all static and dynamic routes that the app `router` uses."""
+        return {each["prefix"]: each["via"] for each in self._list("routes") if each["active"] and "via" in each}
+
+    def change_routes(self, add: Mapping[str, str] | None = None, withdraw: Iterable[str] = ()) -> None:
+        """Withdraws and then adds dynamic routes of the app `router`, such as `add={"10.8.0.0/16": "10.0.3.1"}`."""
+        added = [{"prefix": prefix, "via": via} for prefix, via in (add or {}).items()]
+        self.request("POST", "routes", {"add": added, "withdraw": list(withdraw)})
 
     def counters(self, switch: int | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
         """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
@@ -323,6 +358,11 @@ class SharedMap(MutableMapping[str, Any]):
                     raise
             time.sleep(random.uniform(0, next(delays)))
         raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s. It was not changed here")
+
+
+def _endpoints(src: Endpoint, dst: Endpoint) -> dict[str, Any]:
+    a, b = (e.mac if isinstance(e, Host) else e if isinstance(e, str) else switch_json(e) for e in (src, dst))
+    return {"from": a, "to": b}
 
 
 def _checked(key: str) -> str:

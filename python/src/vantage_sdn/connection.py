@@ -44,14 +44,14 @@ class Connection:
         self._closing.callback(self.socket.close)
         self.socket.upgrade(PREFIX + "packets", headers)
         self.socket.send(subscription)
+        await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
+        if not self._subscribed.done():
+            raise ConnectionError("it does not answer")
         if kinds:
             reader, writer = await asyncio.wait_for(asyncio.open_connection(host, port, ssl=secure), _CONNECT_SECONDS)
             self._closing.callback(writer.close)
             await asyncio.wait_for(topology.subscribe(reader, writer, headers, kinds), _SUBSCRIBE_SECONDS)
             self._events = reader
-        await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
-        if not self._subscribed.done():
-            raise ConnectionError("it does not answer")
 
     async def run(self, on_event: Callable[[Json], None]) -> None:
         """Passes on packets and events until the connection ends, which raises ConnectionError or `Refused`."""

@@ -6,7 +6,7 @@ A switch is identified by its datapath ID, which is an int.
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, SupportsBytes, Union
 
@@ -114,10 +114,17 @@ class Link:
     dst: int
     dst_port: int
     up: bool = True
+    latency_ms: float | None = field(default=None, compare=False)
+    """The one-way latency, or None until it is measured. Only `links()` returns current measurements."""
+    capacity_mbps: float | None = field(default=None, compare=False)
+    load_mbps: float = field(default=0, compare=False)
+    weight: int = field(default=1, compare=False)
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Link:
-        return Link(*_connect_point(json["from"]), *_connect_point(json["to"]), present)
+        metrics = json.get("latencyMillis"), json.get("capacityMbps"), json.get("loadMbps", 0), json.get("weight", 1)
+        (src, src_port), (dst, dst_port) = _connect_point(json["from"]), _connect_point(json["to"])
+        return Link(src, src_port, dst, dst_port, present, *metrics)
 
 
 @dataclass(frozen=True)

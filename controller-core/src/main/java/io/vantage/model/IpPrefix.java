@@ -99,6 +99,11 @@ public record IpPrefix(InetAddress address, int length) {
     return address instanceof Inet4Address;
   }
 
+  /** Returns whether an address of either family is within this prefix. */
+  public boolean contains(InetAddress other) {
+    return isV4() == other instanceof Inet4Address && masked(other, length).equals(address);
+  }
+
   /** Returns whether the prefix is a single address. */
   public boolean isHost() {
     return length == address.getAddress().length * 8;

@@ -67,6 +67,12 @@ public record Match(List<MatchField> fields) {
         .allMatch(mine -> other.get(mine.field()).map(mine::overlaps).orElse(true));
   }
 
+  /** Returns whether every packet that meets another match also meets this one. */
+  public boolean covers(Match other) {
+    return fields.stream()
+        .allMatch(mine -> other.get(mine.field()).filter(mine::covers).isPresent());
+  }
+
   /** Returns the condition on a field, if there is one. */
   public Optional<MatchField> get(Field field) {
     return fields.stream().filter(each -> each.field() == field).findFirst();

@@ -86,6 +86,13 @@ public record MatchField(Field field, long high, long value, long highMask, long
         && ((high ^ other.high) & highMask & other.highMask) == 0;
   }
 
+  /**
+   * Returns whether every value that meets another condition on the same field also meets this one.
+   */
+  boolean covers(MatchField other) {
+    return overlaps(other) && (mask & ~other.mask) == 0 && (highMask & ~other.highMask) == 0;
+  }
+
   /** Returns whether no bit matters. A {@link Match} omits such a field. */
   boolean matchesAnything() {
     return highMask == 0 && mask == bitsAboveWidth(field);

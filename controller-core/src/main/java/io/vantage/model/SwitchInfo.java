@@ -41,6 +41,11 @@ public record SwitchInfo(
         && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
   }
 
+  /** Returns whether the switch has the connection tracking of Open vSwitch. */
+  public boolean tracksConnections() {
+    return canResubmit() && description.hardware().equals("Open vSwitch");
+  }
+
   /** Returns the number of the flow table for a {@link Stage}. */
   public int table(Stage stage) {
     return supportsPolicyTables() ? stage.ordinal() : 0;

@@ -15,6 +15,12 @@ import java.util.Optional;
 public final class TableLayout {
   // Priorities, from lowest to highest. Rules that users add have priority 100 by default.
 
+  /**
+   * The priority of the rule that leads from the forwarding table to the tables of an external
+   * controller.
+   */
+  public static final int GATEWAY_PRIORITY = 1;
+
   /** The priority of reactive forwarding, the learning switch and flood rules. */
   public static final int FORWARDING_PRIORITY = 10;
 
@@ -22,6 +28,9 @@ public final class TableLayout {
   public static final int REROUTED_PRIORITY = 30;
 
   public static final int INTENT_PRIORITY = 50;
+
+  /** The first of four priorities for the frames to and from the router. */
+  public static final int ROUTER_PRIORITY = 60;
 
   /**
    * The priority for the virtual addresses of the load balancer, in the table of {@link
@@ -43,6 +52,11 @@ public final class TableLayout {
 
   /** The priority of the rules that drop frames with two VLAN tags, which could evade a policy. */
   public static final int DOUBLE_TAG_PRIORITY = POLICY_TOP_PRIORITY + 2;
+
+  /**
+   * The first of two priorities that pass packets to the connection tracker, for an access list.
+   */
+  public static final int TRACKING_PRIORITY = POLICY_TOP_PRIORITY + 3;
 
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
@@ -86,6 +100,7 @@ public final class TableLayout {
 
   public static final int MULTIPATH_GROUPS = 0x1000_0000;
   public static final int EGRESS_GROUPS = 0x2000_0000;
+  public static final int ROUTER_GROUPS = 0x3000_0000;
   public static final int SERVICE_GROUPS = 0x4000_0000;
   public static final int INTENT_GROUPS = 0x8000_0000;
   public static final int LIMIT_METERS = 60_001;

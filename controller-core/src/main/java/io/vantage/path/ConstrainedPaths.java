@@ -1,10 +1,10 @@
 package io.vantage.path;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.model.Port;
 import io.vantage.network.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,20 +12,19 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
  * Finds paths under constraints, for one topology and one set of reservations. The results depend
  * on nothing else, so all replicas find the same paths. Immutable.
  *
- * <p>The best path has the fewest links. Ties are broken by the order of the links. Each link
- * counts as one millisecond of latency, and only connected switches carry paths.
+ * <p>The best path has the lowest cost by {@link Constraints#effectiveMetric}. Only connected
+ * switches carry paths.
  *
  * <p>A link at the port where a path begins or ends is never used, because a packet cannot leave
  * through its ingress port. If a port has several links, as on a hub, only the first one in the
@@ -35,16 +34,22 @@ public final class ConstrainedPaths {
   private static final long KBPS_PER_MBPS = 1000;
 
   private final Topology topology;
+  private final LinkMetrics metrics;
   private final Reservations reserved;
   private final List<Link> links;
+
+  /** Creates a path finder that knows no measurements. */
+  public ConstrainedPaths(Topology topology, Reservations reserved) {
+    this(topology, LinkMetrics.unmeasured(topology), reserved);
+  }
 
   /**
    * Creates a path finder that may use all links.
    *
    * @param reserved the capacity that others have reserved
    */
-  public ConstrainedPaths(Topology topology, Reservations reserved) {
-    this(topology, reserved, link -> true);
+  public ConstrainedPaths(Topology topology, LinkMetrics metrics, Reservations reserved) {
+    this(topology, metrics, reserved, link -> true);
   }
 
   /**
@@ -52,8 +57,10 @@ public final class ConstrainedPaths {
    *
    * @param allowed selects the links that paths may use
    */
-  public ConstrainedPaths(Topology topology, Reservations reserved, Predicate<Link> allowed) {
+  public ConstrainedPaths(
+      Topology topology, LinkMetrics metrics, Reservations reserved, Predicate<Link> allowed) {
     this.topology = topology;
+    this.metrics = metrics;
     this.reserved = reserved;
     this.links = usableLinks(topology).stream().filter(allowed).toList();
   }
@@ -62,14 +69,14 @@ public final class ConstrainedPaths {
    * A search for a path or a pair of paths.
    *
    * @param search returns the candidates, with the preferred one first
-   * @param length returns the number of links in a candidate's longest path
+   * @param latency returns the latency of a candidate's slowest path
    * @param noPathMessage the error message if there is no candidate even without constraints
    */
   private record Query<T>(
       Set<ConnectPoint> endpoints,
       Constraints constraints,
       Function<Mesh, Stream<T>> search,
-      ToIntFunction<T> length,
+      Function<T, Duration> latency,
       String noPathMessage) {
     boolean hasResultIn(Mesh mesh) {
       return search.apply(mesh).findAny().isPresent();
@@ -87,10 +94,10 @@ public final class ConstrainedPaths {
 
   /**
    * Returns two paths that share no cable, and both meet the constraints. It prefers pairs that
-   * share no switch, and among them the pair with the fewest links in total.
+   * share no switch, and among them the pair with the lowest total cost.
    *
-   * <p>With a latency bound, this method may fail although a pair with more links would meet the
-   * bound. It does not search for such a pair, because that problem is NP-hard.
+   * <p>With a latency bound, this method may fail although a pair with a higher total latency would
+   * meet the bound. It does not search for such a pair, because that problem is NP-hard.
    *
    * @throws NoPathException if no pair is found
    */
@@ -100,8 +107,9 @@ public final class ConstrainedPaths {
           new Query<>(
               endpoints(from, to),
               constraints,
-              mesh -> pairs(mesh, from, to),
-              pair -> pair.backup().links().size(),
+              mesh -> mesh.disjoint(from, to),
+              pair ->
+                  Comparators.max(metrics.latency(pair.primary()), metrics.latency(pair.backup())),
               "no two link-disjoint paths lead from switch %s to switch %s"
                   .formatted(from.dpid(), to.dpid())));
     } catch (NoPathException e) {
@@ -137,7 +145,7 @@ public final class ConstrainedPaths {
     Mesh mesh = mesh(endpoints, constraints, kbps(constraints));
     return endpoints.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
         && path.links().stream().allMatch(mesh::has)
-        && meetsLatency(constraints, path.links().size());
+        && meetsLatency(constraints, metrics.latency(path));
   }
 
   private Path shortest(
@@ -147,17 +155,8 @@ public final class ConstrainedPaths {
             endpoints,
             constraints,
             mesh -> mesh.shortest(from, to).stream(),
-            path -> path.links().size(),
+            metrics::latency,
             "no links lead from switch " + from.dpid() + " to switch " + to.dpid()));
-  }
-
-  private static Stream<PathPair> pairs(Mesh mesh, ConnectPoint from, ConnectPoint to) {
-    if (from.dpid().equals(to.dpid())) {
-      Path path = new Path(from, to, List.of());
-      return Stream.of(new PathPair(path, path)).filter(pair -> mesh.has(from.dpid()));
-    }
-    return Stream.of(true, false)
-        .flatMap(nodeDisjoint -> mesh.disjoint(from, to, nodeDisjoint).stream());
   }
 
   private <T> T solve(Query<T> query) {
@@ -172,18 +171,19 @@ public final class ConstrainedPaths {
     return query
         .search()
         .apply(mesh)
-        .filter(candidate -> meetsLatency(requested, query.length().applyAsInt(candidate)))
+        .filter(candidate -> meetsLatency(requested, query.latency().apply(candidate)))
         .findFirst()
         .orElseThrow(() -> new NoPathException(explainFailure(query, mesh)));
   }
 
   private <T> String explainFailure(Query<T> query, Mesh mesh) {
     Constraints requested = query.constraints();
-    OptionalInt best = query.search().apply(mesh).mapToInt(query.length()).min();
+    Optional<Duration> best =
+        query.search().apply(mesh).map(query.latency()).min(Duration::compareTo);
     if (best.isPresent()) {
       return "a latency of at most %s ms was requested, but the best path has %s ms"
           .formatted(
-              requested.maxLatency().orElseThrow().toNanos() / 1e6, (double) best.getAsInt());
+              requested.maxLatency().orElseThrow().toNanos() / 1e6, best.get().toNanos() / 1e6);
     } else if (!query.hasResultIn(mesh(query.endpoints(), Constraints.NONE, 0))) {
       return query.noPathMessage();
     } else if (!query.hasResultIn(mesh(query.endpoints(), requested, 0))) {
@@ -217,7 +217,8 @@ public final class ConstrainedPaths {
         links.stream()
             .filter(link -> !endpoints.contains(link.from()) && !endpoints.contains(link.to()))
             .filter(link -> constraints.admits(link) && remainingKbps(link) >= kbps)
-            .toList());
+            .toList(),
+        link -> metrics.cost(link, constraints.effectiveMetric()));
   }
 
   private static List<Link> usableLinks(Topology topology) {
@@ -242,21 +243,15 @@ public final class ConstrainedPaths {
     return topology.isUp(end) && topology.connected().contains(end.dpid());
   }
 
-  /** Returns the capacity that a link has left. Its slower port limits the capacity. */
+  /** Returns the capacity of a link that nobody has reserved. */
   private long remainingKbps(Link link) {
-    long capacity = Math.min(speedKbps(link.from()), speedKbps(link.to()));
-    return capacity == Long.MAX_VALUE
-        ? Long.MAX_VALUE
-        : Math.max(0, capacity - reserved.of(link) * KBPS_PER_MBPS);
+    return metrics
+        .capacityKbps(link)
+        .map(capacity -> Math.max(0, capacity - reserved.of(link) * KBPS_PER_MBPS))
+        .orElse(Long.MAX_VALUE);
   }
 
-  private long speedKbps(ConnectPoint location) {
-    Port port = topology.ports().get(location);
-    return port == null || port.speedKbps() == 0 ? Long.MAX_VALUE : port.speedKbps();
-  }
-
-  private static boolean meetsLatency(Constraints constraints, int links) {
-    Duration latency = Duration.ofMillis(links);
+  private static boolean meetsLatency(Constraints constraints, Duration latency) {
     return constraints.maxLatency().map(max -> latency.compareTo(max) <= 0).orElse(true);
   }
 

@@ -14,12 +14,14 @@ import java.util.Set;
  * @param avoidLinks the links that it must not use, in either direction
  * @param bandwidthMbps the capacity in Mbit/s that each of its links must have left, or 0 for any
  * @param maxLatency the upper bound on the sum of its links' latencies
+ * @param metric chooses among the paths that meet the constraints
  */
 public record Constraints(
     Set<DatapathId> avoidSwitches,
     Set<Link> avoidLinks,
     long bandwidthMbps,
-    Optional<Duration> maxLatency) {
+    Optional<Duration> maxLatency,
+    Metric metric) {
   public static final long MAX_BANDWIDTH_MBPS = 1_000_000_000;
 
   public static final Constraints NONE = new Constraints(Set.of(), Set.of(), 0, Optional.empty());
@@ -34,6 +36,23 @@ public record Constraints(
     }
     avoidSwitches = ImmutableSortedSet.copyOf(avoidSwitches);
     avoidLinks = ImmutableSortedSet.copyOf(avoidLinks);
+  }
+
+  /** Creates constraints that prefer the path with the fewest links. */
+  public Constraints(
+      Set<DatapathId> avoidSwitches,
+      Set<Link> avoidLinks,
+      long bandwidthMbps,
+      Optional<Duration> maxLatency) {
+    this(avoidSwitches, avoidLinks, bandwidthMbps, maxLatency, Metric.HOPS);
+  }
+
+  /**
+   * Returns the metric for the search. With a bound on the latency it is the latency, because only
+   * the fastest path is sure to meet the bound if any does.
+   */
+  public Metric effectiveMetric() {
+    return maxLatency.isPresent() ? Metric.LATENCY : metric;
   }
 
   boolean admits(Link link) {

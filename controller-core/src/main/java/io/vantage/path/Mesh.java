@@ -1,5 +1,6 @@
 package io.vantage.path;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -9,22 +10,29 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jgrapht.Graph;
 import org.jgrapht.GraphPath;
+import org.jgrapht.Graphs;
 import org.jgrapht.alg.shortestpath.BellmanFordShortestPath;
+import org.jgrapht.alg.shortestpath.YenKShortestPath;
 import org.jgrapht.graph.DefaultWeightedEdge;
 import org.jgrapht.graph.DirectedWeightedPseudograph;
+import org.jgrapht.graph.SimpleDirectedWeightedGraph;
 
 /**
  * The graph of the switches and links that paths may use. The shortest-path tree of a switch is
@@ -42,7 +50,21 @@ final class Mesh {
   private final ConcurrentHashMap<DatapathId, Link[]> trees = new ConcurrentHashMap<>();
 
   /** A link with the position of the switch where it ends, so that a search needs no hash table. */
-  private record Edge(Link link, int target) {}
+  private record Edge(Link link, int target, long cost) {
+    /**
+     * Returns the cost with a tiny part that differs between links, so that the best path is
+     * unique.
+     */
+    long tieBrokenCost() {
+      return cost << 24 | (link.hashCode() * 0x9e37_79b1) >>> 16;
+    }
+  }
+
+  /** A way to a switch in Dijkstra's algorithm. */
+  private record Candidate(Edge last, long cost) {}
+
+  private final ToLongFunction<Link> costs;
+  private final boolean hasEqualCosts;
 
   /**
    * Creates a graph.
@@ -50,6 +72,12 @@ final class Mesh {
    * @param links the links in ascending order. Links to or from other switches are left out.
    */
   Mesh(Collection<DatapathId> switches, Collection<Link> links) {
+    this(switches, links, link -> 1);
+  }
+
+  /** Creates a graph whose links have positive costs, below 2^26. */
+  Mesh(Collection<DatapathId> switches, Collection<Link> links, ToLongFunction<Link> costs) {
+    this.costs = costs;
     for (DatapathId dpid : switches) {
       positions.put(dpid, positions.size());
       edges.add(new ArrayList<>());
@@ -58,9 +86,11 @@ final class Mesh {
       Integer source = positions.get(link.from().dpid());
       Integer target = positions.get(link.to().dpid());
       if (source != null && target != null) {
-        edges.get(source).add(new Edge(link, target));
+        edges.get(source).add(new Edge(link, target, costs.applyAsLong(link)));
       }
     }
+    hasEqualCosts =
+        edges.stream().flatMap(List::stream).mapToLong(Edge::cost).distinct().limit(2).count() < 2;
   }
 
   boolean has(Link link) {
@@ -74,7 +104,7 @@ final class Mesh {
   }
 
   /**
-   * Returns the path with the fewest links. Ties are broken by the order of the links. So all paths
+   * Returns the path with the lowest cost. Ties are always broken in the same way. So all paths
    * from one switch form a tree, and so do all paths to one switch.
    */
   Optional<Path> shortest(ConnectPoint from, ConnectPoint to) {
@@ -97,13 +127,58 @@ final class Mesh {
   }
 
   /**
+   * Returns the best paths between two different switches, with Yen's algorithm. Each link is a
+   * vertex too, because that algorithm allows no parallel edges.
+   */
+  List<Path> shortest(ConnectPoint from, ConnectPoint to, int count) {
+    if (!has(from.dpid()) || !has(to.dpid())) {
+      return List.of();
+    }
+    Graph<Object, DefaultWeightedEdge> graph =
+        new SimpleDirectedWeightedGraph<>(DefaultWeightedEdge.class);
+    positions.keySet().forEach(graph::addVertex);
+    for (Edge edge : Iterables.concat(edges)) {
+      Graphs.addEdgeWithVertices(graph, edge.link.from().dpid(), edge.link, (double) edge.cost);
+      Graphs.addEdge(graph, edge.link, edge.link.to().dpid(), 0);
+    }
+    return new YenKShortestPath<>(graph)
+        .getPaths(from.dpid(), to.dpid(), count).stream()
+            .map(
+                path ->
+                    new Path(
+                        from,
+                        to,
+                        ImmutableList.copyOf(Iterables.filter(path.getVertexList(), Link.class))))
+            .toList();
+  }
+
+  /**
    * Returns the last link of the path from the root to each switch, by switch position. An element
    * is null if there is no path.
    */
   private Link[] tree(DatapathId root) {
     Link[] lastLinks = new Link[positions.size()];
-    search(positions.get(root), any -> true, new BitSet(), lastLinks);
+    if (hasEqualCosts) {
+      search(positions.get(root), any -> true, new BitSet(), lastLinks);
+    } else {
+      searchByCost(positions.get(root), lastLinks);
+    }
     return lastLinks;
+  }
+
+  /** Runs Dijkstra's algorithm, and stores the link to each switch in {@code lastLinks}. */
+  private void searchByCost(int root, Link[] lastLinks) {
+    Queue<Candidate> frontier = new PriorityQueue<>(Comparator.comparingLong(Candidate::cost));
+    edges.get(root).forEach(edge -> frontier.add(new Candidate(edge, edge.tieBrokenCost())));
+    while (!frontier.isEmpty()) {
+      Candidate best = frontier.remove();
+      if (best.last.target != root && lastLinks[best.last.target] == null) {
+        lastLinks[best.last.target] = best.last.link;
+        edges
+            .get(best.last.target)
+            .forEach(edge -> frontier.add(new Candidate(edge, best.cost + edge.tieBrokenCost())));
+      }
+    }
   }
 
   /**
@@ -144,14 +219,26 @@ final class Mesh {
   private record Vertex(DatapathId dpid, boolean leaving) {}
 
   /**
-   * Finds two link-disjoint paths between two different switches, with the fewest links in total.
-   * It uses Bhandari's form of Suurballe's algorithm, in which the second search may undo steps of
-   * the first. The paths never use opposite directions of one cable, because swapping their tails
-   * at that cable would give a shorter pair.
+   * Returns the best pair of paths that share no switch, and then the best pair that shares no
+   * cable, as far as they exist.
+   */
+  Stream<PathPair> disjoint(ConnectPoint from, ConnectPoint to) {
+    if (from.dpid().equals(to.dpid())) {
+      return shortest(from, to).map(path -> new PathPair(path, path)).stream();
+    }
+    return Stream.of(true, false)
+        .flatMap(nodeDisjoint -> disjoint(from, to, nodeDisjoint).stream());
+  }
+
+  /**
+   * Finds two link-disjoint paths between two different switches, with the lowest total cost. It
+   * uses Bhandari's form of Suurballe's algorithm, in which the second search may undo steps of the
+   * first. The paths never use opposite directions of one cable, because swapping their tails at
+   * that cable would give a shorter pair.
    *
    * @param nodeDisjoint whether the paths must not share any switch except the first and the last
    */
-  Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean nodeDisjoint) {
+  private Optional<PathPair> disjoint(ConnectPoint from, ConnectPoint to, boolean nodeDisjoint) {
     if (!has(from.dpid()) || !has(to.dpid())) {
       return Optional.empty();
     }
@@ -194,7 +281,8 @@ final class Mesh {
     for (Edge edge : Iterables.concat(edges)) {
       Link link = edge.link;
       Vertex start = new Vertex(link.from().dpid(), nodeDisjoint);
-      links.put(connect(steps, start, new Vertex(link.to().dpid(), false), 1), link);
+      links.put(
+          connect(steps, start, new Vertex(link.to().dpid(), false), (double) edge.cost), link);
     }
     return steps;
   }
@@ -211,9 +299,9 @@ final class Mesh {
    * choice wherever the two paths meet in a switch.
    */
   private PathPair split(Set<Link> chosenLinks, ConnectPoint from, ConnectPoint to) {
-    Path best = new Mesh(positions.keySet(), chosenLinks).shortest(from, to).orElseThrow();
+    Path best = new Mesh(positions.keySet(), chosenLinks, costs).shortest(from, to).orElseThrow();
     best.links().forEach(chosenLinks::remove);
-    Path other = new Mesh(positions.keySet(), chosenLinks).shortest(from, to).orElseThrow();
+    Path other = new Mesh(positions.keySet(), chosenLinks, costs).shortest(from, to).orElseThrow();
     return new PathPair(best, other);
   }
 }

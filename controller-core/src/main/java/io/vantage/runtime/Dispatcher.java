@@ -14,6 +14,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.network.DelayHistogram;
 import io.vantage.network.Egress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
@@ -75,6 +76,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final RemovedRules removedRules;
   private final Apps apps;
   private final ScheduledExecutorService timer;
+  private final DelayHistogram packetInDelays = new DelayHistogram();
   private long ticks;
   private final MemoryGuard memory = MemoryGuard.ofHeap();
   private final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
@@ -217,7 +219,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   public void packetIn(SwitchChannel channel, PacketIn packet) {
     SwitchHandle handle = switches.handles.get(channel.dpid());
     if (handle != null && handle.channel == channel && handle.isActive()) {
+      long start = nanoTime.getAsLong();
       handle.deliver(packet);
+      packetInDelays.record(nanoTime.getAsLong() - start);
     } else {
       router.route(new ForwardedPacket.Arrival(packet), otherLeaderAction(channel, handle));
     }
@@ -300,6 +304,14 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       // Otherwise the switch has already reconnected.
       handle.retire();
     }
+  }
+
+  /**
+   * Returns how long packet-ins have occupied the event loop of their switch, which includes the
+   * built-in apps.
+   */
+  public DelayHistogram packetInDelays() {
+    return packetInDelays;
   }
 
   /** Returns the apps of this replica. */

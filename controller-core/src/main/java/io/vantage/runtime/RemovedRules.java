@@ -7,10 +7,11 @@ import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
 import io.vantage.network.NetworkView;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * Completes a switch's report of a removed rule with the stored rule, which has its owner and
@@ -24,11 +25,14 @@ final class RemovedRules {
    * The rules that have just left the replicated state, because a switch may report a deletion
    * after it has confirmed it.
    */
-  private final Cache<FlowKey, FlowRule> recent =
+  private final Cache<Identity, FlowRule> recent =
       CacheBuilder.newBuilder()
           .maximumSize(20_000)
           .expireAfterWrite(Duration.ofSeconds(10))
           .build();
+
+  /** What a report says about its rule. */
+  private record Identity(FlowKey key, long cookie) {}
 
   RemovedRules(NetworkView view) {
     this.view = view;
@@ -36,17 +40,24 @@ final class RemovedRules {
 
   /** Remembers a rule whose removal has been committed. */
   void remember(FlowRule rule) {
-    recent.put(rule.key(), rule);
+    recent.put(new Identity(rule.key(), Cookies.replicated(rule.cookie())), rule);
   }
 
   FlowRemoved complete(FlowRemoved reported) {
     FlowCounters flow = reported.flow();
+    Optional<FlowEntry> stored =
+        view.flow(reported.key())
+            .filter(entry -> Cookies.replicated(entry.rule().cookie()) == reported.cookie());
+    // A stored rule that is not being removed may be the successor of the reported one.
     FlowRule rule =
-        Stream.concat(
-                Stream.ofNullable(recent.getIfPresent(reported.key())),
-                view.flow(reported.key()).map(FlowEntry::rule).stream())
-            .filter(stored -> Cookies.replicated(stored.cookie()) == reported.cookie())
-            .findFirst()
+        stored
+            .filter(entry -> entry.state() == FlowState.PENDING_REMOVE)
+            .map(FlowEntry::rule)
+            .or(
+                () ->
+                    Optional.ofNullable(
+                        recent.getIfPresent(new Identity(reported.key(), reported.cookie()))))
+            .or(() -> stored.map(FlowEntry::rule))
             .orElseGet(() -> flow.rule().withCookie(Cookies.withoutTag(reported.cookie())));
     return new FlowRemoved(
         new FlowCounters(rule, flow.packets(), flow.bytes(), flow.durationMillis()),

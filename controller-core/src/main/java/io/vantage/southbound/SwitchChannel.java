@@ -86,6 +86,19 @@ public interface SwitchChannel {
   CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages);
 
   /**
+   * Sends OpenFlow messages as they are, followed by a barrier. This is for the requests of
+   * external controllers.
+   *
+   * @param messages whole messages in the switch's version
+   * @return the switch's replies and errors, with the transaction IDs of the messages that they
+   *     answer
+   */
+  default CompletableFuture<List<byte[]>> exchange(List<byte[]> messages) {
+    return CompletableFuture.failedFuture(
+        new UnsupportedOperationException("this switch is only simulated"));
+  }
+
+  /**
    * Returns whether the switch is known to accept {@link #sendBundle}. The first call asks the
    * switch, and returns false. Call it on the event loop.
    */

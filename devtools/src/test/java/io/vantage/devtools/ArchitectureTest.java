@@ -16,6 +16,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -26,6 +27,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.network.NetworkTypes;
+import io.vantage.openflow.gateway.Gateway;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -115,12 +117,14 @@ class ArchitectureTest {
           .and()
           .haveNameNotMatching("io\\.vantage\\.server\\.(ReplicaServer|Controller)(\\$.*)?")
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "io.vantage.cluster.raft..",
-              "io.vantage.cluster.transport..",
-              "io.vantage.openflow..",
-              "io.atomix..");
+          .dependOnClassesThat(
+              JavaClass.Predicates.resideInAnyPackage(
+                      "io.vantage.cluster.raft..",
+                      "io.vantage.cluster.transport..",
+                      "io.vantage.openflow..",
+                      "io.atomix..")
+                  // The gateway's client is made for the server, and knows no connection.
+                  .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Gateway.class))));
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_CONTRACT_FREE_OF_SERVER_AND_CLIENT =

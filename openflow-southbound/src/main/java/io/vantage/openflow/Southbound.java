@@ -20,6 +20,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.discovery.SwitchDiscovery;
+import io.vantage.openflow.gateway.Gateway;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
@@ -126,6 +127,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     ProbeRequests probes =
         new ProbeRequests(
             cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
+    Gateway.serve(cluster.messaging(), id -> session(id).map(it -> it.virtualSwitch));
     this.duplicates =
         new DuplicateDpids(
             cluster,

@@ -13,6 +13,7 @@ import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
 import io.vantage.openflow.flow.FlowReconciler;
+import io.vantage.openflow.gateway.VirtualSwitch;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.role.DuplicateDpidCheck;
@@ -51,6 +52,7 @@ final class SwitchSession {
   final FlowProgrammer programmer;
   final FlowReconciler reconciler;
   final SwitchDiscovery discovery;
+  final VirtualSwitch virtualSwitch;
 
   /** Completes when the switch's master, on any replica, has reported the switch. */
   final CompletableFuture<Void> setUp = new CompletableFuture<>();
@@ -88,6 +90,7 @@ final class SwitchSession {
     this.reporter = new SwitchReporter(context, sw, ports, baseRules);
     this.programmer = new FlowProgrammer(context, role::reclaimMasterRole);
     this.reconciler = new FlowReconciler(context, programmer, services.ruleMemory());
+    this.virtualSwitch = new VirtualSwitch(context, sw, programmer);
     this.duplicateCheck =
         new DuplicateDpidCheck(
             context,

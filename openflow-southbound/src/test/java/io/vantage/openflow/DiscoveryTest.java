@@ -186,7 +186,7 @@ class DiscoveryTest {
   @Test
   void shouldProposeALinkOnceAndNotPerProbe() {
     pair();
-    scenario.pass(Duration.ofSeconds(1));
+    scenario.pass(Duration.ofSeconds(20)); // until its latency is stored
     long[] before = indexes();
 
     scenario.pass(Duration.ofSeconds(30));

@@ -128,7 +128,9 @@ public final class ReplicaServer implements AutoCloseable {
             controller.backups(),
             controller.paths,
             new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS),
-            Controller.HIDDEN_KEYS);
+            Controller.HIDDEN_KEYS,
+            controller.delays,
+            controller.dispatcher.packetInDelays());
     return new RestServer(settings, identity, services, switchParts, this::health);
   }
 

@@ -10,25 +10,39 @@ import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.apps.support.DesiredRules;
 import io.vantage.apps.support.RuleReconciler;
 import io.vantage.apps.support.SettingLine;
+import io.vantage.apps.support.Tracking;
+import io.vantage.model.Action;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkView;
+import io.vantage.network.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /**
  * Drops IP traffic on the switches according to an access control list (ACL). The first matching
  * ACL rule decides. Traffic that matches no ACL rule passes, and so does all traffic that is not
  * IP, such as ARP. Denied packets are dropped in the first table, and never reach the controller.
+ *
+ * <p>The rule {@code allow reply} lets the replies to allowed connections pass (ADR 56). A list
+ * with such a rule is applied only where a packet enters the network. Later switches just remember
+ * the connection, so the two directions may take different paths.
  *
  * <p>A switch with a single flow table cannot pass an allowed packet on to a next table. On such a
  * switch, a packet that matches an allow rule and also a later deny rule is forwarded by the
@@ -82,30 +96,38 @@ public final class Acl implements App {
       findings.checkSwitches(
           sw -> sw.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
+      if (parse(rules).stream().anyMatch(AccessRule::onlyReplies)) {
+        findings.requireTracking("allow reply");
+      }
       findings.checkBypasses(Stage.ACCESS);
       return findings.finish(NAME);
     }
   }
 
   /** One rule of the access list, which allows or denies the selected traffic. */
-  private record AccessRule(boolean allow, TrafficSelector traffic, long cookie) {
+  private record AccessRule(
+      boolean allow, boolean onlyReplies, TrafficSelector traffic, long cookie) {
     /**
-     * Parses {@code allow} or {@code deny} and a traffic selector, in any order.
+     * Parses {@code allow}, {@code allow reply} or {@code deny} and a traffic selector, in any
+     * order.
      *
      * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
      */
     static AccessRule parse(String text) {
       SettingLine line = SettingLine.parse(text, TrafficSelector.KEYS);
       String action = String.join(" ", line.words());
-      List<String> actions = List.of("allow", "deny");
+      List<String> actions = List.of("allow", "deny", "allow reply");
       checkArgument(
           actions.contains(action),
-          "must say allow or deny, not '%s'%s",
+          "must say allow, allow reply or deny, not '%s'%s",
           action,
           SettingLine.hint(action, actions));
       TrafficSelector traffic = TrafficSelector.of(line);
       return new AccessRule(
-          action.equals("allow"), traffic, RuleList.cookie(action + traffic.identity()));
+          action.startsWith("allow"),
+          action.endsWith("reply"),
+          traffic,
+          RuleList.cookie(action + traffic.identity()));
     }
 
     /**
@@ -115,7 +137,11 @@ public final class Acl implements App {
      */
     List<Match> matches(SwitchInfo sw, NamedHosts hosts) {
       List<Match> matches = traffic.matches(hosts, /* strict= */ allow);
-      if (sw.version() != OpenFlowVersion.OF_1_0) {
+      if (onlyReplies) {
+        return sw.tracksConnections()
+            ? matches.stream().map(match -> match.and(Tracking.REPLY)).toList()
+            : List.of();
+      } else if (sw.version() != OpenFlowVersion.OF_1_0) {
         return matches;
       }
       return matches.stream()
@@ -160,12 +186,64 @@ public final class Acl implements App {
           reconciler.setDesired(
               (sw, topology) ->
                   everywhere || RuleReconciler.isAtEdge(context, sw, topology, port -> true)
-                      ? DesiredRules.of(buildRuleList(sw, rules, hosts).rules(context.network()))
+                      ? desiredRules(context, sw, rules, hosts)
                       : DesiredRules.NOTHING);
         });
   }
 
-  private static RuleList buildRuleList(SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+  private static DesiredRules desiredRules(
+      AppContext context, SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+    boolean isStateful = sw.tracksConnections() && rules.stream().anyMatch(AccessRule::onlyReplies);
+    List<Action> onAllow = isStateful ? List.of(new Tracking(sw.id()).remember()) : List.of();
+    List<FlowRule> all =
+        new ArrayList<>(buildRuleList(sw, rules, hosts, onAllow).rules(context.network()));
+    if (isStateful) {
+      all.addAll(trackingRules(sw, context.network().topology()));
+    }
+    return DesiredRules.of(all);
+  }
+
+  /**
+   * Returns the rules that look up the connections of packets from hosts, and remember those of all
+   * other allowed packets.
+   */
+  private static List<FlowRule> trackingRules(SwitchInfo sw, Topology topology) {
+    Tracking tracking = new Tracking(sw.id());
+    BiFunction<Integer, Match, FlowRule> allow =
+        (priority, match) ->
+            DesiredRules.rule(sw, Stage.ACCESS, priority, match, NAME)
+                .actions(tracking.remember())
+                .gotoTable(sw.tableAfter(Stage.ACCESS))
+                .build();
+    Set<FlowRule> rules = new LinkedHashSet<>();
+    for (MatchField family : List.of(MatchField.IPV4, MatchField.IPV6)) {
+      topology.linksTo(sw.id()).stream()
+          .filter(
+              link ->
+                  topology.portAndNeighbours(link.to()).stream()
+                      .allMatch(port -> topology.hostsAt(port).isEmpty()))
+          .forEach(
+              link ->
+                  rules.add(
+                      allow.apply(
+                          TableLayout.TRACKING_PRIORITY + 1,
+                          Match.of(family, Field.IN_PORT.is(link.to().port())))));
+      rules.add(
+          DesiredRules.rule(
+                  sw,
+                  Stage.ACCESS,
+                  TableLayout.TRACKING_PRIORITY,
+                  Match.of(family, Tracking.UNTRACKED),
+                  NAME)
+              .actions(tracking.lookUp(sw.table(Stage.ACCESS)))
+              .build());
+      rules.add(allow.apply(1, Match.of(family)));
+    }
+    return List.copyOf(rules);
+  }
+
+  private static RuleList buildRuleList(
+      SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts, List<Action> onAllow) {
     RuleList list = new RuleList(sw, Stage.ACCESS, NAME);
     List<List<Match>> matches = rules.stream().map(rule -> rule.matches(sw, hosts)).toList();
     for (int index = 0; index < rules.size(); index++) {
@@ -174,7 +252,9 @@ public final class Acl implements App {
         list.add(rule.cookie, matches.get(index), drop -> {});
       } else if (sw.supportsPolicyTables()) {
         list.add(
-            rule.cookie, matches.get(index), pass -> pass.gotoTable(sw.tableAfter(Stage.ACCESS)));
+            rule.cookie,
+            matches.get(index),
+            pass -> pass.actions(onAllow).gotoTable(sw.tableAfter(Stage.ACCESS)));
       } else {
         List<Match> denied =
             IntStream.range(index, rules.size())

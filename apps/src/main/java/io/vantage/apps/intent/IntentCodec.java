@@ -18,6 +18,7 @@ import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.HostKey;
 import io.vantage.path.Constraints;
+import io.vantage.path.Metric;
 import io.vantage.path.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -57,6 +58,9 @@ public final class IntentCodec {
     putList(json, "avoidSwitches", constraints.avoidSwitches(), Object::toString);
     putList(json, "avoidLinks", constraints.avoidLinks(), IntentCodec::text);
     constraints.maxLatency().ifPresent(max -> json.put("maxLatencyNanos", max.toNanos()));
+    if (constraints.metric() != Metric.HOPS) {
+      json.put("metric", constraints.metric().name());
+    }
     json.put("bandwidthMbps", constraints.bandwidthMbps()).put("protect", intent.protect());
     return json.toString();
   }
@@ -116,7 +120,8 @@ public final class IntentCodec {
             Set.copyOf(list(json, "avoidLinks", IntentCodec::link)),
             json.path("bandwidthMbps").asLong(),
             Optional.ofNullable(json.get("maxLatencyNanos"))
-                .map(nanos -> Duration.ofNanos(nanos.asLong())));
+                .map(nanos -> Duration.ofNanos(nanos.asLong())),
+            Metric.valueOf(json.path("metric").asText("HOPS")));
     String type = json.required("type").asText();
     return switch (type) {
       case "host-to-host" ->

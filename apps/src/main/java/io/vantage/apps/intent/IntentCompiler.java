@@ -21,6 +21,7 @@ import io.vantage.model.TableLayout;
 import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
 import io.vantage.path.ConstrainedPaths;
+import io.vantage.path.LinkMetrics;
 import io.vantage.path.NoPathException;
 import io.vantage.path.Path;
 import io.vantage.path.PathPair;
@@ -38,7 +39,7 @@ import java.util.function.Function;
 
 /**
  * Compiles intents into rules. The result depends only on the arguments, so it is the same on every
- * replica. The latency of a path is the number of its links.
+ * replica.
  *
  * <p>Each rule also matches its ingress port. So paths that share a switch, but no link, do not
  * interfere, and no packet can loop.
@@ -48,6 +49,7 @@ public final class IntentCompiler {
   private final Intent intent;
   private final List<Route> previousRoutes;
   private final Topology topology;
+  private final LinkMetrics metrics;
   private final Reservations reservedByOthers;
 
   // The result so far. For a host-to-host intent, the two directions are added one after the other.
@@ -57,10 +59,15 @@ public final class IntentCompiler {
   private Reservations reservations = Reservations.NONE;
 
   private IntentCompiler(
-      Intent intent, List<Route> previousRoutes, Topology topology, Reservations reservedByOthers) {
+      Intent intent,
+      List<Route> previousRoutes,
+      Topology topology,
+      LinkMetrics metrics,
+      Reservations reservedByOthers) {
     this.intent = intent;
     this.previousRoutes = previousRoutes;
     this.topology = topology;
+    this.metrics = metrics;
     this.reservedByOthers = reservedByOthers;
   }
 
@@ -72,9 +79,13 @@ public final class IntentCompiler {
    * @param reservedByOthers the bandwidth that all other intents have reserved
    */
   public static Compilation compile(
-      Intent intent, List<Route> previousRoutes, Topology topology, Reservations reservedByOthers) {
+      Intent intent,
+      List<Route> previousRoutes,
+      Topology topology,
+      LinkMetrics metrics,
+      Reservations reservedByOthers) {
     IntentCompiler compiler =
-        new IntentCompiler(intent, previousRoutes, topology, reservedByOthers);
+        new IntentCompiler(intent, previousRoutes, topology, metrics, reservedByOthers);
     if (intent instanceof Intent.PointToPoint pair) {
       return compiler.connect(pair.ingress(), pair.egress());
     }
@@ -86,7 +97,7 @@ public final class IntentCompiler {
 
   /** Returns a path finder that respects the bandwidth reserved so far. */
   private ConstrainedPaths paths() {
-    return new ConstrainedPaths(topology, reservedByOthers.plus(reservations));
+    return new ConstrainedPaths(topology, metrics, reservedByOthers.plus(reservations));
   }
 
   /** Returns where a host is, if it is known. */

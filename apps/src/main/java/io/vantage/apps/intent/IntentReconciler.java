@@ -11,6 +11,8 @@ import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppMap.Versioned;
+import io.vantage.path.LinkMetrics;
+import io.vantage.path.Metric;
 import io.vantage.path.Reservations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,14 @@ final class IntentReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(IntentReconciler.class);
   private static final int MAX_IN_PROGRESS = 256;
   private static final int MAX_PUBLISHING = 64;
+
+  /**
+   * An intent moves to a better path only if it gains this fraction of its cost. By latency, it
+   * must also gain a millisecond.
+   */
+  private static final double MIN_GAIN = 0.1;
+
+  private static final long MIN_GAIN_MICROS = 1_000;
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
   /** The longest time that the network view takes to show a committed change. */
@@ -123,11 +133,7 @@ final class IntentReconciler {
                   status.state() == State.INSTALLED ? status.routes() : List.of()));
       Optional<IntentStatus> healthy = reported.filter(status -> status.state() != State.FAILED);
       List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
-      Compilation result =
-          routes.isEmpty()
-              ? Installed.NOTHING
-              : IntentCompiler.compile(
-                  managed.intent(), routes, topology, bandwidthReservedByOthers(managed));
+      Compilation result = routes.isEmpty() ? Installed.NOTHING : compileWith(managed, routes);
       if (!routes.isEmpty() && result.desiredState().routes().equals(routes)) {
         applyCompilation(managed, result, nowNanos);
       } else {
@@ -186,6 +192,7 @@ final class IntentReconciler {
     if (nowNanos - nextAuditNanos >= 0) {
       nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
       audit(nowNanos);
+      List.copyOf(managedIntents.values()).forEach(managed -> followMetrics(managed, nowNanos));
     }
     publishStatuses();
   }
@@ -252,10 +259,48 @@ final class IntentReconciler {
     applyCompilation(managed, computeCompilation(managed), nowNanos);
   }
 
+  private Compilation compileWith(ManagedIntent managed, List<Route> previousRoutes) {
+    return IntentCompiler.compile(
+        managed.intent(),
+        previousRoutes,
+        topology,
+        LinkMetrics.of(context.network()),
+        bandwidthReservedByOthers(managed));
+  }
+
+  /**
+   * Moves an intent whose latency or weight is no longer the best, or exceeds its bound. Intents by
+   * free capacity stay, because they would flee from their own traffic.
+   */
+  private void followMetrics(ManagedIntent managed, long nowNanos) {
+    Metric metric = managed.intent().constraints().effectiveMetric();
+    if ((metric != Metric.LATENCY && metric != Metric.WEIGHT) || unfinished.contains(managed)) {
+      return;
+    }
+    List<Route> routes = managed.compilation().desiredState().routes();
+    Compilation best = computeCompilation(managed);
+    long current = cost(routes, metric);
+    double minGain = Math.max(MIN_GAIN * current, metric == Metric.LATENCY ? MIN_GAIN_MICROS : 0);
+    boolean isBetter =
+        best.isComplete() && current - cost(best.desiredState().routes(), metric) >= minGain;
+    boolean isOutdated =
+        !managed.compilation().isComplete()
+            || !compileWith(managed, routes).equals(managed.compilation());
+    if ((isBetter || isOutdated) && !best.equals(managed.compilation())) {
+      applyCompilation(managed, best, nowNanos);
+    }
+  }
+
+  private long cost(List<Route> routes, Metric metric) {
+    LinkMetrics metrics = LinkMetrics.of(context.network());
+    return routes.stream()
+        .flatMap(route -> route.path().links().stream())
+        .mapToLong(link -> metrics.cost(link, metric))
+        .sum();
+  }
+
   private Compilation computeCompilation(ManagedIntent managed) {
-    Compilation result =
-        IntentCompiler.compile(
-            managed.intent(), List.of(), topology, bandwidthReservedByOthers(managed));
+    Compilation result = compileWith(managed, List.of());
     for (FlowRule rule : result.desiredState().rules()) {
       ManagedIntent owner = ownerByRule.getOrDefault(rule.key(), managed);
       if (owner != managed) {

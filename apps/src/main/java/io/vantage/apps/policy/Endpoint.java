@@ -2,6 +2,7 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Field;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The source or the destination of the traffic that a {@link TrafficSelector} selects: any address,
@@ -118,25 +120,37 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
    */
   List<List<MatchField>> conditions(
       boolean v4, Field eth, Field ip, NamedHosts namedHosts, boolean strict) {
-    if (prefix.isEmpty()) {
-      return List.of(mac.map(eth::is).stream().toList());
-    }
     List<List<MatchField>> alternatives = new ArrayList<>();
+    List<Host> hosts = hosts(namedHosts.topology());
+    if (!hosts.isEmpty() && namedHosts.hasRouter()) {
+      // In another subnet, the router's MAC address stands in for that of the host.
+      otherAddresses(hosts, v4)
+          .filter(other -> !other.address().isLinkLocalAddress())
+          .forEach(other -> alternatives.add(List.of(eth.is(RouterLayout.MAC), ip.is(other))));
+    }
+    if (prefix.isEmpty()) {
+      alternatives.add(mac.map(eth::is).stream().toList());
+      return alternatives;
+    }
     if (prefix.get().isV4() == v4) {
       alternatives.add(List.of(ip.is(prefix.get())));
     }
-    List<Host> hosts = hosts(namedHosts.topology());
     if (isHost && !strict) {
       namedHosts.macs(this).forEach(each -> alternatives.add(List.of(eth.is(each))));
     } else if (hosts.stream().map(Host::mac).distinct().count() == 1) {
-      hosts.stream()
-          .flatMap(host -> host.addresses().stream())
-          .map(IpPrefix::of)
-          .filter(other -> other.isV4() == v4 && !other.equals(prefix.get()))
-          .sorted(Comparator.comparing(IpPrefix::toString))
+      otherAddresses(hosts, v4)
           .forEach(other -> alternatives.add(List.of(eth.is(hosts.get(0).mac()), ip.is(other))));
     }
     return alternatives;
+  }
+
+  private Stream<IpPrefix> otherAddresses(List<Host> hosts, boolean v4) {
+    return hosts.stream()
+        .flatMap(host -> host.addresses().stream())
+        .map(IpPrefix::of)
+        .filter(other -> other.isV4() == v4 && !prefix.equals(Optional.of(other)))
+        .distinct()
+        .sorted(Comparator.comparing(IpPrefix::toString));
   }
 
   @Override

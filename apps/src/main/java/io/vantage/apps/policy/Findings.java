@@ -150,6 +150,19 @@ public final class Findings {
    * @param consequence what that means for those switches
    */
   public void checkSwitches(Predicate<SwitchInfo> lacksFeature, String consequence) {
+    reportSwitches(lacksFeature, consequence, this::warn);
+  }
+
+  /** Records an error if a switch has no connection tracking, which a feature needs. */
+  public void requireTracking(String feature) {
+    reportSwitches(
+        sw -> !sw.tracksConnections(),
+        feature + " needs the connection tracking of Open vSwitch, with OpenFlow 1.3",
+        this::error);
+  }
+
+  private void reportSwitches(
+      Predicate<SwitchInfo> lacksFeature, String consequence, Consumer<String> report) {
     Map<String, List<DatapathId>> byReason = new TreeMap<>();
     topology.switches().values().stream()
         .filter(lacksFeature)
@@ -157,7 +170,8 @@ public final class Findings {
             sw ->
                 byReason.computeIfAbsent(limitationOf(sw), any -> new ArrayList<>()).add(sw.id()));
     byReason.forEach(
-        (reason, ids) -> warn(describeSwitches(ids) + " (" + reason + "): " + consequence));
+        (reason, ids) ->
+            report.accept(describeSwitches(ids) + " (" + reason + "): " + consequence));
   }
 
   private static String limitationOf(SwitchInfo sw) {

@@ -1,6 +1,7 @@
 package io.vantage.apps.policy;
 
 import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -119,6 +120,10 @@ public final class NamedHosts {
           var unused = haveChanged();
           cleanUpAndSearch();
         });
+  }
+
+  boolean hasRouter() {
+    return RouterLayout.isActive(context.network());
   }
 
   Topology topology() {

@@ -21,6 +21,7 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.path.ConstrainedPaths;
 import io.vantage.path.Constraints;
+import io.vantage.path.LinkMetrics;
 import io.vantage.path.NoPathException;
 import io.vantage.path.Path;
 import io.vantage.path.Reservations;
@@ -236,7 +237,9 @@ final class CongestionRelief {
               percent(link.from(), currentOutputs.contains(link.from()) ? 0 : pairLoad.kbps())
                       <= maxPercent
                   && from.filter(it -> context.paths().mayEnter(it, link.from())).isPresent();
-      ConstrainedPaths paths = new ConstrainedPaths(topology, Reservations.NONE, hasCapacity);
+      ConstrainedPaths paths =
+          new ConstrainedPaths(
+              topology, LinkMetrics.unmeasured(topology), Reservations.NONE, hasCapacity);
       try {
         return from.flatMap(a -> to.map(b -> paths.shortest(a, b, Constraints.NONE)))
             .map(path -> new Move(pair, pairLoad.kbps(), congested, path));

@@ -1,5 +1,7 @@
 package io.vantage.apps.verification;
 
+import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.support.Tracking;
 import io.vantage.apps.verification.Trace.Outcome;
 import io.vantage.apps.verification.Trace.Step;
 import io.vantage.model.Action;
@@ -28,6 +30,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.path.Path;
 import io.vantage.path.Paths;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -129,12 +132,26 @@ public final class PacketTracer {
   }
 
   /**
+   * Returns whether a host sends a packet to its gateway, because the two addresses are not in the
+   * same subnet of the router.
+   */
+  boolean needsRouter(Host sender, InetAddress source, InetAddress target) {
+    DatapathId dpid = sender.location().dpid();
+    return !target.isLinkLocalAddress()
+        && view.flow(RouterLayout.entry(dpid)).isPresent()
+        && tablesOf(dpid)
+            .subnetOf(source)
+            .filter(subnet -> !subnet.contains(target) || tablesOf(dpid).isGateway(target))
+            .isPresent();
+  }
+
+  /**
    * Follows an untagged frame from a host, once for each combination of buckets that the select
    * groups on its way can choose.
    *
    * @param sender the host's entries in the topology, one per VLAN. Some may be out of date
    */
-  List<Trace> send(List<Host> sender, byte[] untagged) {
+  List<Trace> send(List<Host> sender, byte[] untagged, boolean isReply) {
     Host latest = Collections.max(sender, Comparator.comparingLong(Host::sinceMillis));
     if (!topology.isUp(latest.location())) {
       return List.of(Trace.unknown("the sender's port " + latest.location() + " is down"));
@@ -146,7 +163,7 @@ public final class PacketTracer {
     List<Trace> traces = new ArrayList<>();
     Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
     while (!untried.isEmpty() && traces.size() < MAX_TRACES) {
-      Traversal traversal = new Traversal(frame, untried.remove());
+      Traversal traversal = new Traversal(frame, isReply, untried.remove());
       traces.add(traversal.from(latest.location()));
       untried.addAll(traversal.alternatives);
     }
@@ -198,6 +215,7 @@ public final class PacketTracer {
     private final Set<ConnectPoint> hops = new LinkedHashSet<>();
     private final List<Step> steps = new ArrayList<>();
     private final byte[] sent;
+    private final boolean isReply;
     private final List<Integer> choices;
     private final List<List<Integer>> alternatives = new ArrayList<>();
     private int choicesMade;
@@ -208,7 +226,8 @@ public final class PacketTracer {
      * Creates a traversal that takes the given buckets in the first select groups, and the first
      * bucket in all later ones.
      */
-    Traversal(byte[] sent, List<Integer> choices) {
+    Traversal(byte[] sent, boolean isReply, List<Integer> choices) {
+      this.isReply = isReply;
       this.sent = sent;
       this.choices = new ArrayList<>(choices);
     }
@@ -340,6 +359,14 @@ public final class PacketTracer {
 
     @Override
     public Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
+      if (new Tracking(id).isOurs(action)) { // The trace shows the addresses without NAT.
+        return Optional.of(
+            packet.with(
+                Field.CT_STATE.is(
+                    Field.CT_STATE
+                        .parse(traversal.isReply ? "+trk+est+rpl" : "+trk+new")
+                        .value())));
+      }
       traversal.end(
           Outcome.UNKNOWN,
           sender + " passes it to connection tracking, whose state a trace cannot know");
@@ -393,6 +420,8 @@ public final class PacketTracer {
       Optional<Host> receiver = receiver(frame);
       if (reason == PacketIn.INVALID_TTL) {
         traversal.end(Outcome.DENIED, "its time to live expires in switch " + id);
+      } else if (EthernetHeader.dst(frame) == RouterLayout.MAC.value()) {
+        explainRouter(rule.orElseThrow());
       } else if (receiver.isEmpty() && tables.isForService(packet)) {
         traversal.end(
             Outcome.DENIED,
@@ -410,6 +439,20 @@ public final class PacketTracer {
             Outcome.UNKNOWN, "it reaches the controller, where no app forwards. Start forwarding");
       } else {
         forward(receiver.get().location(), frame);
+      }
+    }
+
+    /** Explains why a rule of the router has sent the frame to the controller. */
+    private void explainRouter(FlowRule rule) {
+      if (rule.table() == RouterLayout.NEIGHBOUR_TABLE) {
+        traversal.end(
+            Outcome.UNKNOWN, "the router has a route, but its next hop has not answered yet");
+      } else if (rule.table() != RouterLayout.ROUTE_TABLE) {
+        traversal.end(Outcome.DENIED, "the router has no subnet in the sender's VLAN");
+      } else if (rule.priority() == 0) {
+        traversal.end(Outcome.DENIED, "the router has no route to that address");
+      } else {
+        traversal.arrivals.add("the router");
       }
     }
 

@@ -1,6 +1,7 @@
 package io.vantage.apps.verification;
 
 import io.vantage.apps.segments.Segments;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.verification.Trace.Step;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -9,11 +10,14 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.IpPrefix;
+import io.vantage.model.MatchField;
 import io.vantage.model.Stage;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +110,10 @@ final class RuleTables {
             .filter(other -> !isLeaving && !hasSameInstructions(other, matched))
             .map(this::originalRule)
             .filter(other -> !isInfrastructure(other))
+            .filter(
+                other ->
+                    !(other.owner().equals(RouterLayout.OWNER)
+                        && rule.owner().equals(RouterLayout.OWNER)))
             .limit(MAX_SHADOWED)
             .toList();
     return Optional.of(new Step(at, rule, shadowed, rejectedEarlier));
@@ -123,6 +131,29 @@ final class RuleTables {
     return tables.getOrDefault(Stage.SERVICES.ordinal(), List.of()).stream()
         .flatMap(rule -> rule.match().get(Field.IP_DST).stream())
         .anyMatch(packet::meets);
+  }
+
+  /**
+   * Returns the router's subnet that contains an address. The rule of a subnet is the one that
+   * makes the destination its own next hop.
+   */
+  Optional<IpPrefix> subnetOf(InetAddress address) {
+    return routesWith(Action.Move.class).filter(subnet -> subnet.contains(address)).findFirst();
+  }
+
+  /** Returns whether an address is one of the router's own. */
+  boolean isGateway(InetAddress address) {
+    return routesWith(Action.Output.class).anyMatch(gateway -> gateway.contains(address));
+  }
+
+  private Stream<IpPrefix> routesWith(Class<? extends Action> action) {
+    return tables.getOrDefault(RouterLayout.ROUTE_TABLE, List.of()).stream()
+        .filter(rule -> rule.actions().stream().anyMatch(action::isInstance))
+        .flatMap(
+            rule ->
+                rule.match().get(Field.IP_DST).or(() -> rule.match().get(Field.IPV6_DST)).stream())
+        .filter(MatchField::isPrefix)
+        .map(MatchField::prefix);
   }
 
   /** Explains why a packet goes no further than this rule. */

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -29,8 +30,10 @@ import java.util.Set;
  * @param from the sender. If it is a host, all its addresses are tested
  * @param protocol the IP protocol. ICMP also stands for ICMPv6
  * @param dstPort the TCP or UDP port, or 0 for other protocols
+ * @param isReply whether the packets answer a connection that the receiver has opened
  */
-public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort) {
+public record TestTraffic(
+    Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort, boolean isReply) {
   private static final int SOURCE_PORT = 49_152;
   private static final int PAYLOAD_BYTES = 20;
   private static final int ICMP_ECHO_REQUEST = 8;
@@ -59,7 +62,8 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
                 parts[1], 1, 0xffff, "the port must be from 1 to 65535, not " + parts[1])
             : 0;
     checkArgument(!host(from).equals(host(to)), "the hosts must differ");
-    return new TestTraffic(host(from), host(to), protocol.number(), SOURCE_PORT, port);
+    return new TestTraffic(
+        host(from), host(to), protocol.number(), SOURCE_PORT, port, /* isReply= */ false);
   }
 
   private static Endpoint host(String text) {
@@ -70,7 +74,7 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
 
   /** Returns the traffic of the replies, or empty if the receiver is not a known host. */
   public Optional<TestTraffic> replies(Topology topology) {
-    return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort))
+    return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort, /* isReply= */ true))
         .filter(any -> !hosts(to, topology).isEmpty());
   }
 
@@ -97,7 +101,16 @@ public record TestTraffic(Endpoint from, Endpoint to, int protocol, int srcPort,
         addressPairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
       String prefix = IpPrefix.of(addresses.get(0)) + " to " + IpPrefix.of(addresses.get(1)) + ": ";
       tracer
-          .send(senders, frame(senders.get(0).mac(), mac, addresses.get(0), addresses.get(1)))
+          .send(
+              senders,
+              frame(
+                  senders.get(0).mac(),
+                  tracer.needsRouter(senders.get(0), addresses.get(0), addresses.get(1))
+                      ? RouterLayout.MAC
+                      : mac,
+                  addresses.get(0),
+                  addresses.get(1)),
+              isReply)
           .forEach(
               trace ->
                   traces.add(

@@ -13,6 +13,7 @@ import io.vantage.model.MatchField;
 import io.vantage.network.HostKey;
 import io.vantage.network.Topology;
 import io.vantage.path.Constraints;
+import io.vantage.path.LinkMetrics;
 import io.vantage.path.Reservations;
 import java.util.List;
 import java.util.Set;
@@ -83,7 +84,8 @@ final class Samples {
   }
 
   static Compilation compile(Intent intent, Topology topology, Reservations others) {
-    return IntentCompiler.compile(intent, List.of(), topology, others);
+    return IntentCompiler.compile(
+        intent, List.of(), topology, LinkMetrics.unmeasured(topology), others);
   }
 
   static Compilation.Installed installed(Compilation compilation) {

@@ -3,9 +3,11 @@ package io.vantage.model.packet;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
+import io.vantage.model.MatchField;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Builds the frames that the controller itself sends. Frames shorter than 60 bytes are padded, as
@@ -157,6 +159,37 @@ public final class Frames {
         ~onesComplementSum(packet.array(), 12, packet.capacity(), HeaderReader.TCP + TCP_LENGTH);
     packet.putShort(HeaderReader.IPV4_LENGTH + 16, (short) checksum);
     return ethernet(dst, src, vlan, EthernetFrame.IPV4, packet.array());
+  }
+
+  /**
+   * Returns an ICMP or ICMPv6 message, depending on the addresses.
+   *
+   * @param body everything after the checksum
+   */
+  public static byte[] icmp(
+      MacAddress dst,
+      MacAddress src,
+      int vlan,
+      InetAddress from,
+      InetAddress to,
+      TransportHeader.Icmp header,
+      byte[] body) {
+    boolean isV4 = to instanceof Inet4Address;
+    int length = 4 + body.length;
+    ByteBuffer packet = ip(isV4 ? MatchField.ICMP.number() : HeaderReader.ICMPV6, from, to, length);
+    int start = packet.position();
+    packet.put((byte) header.type()).put((byte) header.code()).putShort((short) 0).put(body);
+    byte[] padded = Arrays.copyOf(packet.array(), packet.capacity() + length % 2);
+    if (isV4) {
+      packet.putShort(start + 2, (short) ~onesComplementSum(padded, start, padded.length, 0));
+    } else { // The checksum includes the pseudo-header, and the hop limit is the usual one.
+      packet
+          .putShort(
+              start + 2,
+              (short) ~onesComplementSum(padded, 8, padded.length, length + HeaderReader.ICMPV6))
+          .put(7, (byte) 64);
+    }
+    return ethernet(dst, src, vlan, isV4 ? EthernetFrame.IPV4 : EthernetFrame.IPV6, packet.array());
   }
 
   /**

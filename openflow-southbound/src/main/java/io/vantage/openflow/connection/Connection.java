@@ -232,6 +232,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
         packetIn(Events.packetIn(message, dpid()));
       } else if (type == MessageType.ECHO_REQUEST) {
         queue.send(message.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY));
+      } else if (MessageType.isAnswer(type) && transactions.collect(message)) {
+        return;
       } else if (type == MessageType.ERROR) {
         error(message);
       } else if (type == MessageType.FLOW_REMOVED) {
@@ -411,6 +413,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   @Override
   public CompletableFuture<Map<Integer, SwitchError>> sendAndConfirm(List<SwitchMessage> messages) {
     return transactions.confirm(version, messages);
+  }
+
+  @Override
+  public CompletableFuture<List<byte[]>> exchange(List<byte[]> messages) {
+    return transactions.exchange(version, messages);
   }
 
   @Override

@@ -4,6 +4,8 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Lists;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
@@ -48,6 +50,9 @@ final class Transactions {
   // The limits of a whole multipart reply. One item may have up to 64 kB.
   static final int MAX_REPLY_ITEMS = 250_000;
   private static final int MAX_REPLY_BYTES = 48 << 20;
+
+  /** The answers to an external controller must fit into a message between replicas. */
+  private static final int MAX_EXCHANGE_BYTES = 16 << 20;
 
   /**
    * The timeout of barriers and statistics requests, as a multiple of the normal timeout. It is
@@ -128,6 +133,38 @@ final class Transactions {
     @Override
     void refuse(SwitchError error) {
       confirm();
+    }
+  }
+
+  /**
+   * Messages of an external controller, whose answers are kept as bytes. They end with a barrier,
+   * like a {@link Batch}.
+   */
+  private static final class Exchange extends Pending<List<byte[]>> {
+    private final int firstXid;
+    private final List<byte[]> requests;
+    private final List<byte[]> answers = new ArrayList<>();
+    private int bytes;
+
+    Exchange(int firstXid, List<byte[]> requests) {
+      super(MessageType.BARRIER_REPLY);
+      this.firstXid = firstXid;
+      this.requests = requests;
+    }
+
+    @Override
+    boolean accept(ByteBuf barrierReply) {
+      future.complete(answers);
+      return true;
+    }
+
+    void add(ByteBuf answer) {
+      ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(answer));
+      int xid =
+          MessageType.xid(Unpooled.wrappedBuffer(requests.get(MessageType.xid(answer) - firstXid)));
+      MessageType.setXid(copy, xid);
+      answers.add(copy.array());
+      bytes += copy.readableBytes();
     }
   }
 
@@ -343,6 +380,43 @@ final class Transactions {
       confirmByGetConfig(barrier, batch);
     }
     return batch.future;
+  }
+
+  /** Implements {@link SwitchChannel#exchange}. */
+  CompletableFuture<List<byte[]>> exchange(OpenFlowVersion version, List<byte[]> messages) {
+    int first = reserveXids(messages.size() + 1);
+    return request(
+        first + messages.size(),
+        new Exchange(first, messages),
+        (barrier, out) -> {
+          for (int i = 0; i < messages.size(); i++) {
+            int start = out.writerIndex();
+            out.writeBytes(messages.get(i));
+            MessageType.setXid(out.slice(start, messages.get(i).length), first + i);
+          }
+          MessageType.write(version, MessageType.BARRIER_REQUEST, barrier, out);
+        });
+  }
+
+  /**
+   * Keeps a reply or an error if it belongs to an {@link #exchange}, and returns whether it does.
+   */
+  boolean collect(ByteBuf answer) {
+    int xid = MessageType.xid(answer);
+    Map.Entry<Integer, Pending<?>> next = pending.higherEntry(xid);
+    if (next == null
+        || !(next.getValue() instanceof Exchange exchange)
+        || Integer.compareUnsigned(xid, exchange.firstXid) < 0) {
+      return false;
+    }
+    exchange.add(answer);
+    if (exchange.bytes > MAX_EXCHANGE_BYTES) {
+      fail(
+          next.getKey(),
+          new IllegalArgumentException(
+              "the switch's replies are longer than " + (MAX_EXCHANGE_BYTES >> 20) + " MB"));
+    }
+    return true;
   }
 
   /** Implements {@link SwitchChannel#distrustBarriers}. */

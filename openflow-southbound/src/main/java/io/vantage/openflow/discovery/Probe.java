@@ -10,7 +10,24 @@ import io.vantage.model.MacAddress;
  * @param kind the frame type, which decides how far it travels
  * @param sentMillis the wall-clock time of the replica that sent it
  */
-record Probe(ConnectPoint from, Kind kind, long sentMillis) {
+record Probe(ConnectPoint from, Kind kind, long sentMillis, Timing timing) {
+  /** Creates a probe that measures no latency. */
+  Probe(ConnectPoint from, Kind kind, long sentMillis) {
+    this(from, kind, sentMillis, Timing.NONE);
+  }
+
+  /**
+   * What {@link LinkMeter} needs to measure the latency. Either value may be {@link #UNKNOWN}.
+   *
+   * @param departureMicros when the probe leaves its switch, on the wall clock of that switch's
+   *     master
+   * @param reverseMicros how long the latest probe in the opposite direction seemed to take
+   */
+  record Timing(long departureMicros, long reverseMicros) {
+    static final long UNKNOWN = Long.MIN_VALUE;
+    static final Timing NONE = new Timing(UNKNOWN, UNKNOWN);
+  }
+
   /** The kinds of frames. */
   enum Kind {
     /** LLDP to the nearest bridge (IEEE 802.1AB). Most unmanaged switches do not forward it. */

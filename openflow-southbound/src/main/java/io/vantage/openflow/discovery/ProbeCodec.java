@@ -30,7 +30,8 @@ import java.util.random.RandomGenerator;
  *
  * <pre>
  * 127 | length | OUI 56:41:4e | subtype 1 | version 1 | cluster 8 | datapath 8 | port 4 |
- *     sent millis 8 | signature 16, over everything before it and the Ethernet type
+ *     sent millis 8 | departure micros 8 | reverse micros 8 |
+ *     signature 16, over everything before it and the Ethernet type
  * </pre>
  */
 final class ProbeCodec {
@@ -41,7 +42,7 @@ final class ProbeCodec {
   /** OUI, subtype and version. */
   private static final byte[] TLV_PREFIX = {0x56, 0x41, 0x4e, 1, 1};
 
-  private static final int SIGNED_BYTES = TLV_PREFIX.length + CLUSTER_BYTES + 8 + 4 + 8;
+  private static final int SIGNED_BYTES = TLV_PREFIX.length + CLUSTER_BYTES + 8 + 4 + 3 * 8;
   private static final int TTL_SECONDS = 10;
 
   private static final int END = 0;
@@ -86,7 +87,7 @@ final class ProbeCodec {
   }
 
   private byte[] encode(Probe probe, MacAddress port) {
-    ByteBuffer out = ByteBuffer.allocate(160);
+    ByteBuffer out = ByteBuffer.allocate(176);
     out.put(probe.kind().destination(port).toBytes());
     out.put(probe.kind().source(port).toBytes());
     out.putShort((short) probe.kind().etherType);
@@ -100,6 +101,7 @@ final class ProbeCodec {
     out.putLong(probe.from().dpid().value());
     out.putInt(probe.from().port());
     out.putLong(probe.sentMillis());
+    out.putLong(probe.timing().departureMicros()).putLong(probe.timing().reverseMicros());
     out.put(sign(out.array(), start, probe.kind()));
     writeTlvHeader(out, END, 0);
     return Arrays.copyOf(out.array(), out.position());
@@ -122,7 +124,8 @@ final class ProbeCodec {
     ByteBuffer in =
         ByteBuffer.wrap(lldpPayload).position(start + TLV_PREFIX.length + CLUSTER_BYTES);
     ConnectPoint from = new ConnectPoint(new DatapathId(in.getLong()), in.getInt());
-    return Optional.of(new Probe(from, kind, in.getLong()));
+    return Optional.of(
+        new Probe(from, kind, in.getLong(), new Probe.Timing(in.getLong(), in.getLong())));
   }
 
   private static Probe.Kind kind(byte[] frame) {

@@ -55,6 +55,7 @@ public final class SwitchDiscovery {
   private final LinkSightings sightings;
   private final LinkWatch watch;
   private final FlapDamping damping;
+  private final LinkMeter meter;
   private final Map<Integer, UpPort> ports = new HashMap<>();
 
   /**
@@ -102,6 +103,7 @@ public final class SwitchDiscovery {
     this.watch =
         new LinkWatch(context, discovery, requests, this::onSilentLink, sightings::congested);
     this.damping = new FlapDamping(context);
+    this.meter = new LinkMeter(context);
     context.paced(() -> discovery.probeInterval(context.pacer()), this::probeAllPorts);
     context.paced(() -> discovery.round(context.pacer()), this::round);
   }
@@ -129,7 +131,7 @@ public final class SwitchDiscovery {
   public void stop() {
     ports.values().forEach(up -> discovery.unsettle(up.port.connectPoint()));
     ports.clear();
-
+    meter.reset();
     watch.forget(link -> true);
   }
 
@@ -202,6 +204,7 @@ public final class SwitchDiscovery {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, age);
+      meter.heard(link, probe.timing());
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);
@@ -270,6 +273,7 @@ public final class SwitchDiscovery {
       topology().linksTo(context.dpid()).forEach(watch::watch);
       sightings.round();
       damping.round();
+      meter.round();
     }
   }
 
@@ -374,7 +378,8 @@ public final class SwitchDiscovery {
         up == null || number == PortNumbers.LOCAL ? Optional.empty() : discovery.codec();
     List<SwitchMessage> probes = new ArrayList<>();
     for (Probe.Kind kind : codec.isPresent() ? kinds : List.<Probe.Kind>of()) {
-      Probe probe = new Probe(up.port.connectPoint(), kind, context.clock().millis());
+      Probe probe =
+          new Probe(up.port.connectPoint(), kind, context.clock().millis(), meter.timing(number));
       probes.add(codec.get().packetOut(probe, up.port.mac(), number));
     }
     return probes;

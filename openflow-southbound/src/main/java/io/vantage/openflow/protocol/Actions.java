@@ -40,6 +40,10 @@ final class Actions {
   private static final int GOTO_TABLE = 1;
   private static final int WRITE_METADATA = 2;
   private static final int WRITE_ACTIONS = 3;
+
+  /** OpenFlow forbids setting the ingress port. Open vSwitch allows it under this older header. */
+  private static final int NXM_IN_PORT = 0x0000_0002;
+
   private static final int APPLY_ACTIONS = 4;
   private static final int CLEAR_ACTIONS = 5;
   private static final int METER = 6;
@@ -202,7 +206,7 @@ final class Actions {
   }
 
   private static void write(MatchField set, boolean v10, ByteBuf out) {
-    if (!set.isExact() || set.field() == Field.IN_PORT || set.equals(MatchField.UNTAGGED)) {
+    if (!set.isExact() || set.equals(MatchField.UNTAGGED)) {
       throw new UnsupportedOperationException("a set-field action cannot set " + set);
     }
     int type = v10 ? set.field().openFlow10Layout().setActionType() : SET_FIELD;
@@ -213,6 +217,8 @@ final class Actions {
     out.writeShort(type).writeShort(0);
     if (v10) {
       Match10.writeValue(set, out);
+    } else if (set.field() == Field.IN_PORT) {
+      out.writeInt(NXM_IN_PORT).writeShort(PortNumbers10.toWire(set.number()));
     } else {
       Oxm.write(set, out);
     }
@@ -258,7 +264,11 @@ final class Actions {
     if (type == OUTPUT) {
       return new Action.Output(in.readInt(), in.readUnsignedShort());
     } else if (type == SET_FIELD) {
-      return new Action.SetField(Oxm.read(in));
+      return new Action.SetField(
+          in.getInt(in.readerIndex()) == NXM_IN_PORT
+              ? Field.IN_PORT.is(
+                  PortNumbers10.fromWire(in.skipBytes(Integer.BYTES).readUnsignedShort()))
+              : Oxm.read(in));
     } else if (type == EXPERIMENTER) {
       return NiciraActions.read(in);
     }

@@ -101,7 +101,7 @@ public final class Commands {
     boolean v10 = MessageType.isVersion10(message);
     int type = MessageType.of(message);
     if (type == MessageType.FLOW_MOD) {
-      return readFlowMod(in, v10, dpid);
+      return toMessage(FlowCommand.read(message, dpid));
     } else if (type == MessageType.PACKET_OUT) {
       return readPacketOut(in, v10);
     } else if (type == MessageType.GROUP_MOD && !v10) {
@@ -159,30 +159,19 @@ public final class Commands {
     }
   }
 
-  private static SwitchMessage readFlowMod(ByteBuf in, boolean v10, DatapathId dpid) {
-    Match match = v10 ? Match10.read(in) : Match.ANY;
-    long cookie = in.readLong();
-    long mask = v10 ? 0 : in.readLong();
-    int table = v10 ? 0 : in.readUnsignedByte();
-    int command = v10 ? in.readUnsignedShort() : in.readUnsignedByte();
-    int idleTimeout = in.readUnsignedShort();
-    int hardTimeout = in.readUnsignedShort();
-    int priority = in.readUnsignedShort();
-    in.skipBytes(v10 ? 6 : 12);
-    boolean notify = (in.readUnsignedShort() & 1) == 1;
-    if (!v10) {
-      match = Oxm.readMatch(in.skipBytes(2));
+  private static SwitchMessage toMessage(FlowCommand read) {
+    FlowSelector selector = read.selector();
+    if (read.kind() == FlowCommand.Kind.DELETE && selector.match().equals(Match.ANY)) {
+      return new ClearCookies(selector.cookie() & selector.cookieMask(), selector.cookieMask());
     }
-    if (command == DELETE && match.equals(Match.ANY)) {
-      return new ClearCookies(cookie & mask, mask);
-    } else if (command != ADD && command != DELETE_STRICT) {
-      throw new UnsupportedFeatureException("flow-mod command " + command);
-    }
-    FlowRule.Builder rule = FlowRule.on(dpid).table(table).priority(priority).cookie(cookie);
-    rule.match(match).idleTimeoutSeconds(idleTimeout).hardTimeoutSeconds(hardTimeout);
-    Actions.readInstructions(in, v10, match, rule, STRICT);
-    FlowMod.Command change = command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE;
-    return new FlowMod(change, rule.build(), notify);
+    FlowMod.Command command =
+        switch (read.kind()) {
+          case ADD -> FlowMod.Command.ADD;
+          case DELETE_STRICT -> FlowMod.Command.DELETE;
+          default ->
+              throw new UnsupportedFeatureException("flow-mod command " + read.kind().ordinal());
+        };
+    return new FlowMod(command, read.rule().withoutOwner(), read.rule().reportsRemoval());
   }
 
   // ---- packet-out (OpenFlow 1.3, section A.3.7; 1.0, section 5.3.6)
@@ -238,8 +227,15 @@ public final class Commands {
       ByteBuf bucket = in.readSlice(in.getUnsignedShort(in.readerIndex())).skipBytes(2);
       int weight = bucket.readUnsignedShort();
       int watchPort = bucket.readInt();
+      // Ryu's REST API puts 0 here in all groups, although only a fast-failover group watches
+      // anything.
+      if (bucket.readInt() != FlowSelector.ANY_GROUP
+          && type == Group.Type.FAST_FAILOVER
+          && watchPort == PortNumbers.ANY) {
+        throw new UnsupportedFeatureException("a bucket that watches a group");
+      }
       List<Action> actions =
-          Actions.read(bucket.skipBytes(8), /* v10= */ false, /* udp= */ false, STRICT);
+          Actions.read(bucket.skipBytes(4), /* v10= */ false, /* udp= */ false, STRICT);
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
     return new GroupMod(command, new Group(dpid, id, type, buckets, ""));
@@ -275,12 +271,16 @@ public final class Commands {
 
   private static MeterMod readMeterMod(ByteBuf in, DatapathId dpid) {
     Command command = Command.values()[in.readUnsignedShort()];
-    boolean kbps = (in.readUnsignedShort() & KBPS) != 0;
+    int flags = in.readUnsignedShort();
     int id = in.readInt();
-    boolean band = in.isReadable();
+    boolean band = command != Command.DELETE;
+    if (band && (in.readableBytes() != 16 || in.getShort(in.readerIndex()) != DROP_BAND)) {
+      throw new UnsupportedFeatureException("a meter with other bands than one that drops");
+    }
     long rate = band ? in.skipBytes(4).readUnsignedInt() : 0;
-    long burst = band ? in.readUnsignedInt() : 0;
-    Meter.Unit unit = kbps ? Meter.Unit.KBPS : Meter.Unit.PACKETS_PER_SECOND;
+    long burst = band && (flags & BURST) != 0 ? in.readUnsignedInt() : 0;
+    Meter.Unit unit =
+        (flags & PACKETS_PER_SECOND) == 0 ? Meter.Unit.KBPS : Meter.Unit.PACKETS_PER_SECOND;
     return new MeterMod(command, new Meter(dpid, id, unit, rate, burst, ""));
   }
 }

@@ -6,9 +6,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchMessage.PacketOut;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +19,7 @@ public final class Errors {
 
   private static final int HELLO_FAILED = 0;
   private static final int EXPERIMENTER = 0xffff;
-  private static final int QUOTE_OFFSET = 12;
+  static final int QUOTE_OFFSET = 12;
   private static final int QUOTED_BYTES = 64;
 
   /** The error names. Each line has a type, the prefix of its codes, and the codes from 0 on. */
@@ -68,17 +66,6 @@ public final class Errors {
           QUEUE_OP_FAILED OFPQOFC BAD_PORT BAD_QUEUE EPERM
           """);
 
-  private static final Map<String, SwitchError> BY_CODE = new HashMap<>();
-
-  static {
-    for (int type = 0; type < NAMES_13.size(); type++) {
-      String[] names = NAMES_13.get(type);
-      for (int code = 0; code < names.length - 2; code++) {
-        BY_CODE.put(names[1] + "_" + names[code + 2], of(OpenFlowVersion.OF_1_3, type, code));
-      }
-    }
-  }
-
   private Errors() {}
 
   private static List<String[]> table(String text) {
@@ -89,7 +76,27 @@ public final class Errors {
    * Returns an OpenFlow 1.3 error by the name of its code, such as {@code OFPGMFC_GROUP_EXISTS}.
    */
   public static SwitchError named(String code) {
-    return Optional.ofNullable(BY_CODE.get(code)).orElseThrow();
+    return named(OpenFlowVersion.OF_1_3, code);
+  }
+
+  /**
+   * Returns an error by the name of its code. If the version lacks that code, the error is {@code
+   * OFPBRC_BAD_TYPE}.
+   */
+  public static SwitchError named(OpenFlowVersion version, String name) {
+    List<String[]> types = version == OpenFlowVersion.OF_1_0 ? NAMES_10 : NAMES_13;
+    for (int type = 0; type < types.size(); type++) {
+      List<String> names = List.of(types.get(type));
+      String prefix = names.get(1) + "_";
+      int code =
+          name.startsWith(prefix)
+              ? names.subList(2, names.size()).indexOf(name.substring(prefix.length()))
+              : -1;
+      if (code >= 0) {
+        return of(version, type, code);
+      }
+    }
+    return named(version, "OFPBRC_BAD_TYPE");
   }
 
   /** Reads an OFPT_ERROR message. */

@@ -14,7 +14,7 @@ import java.util.List;
  * the Ethernet type and the IP protocol.
  */
 final class Match10 {
-  private static final int BYTES = 40;
+  static final int BYTES = 40;
 
   /** The wildcards that match everything. A fully wildcarded address is written as 32, not 63. */
   private static final int ALL_WILDCARDS = 0x3820ff;

@@ -2,6 +2,8 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.OpenFlowVersion;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Defines the OpenFlow message types, and reads and writes message headers (OpenFlow 1.3, section
@@ -38,6 +40,7 @@ public final class MessageType {
   public static final int MULTIPART_REPLY = 19;
   public static final int BARRIER_REQUEST = 20;
   public static final int BARRIER_REPLY = 21;
+  public static final int QUEUE_GET_CONFIG_REQUEST = 22;
   public static final int ROLE_REQUEST = 24;
   public static final int ROLE_REPLY = 25;
   public static final int SET_ASYNC = 28;
@@ -82,6 +85,35 @@ public final class MessageType {
   /** Returns the transaction ID of a message. */
   public static int xid(ByteBuf message) {
     return message.getInt(message.readerIndex() + 4);
+  }
+
+  /**
+   * Changes the transaction ID of a message. In an error, it also changes that of the quoted
+   * message.
+   */
+  public static void setXid(ByteBuf message, int xid) {
+    message.setInt(message.readerIndex() + 4, xid);
+    if (of(message) == ERROR && message.readableBytes() >= Errors.QUOTE_OFFSET + HEADER_BYTES) {
+      message.setInt(message.readerIndex() + Errors.QUOTE_OFFSET + 4, xid);
+    }
+  }
+
+  /**
+   * Splits a sequence of whole messages.
+   *
+   * @throws MalformedMessageException if a length is wrong
+   */
+  public static List<ByteBuf> split(ByteBuf all) {
+    List<ByteBuf> messages = new ArrayList<>();
+    while (all.isReadable()) {
+      int length = all.isReadable(HEADER_BYTES) ? all.getUnsignedShort(all.readerIndex() + 2) : 0;
+      if (length < HEADER_BYTES || !all.isReadable(length)) {
+        throw new MalformedMessageException(
+            "a message of " + length + " bytes, of which " + all.readableBytes() + " are there");
+      }
+      messages.add(all.readSlice(length));
+    }
+    return messages;
   }
 
   /** Returns whether a message uses OpenFlow 1.0. */

@@ -1,5 +1,6 @@
 package io.vantage.openflow.session;
 
+import com.google.common.collect.EvictingQueue;
 import com.google.common.hash.Hashing;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
@@ -7,6 +8,9 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -22,6 +26,7 @@ public final class SwitchContext extends SwitchLoop {
   private final Clock clock;
   private final Pacer pacer;
   private volatile boolean master;
+  private final Queue<Duration> roundTrips = EvictingQueue.create(3);
 
   public SwitchContext(SwitchChannel channel, Network network, Clock clock, Pacer pacer) {
     super(channel.eventLoop(), "switch " + channel.dpid());
@@ -80,5 +85,18 @@ public final class SwitchContext extends SwitchLoop {
   /** Commits a command. The future completes when the local view shows its effect. */
   public CompletableFuture<Void> commit(NetworkCommand command) {
     return network.submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
+  }
+
+  /** Records the round-trip time of an echo request. Call it on the event loop. */
+  public void recordRoundTrip(Duration time) {
+    roundTrips.add(time);
+  }
+
+  /**
+   * Returns the shortest of the last three round-trip times, because noise only adds to them. Call
+   * it on the event loop.
+   */
+  public Optional<Duration> roundTrip() {
+    return roundTrips.stream().min(Comparator.naturalOrder());
   }
 }

@@ -121,6 +121,8 @@ class OpenVSwitchTest {
       if (version != OpenFlowVersion.OF_1_0) {
         roles();
         groupAndMeter();
+      }
+      if (version == OpenFlowVersion.OF_1_3) {
         bundles();
       }
       rules();

@@ -8,7 +8,11 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowState;
+import io.vantage.model.text.RuleText;
 import io.vantage.network.DampedPort;
+import io.vantage.network.NetworkView;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
 import io.vantage.server.api.AlarmApi.AlarmKind;
@@ -82,10 +86,52 @@ public record Alarms(
                             () ->
                                 Optional.of("not connected to any replica")
                                     .filter(text -> !known.connected())));
-    return Stream.concat(
+    return Streams.concat(
+        refusals(dpid).stream(),
         unreachable.stream().map(why -> alarm(Optional.of(dpid), AlarmKind.UNREACHABLE, why)),
         access.of(dpid).duplicate().stream()
             .map(why -> alarm(Optional.of(dpid), AlarmKind.DUPLICATE_ID, why)));
+  }
+
+  /** Returns one alarm for all rules, groups and meters that a switch has refused. */
+  private Optional<AlarmResponse> refusals(DatapathId dpid) {
+    NetworkView view = state.view();
+    List<FlowEntry> rules = view.flows(dpid, entry -> entry.state() == FlowState.FAILED);
+    List<String> refused =
+        Streams.concat(
+                rules.stream()
+                    .limit(1)
+                    .map(
+                        entry ->
+                            "the rule '%s' of %s: %s%s"
+                                .formatted(
+                                    RuleText.text(entry.rule()),
+                                    entry.rule().owner(),
+                                    new MissingReferences(view).reason(entry),
+                                    rules.size() > 1
+                                        ? ", and " + (rules.size() - 1) + " more rules"
+                                        : "")),
+                view.groups(dpid).stream()
+                    .filter(entry -> entry.state() == FlowState.FAILED)
+                    .limit(1)
+                    .map(
+                        entry ->
+                            "the group "
+                                + Integer.toUnsignedString(entry.group().id())
+                                + ": "
+                                + entry.reason()),
+                view.meters(dpid).stream()
+                    .filter(entry -> entry.state() == FlowState.FAILED)
+                    .limit(1)
+                    .map(entry -> "the meter " + entry.meter().id() + ": " + entry.reason()))
+            .toList();
+    return refused.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            alarm(
+                Optional.of(dpid),
+                AlarmKind.REFUSED,
+                "the switch has refused " + String.join(". It has refused ", refused)));
   }
 
   private Stream<AlarmResponse> ofPorts() {

@@ -7,6 +7,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.LinkMeasurement;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
@@ -136,6 +137,9 @@ public record ReplicatedState(Cluster cluster, Network network) {
   public Commit forgetSwitch(DatapathId dpid) {
     Commit commit = commit(new NetworkCommand.RemoveSwitch(dpid));
     commitAll(topology().linksTo(dpid).stream().map(NetworkCommand.RemoveLink::new).toList());
+    if (!LinkMeasurement.endingAt(dpid, view()).isEmpty()) {
+      commit(LinkMeasurement.remove(dpid, view()));
+    }
     return commit;
   }
 

@@ -19,6 +19,7 @@ public interface AlarmApi {
     UNREACHABLE,
     DUPLICATE_ID,
     UNSUPPORTED_VERSION,
+    REFUSED,
     NO_MAJORITY,
     STATE_DIFFERS,
     UPDATE_SKIPPED

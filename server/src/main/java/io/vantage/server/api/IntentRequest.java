@@ -15,6 +15,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.network.HostKey;
 import io.vantage.path.Constraints;
+import io.vantage.path.Metric;
 import io.vantage.server.api.IntentApi.IntentResponse;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
@@ -66,9 +67,11 @@ public record IntentRequest(
         @Bounds(max = Constraints.MAX_BANDWIDTH_MBPS)
         @Default("0")
         long bandwidthMbps,
-    @Description("Maximum latency of the path in milliseconds, counting 1 ms per link.")
+    @Description(
+            "Maximum latency of the path in milliseconds. The intent then takes the fastest path.")
         @Bounds(max = 60_000)
-        Optional<Double> maxLatencyMillis) {
+        Optional<Double> maxLatencyMillis,
+    @Description("What makes a path the best one. The default is hops.") Optional<Metric> metric) {
 
   private static final long MAX_ITEMS = 100;
   private static final String HOST =
@@ -112,7 +115,8 @@ public record IntentRequest(
         List.copyOf(constraints.avoidSwitches()),
         List.copyOf(constraints.avoidLinks()),
         constraints.bandwidthMbps(),
-        constraints.maxLatency().map(latency -> latency.toNanos() / 1e6));
+        constraints.maxLatency().map(latency -> latency.toNanos() / 1e6),
+        Optional.of(constraints.metric()).filter(metric -> metric != Metric.HOPS));
   }
 
   private static <I extends Intent> Optional<I> cast(Class<I> type, Intent intent) {
@@ -145,12 +149,17 @@ public record IntentRequest(
     checkPresence("egress", egress, !betweenHosts, true, errors);
     checkPresence("match", match, !betweenHosts, false, errors);
     ApiException.check(errors);
+    checkField(
+        maxLatencyMillis.isEmpty() || metric.orElse(Metric.LATENCY) == Metric.LATENCY,
+        "metric",
+        "must be latency, because the intent has a maximum latency");
     Constraints constraints =
         new Constraints(
             Set.copyOf(avoidSwitches),
             Set.copyOf(avoidLinks),
             bandwidthMbps,
-            maxLatencyMillis.map(millis -> Duration.ofNanos(Math.round(millis * 1e6))));
+            maxLatencyMillis.map(millis -> Duration.ofNanos(Math.round(millis * 1e6))),
+            metric.orElse(Metric.HOPS));
     return betweenHosts ? hostIntent(id, findHost, constraints) : portIntent(id, constraints);
   }
 

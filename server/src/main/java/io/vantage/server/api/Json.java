@@ -82,12 +82,12 @@ public final class Json {
       """
       {"description": "A 48-bit value of your choice.",
        "anyOf": [{"type": "string", "description": "For example 0x1f."},
-                 {"type": "integer", "description": "For example 31."}]}
+                 {"type": "integer", "format": "int64", "description": "For example 31."}]}
       """;
   private static final String PORT =
       """
       {"description": "Port number, or the name of a reserved port.",
-       "anyOf": [{"type": "integer", "minimum": 0, "maximum": 4294967295, "description": "For example 1."},
+       "anyOf": [{"type": "integer", "format": "int64", "minimum": 0, "maximum": 4294967295, "description": "For example 1."},
                  {"type": "string", "description": "For example 'local'."}]}
       """;
   private static final String CONNECT_POINT =

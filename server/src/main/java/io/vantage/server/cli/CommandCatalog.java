@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import io.vantage.server.cli.apps.AppCommands;
 import io.vantage.server.cli.apps.IntentCommands;
 import io.vantage.server.cli.apps.PolicyCommands;
+import io.vantage.server.cli.apps.RouteCommands;
 import io.vantage.server.cli.backup.BackupCommand;
 import io.vantage.server.cli.backup.ExportCommand;
 import io.vantage.server.cli.backup.ImportCommand;
@@ -68,11 +69,19 @@ final class CommandCatalog {
           Map.entry("node", "replica run"),
           Map.entry("partitions", "partition list"),
           Map.entry("places", "locations"),
+          Map.entry("routes", "route list"),
           Map.entry("ports", "port list"),
           Map.entry("replicas", "replica list"),
           Map.entry("switches", "switch list"),
           Map.entry("tokens", "token list"),
           Map.entry("upgrade", "cluster upgrade"));
+
+  /** The commands that the launcher passes to Python. */
+  private static final String PYTHON_COMMANDS =
+      """
+        ryu          Runs Ryu apps unchanged, in place of ryu-manager.
+        gateway      Lets any OpenFlow controller, such as POX, control the switches through Vantage.
+      """;
 
   private CommandCatalog() {}
 
@@ -95,6 +104,7 @@ final class CommandCatalog {
               EventsCommand.class,
               AppCommands.class,
               IntentCommands.class,
+              RouteCommands.class,
               PolicyCommands.class);
       case OPERATIONS ->
           List.of(
@@ -165,6 +175,7 @@ final class CommandCatalog {
               .append('\n');
         }
       }
+      text.append(group == CommandGroup.START ? PYTHON_COMMANDS : "");
     }
     return text
         + """

@@ -2,6 +2,9 @@ package io.vantage.server.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -9,8 +12,12 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
@@ -18,36 +25,48 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowState;
 import io.vantage.model.SwitchInfo;
+import io.vantage.network.DelayHistogram;
 import io.vantage.network.NetworkView;
 import io.vantage.runtime.AppStatistics;
-import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
+import io.vantage.server.admin.Alarms;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.ClusterHealth;
 import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.api.AlarmApi;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.MetricsApi;
 import io.vantage.server.api.schema.RawResponse;
-import io.vantage.server.apps.AppControl;
+import io.vantage.server.api.schema.Types;
+import io.vantage.server.security.Identity;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Serves the metrics of this replica in the Prometheus text format (0.0.4). All values are read
  * again for each request.
  */
-record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl apps, Seer seer)
+record MetricsResource(
+    RestServer.Services services, ClusterHealth health, Alarms alarms, Identity identity)
     implements MetricsApi {
   private static final Duration SEER_TIMEOUT = Duration.ofSeconds(1);
 
   @Override
   public RawResponse getMetrics() {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    // These names break the conventions of Prometheus.
+    registry
+        .config()
+        .meterFilter(
+            MeterFilter.deny(
+                id -> Set.of("system.cpu.count", "process.cpu.time").contains(id.getName())));
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
@@ -56,11 +75,63 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
     addNetwork(registry);
     addApps(registry);
     addSeer(registry);
+    addAlarms(registry);
+    addDelays(registry);
     return new RawResponse(
         "text/plain; version=0.0.4; charset=utf-8", registry.scrape().getBytes(UTF_8));
   }
 
+  private void addAlarms(MeterRegistry registry) {
+    Multiset<AlarmApi.AlarmKind> kinds =
+        HashMultiset.create(
+            Lists.transform(alarms.list(Optional.empty()), AlarmApi.AlarmResponse::kind));
+    Metric active = new Metric(registry, "alarms", "Active alarms, as this replica sees them.");
+    EnumSet.allOf(AlarmApi.AlarmKind.class)
+        .forEach(kind -> active.set(kinds.count(kind), "kind", Types.word(kind)));
+    new Metric(
+            registry,
+            "certificate_expiry_timestamp_seconds",
+            "When the certificate of this replica expires, in Unix time.")
+        .set(identity.keys().chain().get(0).getNotAfter().toInstant().getEpochSecond());
+  }
+
+  private void addDelays(PrometheusMeterRegistry registry) {
+    addHistogram(
+        registry,
+        "commit",
+        "Time from this replica's request for a change until its commit.",
+        services.delays().commits);
+    addHistogram(
+        registry,
+        "packet_in",
+        "Time that this replica and its built-in apps need for a packet-in.",
+        services.packetInDelays());
+    addHistogram(
+        registry,
+        "flow_installation",
+        "Time from the commit of a rule until that of its switch's confirmation, for a sample of the rules.",
+        services.delays().installations);
+  }
+
+  private static void addHistogram(
+      PrometheusMeterRegistry registry, String name, String help, DelayHistogram delays) {
+    HistogramSnapshot snapshot =
+        HistogramSnapshot.builder()
+            .name("vantage_" + name + "_duration_seconds")
+            .help(help)
+            .dataPoint(
+                HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                    .classicHistogramBuckets(
+                        ClassicHistogramBuckets.of(DelayHistogram.BOUNDS, delays.counts()))
+                    .sum(delays.totalSeconds())
+                    .build())
+            .build();
+    Collector collector = () -> snapshot;
+    registry.getPrometheusRegistry().register(collector);
+  }
+
   private void addCluster(MeterRegistry registry) {
+    ReplicatedState state = services.state();
     ReplicaId local = state.cluster().local();
     Map<PartitionId, PartitionLog> logs = state.cluster().partitions();
     new Metric(registry, "ready", "1 if this replica is ready, else 0.")
@@ -75,7 +146,7 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
   }
 
   private void addNetwork(MeterRegistry registry) {
-    NetworkView view = state.view();
+    NetworkView view = services.state().view();
     var topology = view.topology();
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(each -> flows.put(each, 0L));
@@ -91,11 +162,11 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
         .set(topology.links().size());
     new Metric(registry, "hosts", "Known hosts.").set(topology.hosts().size());
     new Metric(registry, "flows", "Flow rules by their state on the switches.")
-        .each("state", flows, Long::longValue);
+        .each("state", flows, Long::doubleValue);
   }
 
   private void addApps(MeterRegistry registry) {
-    Map<String, AppStatistics> statistics = apps.statistics();
+    Map<String, AppStatistics> statistics = services.apps().statistics();
     new Metric(registry, "app_packets_total", "Packets passed to an app on this replica.")
         .each("app", statistics, AppStatistics::packets);
     new Metric(registry, "app_late_total", "Calls of an app that exceeded its time limit.")
@@ -110,7 +181,7 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
    */
   private void addSeer(MeterRegistry registry) {
     try {
-      SeerStatus status = Await.result(seer.status(), SEER_TIMEOUT, "no answer");
+      SeerStatus status = Await.result(services.seer().status(), SEER_TIMEOUT, "no answer");
       status.trackRecord().ifPresent(record -> addSeer(registry, record));
     } catch (ApiException e) {
       // SEER did not respond. Serve the other metrics anyway.
@@ -125,18 +196,18 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
         .set(record.moves());
     new Metric(
             registry,
-            "seer_baseline_response_milliseconds",
+            "seer_baseline_response_seconds",
             "Estimated sum of the response times of all requests if SEER had never moved a leader.")
-        .set(Math.round(record.baselineMillis()));
+        .set(record.baselineMillis() / 1000);
     String saved =
         "Estimated response time that SEER has saved, compared with"
-            + " seer_baseline_response_milliseconds.";
-    new Metric(registry, "seer_saved_milliseconds", saved).set(Math.round(record.savedMillis()));
+            + " seer_baseline_response_seconds.";
+    new Metric(registry, "seer_saved_seconds", saved).set(record.savedMillis() / 1000);
   }
 
   /** A metric. It is a counter if its name ends in {@code _total}, and a gauge otherwise. */
   private record Metric(MeterRegistry registry, String name, String help) {
-    void set(long value, String... labels) {
+    void set(double value, String... labels) {
       if (name.endsWith("_total")) {
         Counter.builder("vantage_" + name)
             .description(help)
@@ -152,8 +223,8 @@ record MetricsResource(ReplicatedState state, ClusterHealth health, AppControl a
     }
 
     /** Adds a sample for each key. */
-    <T> void each(String label, Map<?, T> items, ToLongFunction<T> value) {
-      items.forEach((key, item) -> set(value.applyAsLong(item), label, key.toString()));
+    <T> void each(String label, Map<?, T> items, ToDoubleFunction<T> value) {
+      items.forEach((key, item) -> set(value.applyAsDouble(item), label, key.toString()));
     }
   }
 }

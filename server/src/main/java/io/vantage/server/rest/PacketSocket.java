@@ -17,6 +17,7 @@ import io.vantage.model.InvalidFieldException;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Spelling;
 import io.vantage.northbound.Refusal;
+import io.vantage.openflow.gateway.Gateway;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.FlowApi;
@@ -38,11 +39,14 @@ import io.vantage.server.rest.PacketMessages.PacketOutMessage;
 import io.vantage.server.rest.PacketMessages.SubscribeMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -84,6 +88,8 @@ final class PacketSocket implements Subscriber.Outlet {
           handler(FlowRequest.class, PacketSocket::addFlow),
           "remove-flow",
           handler(FlowApi.FlowKeyRequest.class, PacketSocket::removeFlow),
+          "openflow",
+          handler(PacketMessages.OpenFlowMessage.class, PacketSocket::sendToSwitch),
           "failure",
           handler(
               FailureMessage.class,
@@ -97,7 +103,14 @@ final class PacketSocket implements Subscriber.Outlet {
   private final ReplicatedState state;
   private final RemoteApps apps;
   private final Session session;
-  private final Semaphore sendBufferSpace = new Semaphore(MAX_UNSENT_BYTES);
+  private final AtomicInteger unsentBytes = new AtomicInteger();
+
+  /** The switches with a batch in flight. */
+  private final Set<DatapathId> busySwitches = ConcurrentHashMap.newKeySet();
+
+  /** Present if the app is an external controller, which speaks OpenFlow. */
+  private volatile Optional<Gateway> gateway = Optional.empty();
+
   private volatile Subscription subscription;
   private volatile boolean decode;
   private volatile Optional<Subscriber> subscriber = Optional.empty();
@@ -206,6 +219,10 @@ final class PacketSocket implements Subscriber.Outlet {
   private void subscribe(SubscribeMessage request) {
     subscription = request.subscription();
     decode = request.decode();
+    gateway =
+        request.openflow()
+            ? Optional.of(new Gateway(state.cluster(), state.view()))
+            : Optional.empty();
     session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
     subscriber = Optional.of(apps.subscribe(subscription, this));
   }
@@ -227,6 +244,50 @@ final class PacketSocket implements Subscriber.Outlet {
     FlowKey key = request.toKey(dpid, state.target(dpid));
     checkArgument(state.view().flow(key).isEmpty(), "this rule is stored, and not ephemeral");
     command(new SwitchCommand.RemoveRule(key));
+  }
+
+  private void sendToSwitch(PacketMessages.OpenFlowMessage request) {
+    checkArgument(gateway.isPresent(), "needs a subscription with \"openflow\": true");
+    Gateway.Batch batch = request.batch(subscription.app());
+    Map<String, Object> response =
+        new HashMap<>(
+            Map.of("type", "openflow", "dpid", request.dpid(), "number", request.number()));
+    if (!state.view().topology().switches().containsKey(request.dpid())
+        || !busySwitches.add(request.dpid())) {
+      sendJson(response);
+      return;
+    }
+    var unused =
+        gateway
+            .get()
+            .send(batch)
+            .whenComplete(
+                (answer, failure) -> {
+                  busySwitches.remove(request.dpid());
+                  if (answer != null) {
+                    answer.progress().rival().ifPresent(rival -> response.put("rival", rival));
+                    response.putAll(
+                        Map.of(
+                            "done",
+                            answer.progress().done(),
+                            "problems",
+                            answer.progress().problems(),
+                            "data",
+                            Base64.getEncoder().encodeToString(answer.replies())));
+                  }
+                  sendJson(response);
+                });
+  }
+
+  private void sendEvent(DatapathId dpid, Optional<byte[]> message) {
+    message.ifPresent(
+        bytes ->
+            send(
+                "{\"type\":\"openflow-event\",\"dpid\":\""
+                    + dpid
+                    + "\",\"data\":\""
+                    + Base64.getEncoder().encodeToString(bytes)
+                    + "\"}"));
   }
 
   private static DatapathId requireSwitch(Optional<DatapathId> dpid) {
@@ -252,12 +313,20 @@ final class PacketSocket implements Subscriber.Outlet {
 
   @Override
   public boolean packet(long id, PacketIn packet) {
-    return send(PacketMessages.packetIn(id, packet, subscription, decode));
+    if (gateway.isEmpty()) {
+      return send(PacketMessages.packetIn(id, packet, subscription, decode));
+    }
+    sendEvent(packet.dpid(), gateway.get().encode(subscription.app(), packet));
+    // An OpenFlow controller cannot pass a packet on, so no other app gets it.
+    subscriber.ifPresent(each -> each.answer(id, Verdict.claim(List.of())));
+    return true;
   }
 
   @Override
   public void flowRemoved(FlowRemoved removed) {
-    sendJson(PacketMessages.FlowRemovedMessage.of(removed));
+    gateway.ifPresentOrElse(
+        each -> sendEvent(removed.key().dpid(), each.encode(subscription.app(), removed)),
+        () -> sendJson(PacketMessages.FlowRemovedMessage.of(removed)));
   }
 
   @Override
@@ -307,10 +376,11 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   private boolean send(String text) {
-    if (!sendBufferSpace.tryAcquire(text.length())) {
+    if (unsentBytes.get() > MAX_UNSENT_BYTES) {
       return false;
     }
-    Runnable done = () -> sendBufferSpace.release(text.length());
+    unsentBytes.addAndGet(text.length());
+    Runnable done = () -> unsentBytes.addAndGet(-text.length());
     session.sendText(text, Callback.from(done, failure -> done.run()));
     return true;
   }

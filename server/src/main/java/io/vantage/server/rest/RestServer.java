@@ -10,12 +10,14 @@ import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.network.DelayHistogram;
 import io.vantage.path.Paths;
 import io.vantage.seer.elector.Seer;
 import io.vantage.server.admin.Alarms;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.AuditLog;
 import io.vantage.server.admin.ClusterHealth;
+import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.Health;
 import io.vantage.server.admin.HostFinder;
@@ -50,6 +52,7 @@ import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.PortApi;
 import io.vantage.server.api.ProblemDetails;
 import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.RouteApi;
 import io.vantage.server.api.SeerApi;
 import io.vantage.server.api.SwitchApi;
 import io.vantage.server.api.TopologyApi;
@@ -100,7 +103,9 @@ public final class RestServer implements AutoCloseable {
       Backups backups,
       Paths paths,
       Subscribers events,
-      Predicate<String> isHiddenKey) {}
+      Predicate<String> isHiddenKey,
+      Delays delays,
+      DelayHistogram packetInDelays) {}
 
   /**
    * The parts of a replica that talk to switches.
@@ -191,13 +196,12 @@ public final class RestServer implements AutoCloseable {
     router.add("groups", GroupApi.class, new GroupResource(state, switches.requests));
     router.add("meters", MeterApi.class, new MeterResource(state, switches.requests));
     router.add("intents", IntentApi.class, new IntentResource(new IntentStore(state), hosts, apps));
+    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps));
     router.add(
         "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
-    router.add(
-        "alarms",
-        AlarmApi.class,
-        new Alarms(state, health, switches.access, switches.isUnreachable, switches.versionAlarms)
-            ::list);
+    Alarms alarms =
+        new Alarms(state, health, switches.access, switches.isUnreachable, switches.versionAlarms);
+    router.add("alarms", AlarmApi.class, alarms::list);
     router.addPerRequest(
         "counters",
         CounterApi.class,
@@ -221,7 +225,7 @@ public final class RestServer implements AutoCloseable {
         http -> new AccessResource(settings, cluster, identity, authenticator, auditLog, http));
     router.addPerRequest("health", HealthApi.class, http -> () -> reportHealth(http));
     router.add(
-        "metrics", MetricsApi.class, new MetricsResource(state, health, apps, services.seer));
+        "metrics", MetricsApi.class, new MetricsResource(services, health, alarms, identity));
     router.addPerRequest(
         "documentation", DocumentationApi.class, http -> new DocumentationResource(openApi, http));
   }

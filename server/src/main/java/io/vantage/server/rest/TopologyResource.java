@@ -6,14 +6,21 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.Topology;
+import io.vantage.path.LinkMetrics;
+import io.vantage.path.Metric;
+import io.vantage.path.Path;
 import io.vantage.path.Paths;
+import io.vantage.path.WeightedPaths;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.TopologyApi;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -29,10 +36,37 @@ record TopologyResource(
           "[sS]?[0-9]+|0x[0-9a-fA-F]+|(of:)?[0-9a-fA-F]{16}|([0-9a-fA-F]{2}:){7}[0-9a-fA-F]{2}");
 
   @Override
-  public List<Link> listLinks(Optional<DatapathId> dpid) {
+  public List<LinkResponse> listLinks(Optional<DatapathId> dpid) {
+    LinkMetrics metrics = LinkMetrics.of(state.view());
     return state.topology().links().stream()
         .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
+        .map(link -> LinkResponse.of(link, metrics))
         .toList();
+  }
+
+  @Override
+  public LinkResponse changeLink(DatapathId dpid, PortNumber port, LinkRequest settings) {
+    Link link =
+        ApiException.find(
+            "no link at port",
+            port.toString(),
+            List.copyOf(state.topology().linksFrom(dpid)),
+            each -> new PortNumber(each.from().port()).toString());
+    List<NetworkCommand> commands = new ArrayList<>();
+    settings
+        .weight()
+        .ifPresent(value -> commands.add(set(LinkMetrics.Setting.WEIGHT.key(link), value)));
+    settings
+        .capacityMbps()
+        .ifPresent(value -> commands.add(set(LinkMetrics.Setting.CAPACITY_MBPS.key(link), value)));
+    state.awaitApplied(state.commitAll(commands), Network.VIEW_TIMEOUT);
+    return LinkResponse.of(link, LinkMetrics.of(state.view()));
+  }
+
+  private static NetworkCommand set(String key, long value) {
+    return value == 0
+        ? new NetworkCommand.RemoveConfiguration(key)
+        : new NetworkCommand.SetConfiguration(key, Long.toString(value));
   }
 
   @Override
@@ -71,25 +105,51 @@ record TopologyResource(
   @Override
   public TopologyResponse getTopology() {
     Topology topology = state.topology();
+    LinkMetrics metrics = LinkMetrics.of(state.view());
     return new TopologyResponse(
         topology.version(),
         switches.list(topology),
-        List.copyOf(topology.links()),
+        topology.links().stream().map(link -> LinkResponse.of(link, metrics)).toList(),
         Lists.transform(List.copyOf(topology.hosts()), HostResponse::of));
   }
 
   @Override
-  public PathResponse getPath(String from, String to) {
+  public PathResponse getPath(String from, String to, Metric metric) {
     PathEndpoint start = find("from", from);
     PathEndpoint end = find("to", to);
     String missing =
         "no path over connected switches from switch " + start.dpid() + " to switch " + end.dpid();
-    List<Link> links =
-        paths
-            .shortest(pointOf(start), pointOf(end))
-            .orElseThrow(() -> ApiException.notFound(missing))
-            .links();
-    return new PathResponse(start, end, links.size(), links);
+    Optional<Path> path =
+        metric == Metric.HOPS
+            ? paths.shortest(pointOf(start), pointOf(end))
+            : new WeightedPaths(state.view(), metric)
+                .shortest(pointOf(start), pointOf(end), 1).stream().findFirst();
+    return toResponse(start, end, path.orElseThrow(() -> ApiException.notFound(missing)));
+  }
+
+  @Override
+  public List<PathResponse> listPaths(
+      String from, String to, Metric metric, int count, boolean disjoint) {
+    PathEndpoint start = find("from", from);
+    PathEndpoint end = find("to", to);
+    WeightedPaths finder = new WeightedPaths(state.view(), metric);
+    List<Path> found =
+        disjoint
+            ? finder
+                .disjoint(pointOf(start), pointOf(end))
+                .map(pair -> List.of(pair.primary(), pair.backup()))
+                .orElse(List.of())
+            : finder.shortest(pointOf(start), pointOf(end), count);
+    return found.stream().map(path -> toResponse(start, end, path)).toList();
+  }
+
+  private PathResponse toResponse(PathEndpoint start, PathEndpoint end, Path path) {
+    return new PathResponse(
+        start,
+        end,
+        path.links().size(),
+        LinkMetrics.of(state.view()).latency(path).toNanos() / 1e6,
+        path.links());
   }
 
   private static ConnectPoint pointOf(PathEndpoint endpoint) {

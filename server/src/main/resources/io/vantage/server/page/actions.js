@@ -1,17 +1,14 @@
 // Runs the changes that the user requests in the web UI, and shows their results.
 
 import { requestEmulator, ApiError, change } from "./api.js";
-import { byId, element } from "./dom.js";
-
-const MAX_MESSAGES = 30;
+import { byId } from "./dom.js";
+import { record } from "./history.js";
 
 /** Shows a message in the live region; failures are announced immediately. */
 export function announce(text, isFailure = false, mark = isFailure ? "Failed: " : "") {
-  const time = new Date().toLocaleTimeString("en-GB");
   byId(isFailure ? "alert" : "status").textContent = mark + text;
   byId(isFailure ? "status" : "alert").textContent = "";
-  byId("history").prepend(element("li", { class: isFailure ? "failure" : false }, element("time", {}, time), ` ${mark}${text}`));
-  byId("history").children[MAX_MESSAGES]?.remove();
+  record(mark + text, { isFailure });
 }
 
 /** Runs a button's action, one at a time. The button stays enabled, because disabling it would remove the focus. */
@@ -27,6 +24,14 @@ async function attempt(button, task) {
   } finally {
     button.removeAttribute("aria-busy");
   }
+}
+
+/** Sends one change for a button, and then announces the message. */
+export function send(button, message, method, path, body) {
+  return attempt(button, async () => {
+    await change(method, path, body);
+    return message;
+  });
 }
 
 export function moveLeader(button, partition, replica) {

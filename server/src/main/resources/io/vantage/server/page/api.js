@@ -8,6 +8,8 @@ export class ApiError extends Error {
     const rules = (problem.errors ?? []).map(error => `${error.field}: ${error.rule}`);
     super(rules.join("; ") || (problem.detail ?? `HTTP status ${status}`));
     this.status = status;
+    /** The invalid fields of the request, each as {field, rule}. */
+    this.fields = problem.errors ?? [];
   }
 }
 

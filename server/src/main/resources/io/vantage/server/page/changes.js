@@ -33,11 +33,13 @@ export function changes(before, network) {
   const all = [
     ...links.map(link => [`the link from ${network.linkName(link)}`, link.directions === 0]),
     ...ports.map(port => [`${network.nameOf(port.dpid)} port ${port.port}`, !port.up]),
+    ...[...network.switches.values()].filter(sw => before.switches.get(sw.id)?.connected === !sw.connected)
+      .map(sw => [`the connection to ${sw.name}`, !sw.connected]),
   ];
   return [false, true].flatMap(isDown => {
     const names = all.filter(([, down]) => down === isDown).map(([name]) => name);
     const state = isDown ? "down" : "up";
-    const texts = names.length > MAX_NAMED ? [`${names.length} links and ports are ${state}`] : names.map(name => `${name} is ${state}`);
+    const texts = names.length > MAX_NAMED ? [`${names.length} links, ports and connections are ${state}`] : names.map(name => `${name} is ${state}`);
     return texts.map(text => ({ text, isDown }));
   });
 }

@@ -1,7 +1,7 @@
 // Shows the replicas, the partitions with their leaders, and the apps.
 
 import { moveLeader, setApp } from "./actions.js";
-import { count, element, fill, table } from "./dom.js";
+import { byId, count, element, fill, table } from "./dom.js";
 import { UNKNOWN_STYLE, sign } from "./palette.js";
 
 /** Returns a button that shows a replica's symbol and name, and selects the replica. */
@@ -35,8 +35,8 @@ export function showReplicas(container, network, looks, select) {
 }
 
 export function showAlarms(container, network) {
-  const rows = network.alarms.map(({ dpid, port, message }) =>
-    [dpid ? `${network.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "cluster", message]);
+  const rows = network.alarms.map(alarm => [network.placeOf(alarm), alarm.message]);
+  Object.assign(byId("alarm-count"), { hidden: rows.length === 0, textContent: `! ${count(rows.length, "alarm")}` });
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
 
@@ -109,10 +109,11 @@ export function showApps(container, network) {
   ]);
 }
 
-function appButton({ name, desiredState }) {
+export function appButton({ name, desiredState }) {
   const [word, state] = desiredState === "running" ? ["Stop", "stopped"] : ["Start", "running"];
   return element("button", {
     type: "button",
+    class: "change",
     "data-key": `app ${name}`,
     "aria-label": `${word} app ${name}`,
     onclick: event => setApp(event.currentTarget, name, state),

@@ -127,6 +127,8 @@ export class Details {
         ["Software", [sw.manufacturer, sw.hardware, sw.software].filter(Boolean).join(", ") || "unknown"],
       ]),
       this.#endButtons(sw.name),
+      element("p", {}, "Search and change its ", element("a", { href: `#table=rules&switch=${id}` }, "rules"), " and ",
+        element("a", { href: `#table=ports&switch=${id}` }, "ports"), "."),
       table("Control channels", ["replica", "role", "round trip"], channels.map(([replica, delay]) => [
         replicaButton(replica, this.#replicaStyles(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
       hosts.length === 0 ? [] : table("Hosts", ["host", "MAC", "port"], hosts.map(host => [
@@ -182,12 +184,13 @@ export class Details {
     return { ...link, load };
   }
 
-  #link({ a, b, directions, load }) {
+  #link({ a, b, directions, load, latencyMillis }) {
     const end = ({ dpid, port }) => element("span", {},
       objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`);
     return [
       element("h2", { class: "name" }, "Link"),
-      facts([["One end", end(a)], ["Other end", end(b)], ["State", ["down", "up in one direction only", "up"][directions]]]),
+      facts([["One end", end(a)], ["Other end", end(b)], ["State", ["down", "up in one direction only", "up"][directions]],
+        ["Latency", millis(latencyMillis)]]),
       table("Load", ["direction", "rate", "utilisation"], load),
     ];
   }

@@ -209,7 +209,7 @@ function drawLabel(context, { kind, text, font, at, size, colour, host }, { sele
   } else {
     Object.assign(context, { strokeStyle: colours.background, lineWidth: 3.5 });
     context.strokeText(text, at[0], at[1] + 0.5);
-    ink = kind === "load" ? colours.rate : ink;
+    ink = { load: colours.rate, latency: colours.soft }[kind] ?? ink;
   }
   context.fillStyle = ink;
   context.fillText(text, at[0], at[1] + 0.5);

@@ -19,7 +19,7 @@ export function showIntents(container, network, show) {
     element("button", { type: "button", class: "tag", "data-key": `intent ${row.id}`, disabled: row.paths.length === 0,
       onclick: () => show(row.paths.flatMap(path => path.links), row.paths[0].from.dpid) }, row.name),
     element("span", { class: `state ${STYLES[row.state] ?? ""}` }, row.state.toLowerCase() + (row.reason ? `: ${row.reason}` : "")),
-    element("button", { type: "button", "data-key": `remove ${row.id}`, "aria-label": `Remove the path ${row.name}`,
+    element("button", { type: "button", class: "change", "data-key": `remove ${row.id}`, "aria-label": `Remove the path ${row.name}`,
       onclick: async event => {
         await removeIntent(event.currentTarget, row.id, row.name);
         await network.readIntents();

@@ -1,13 +1,22 @@
-// Computes positions on the map, from geographic locations if they are known, and otherwise from a graph layout.
+// Computes positions on the map, from geographic locations if they are known, and otherwise from the shape of the network.
 
+import { point } from "./changes.js";
 import { project } from "./earth.js";
+import { inLayers } from "./layers.js";
 import { spread } from "./spread.js";
 
 const STORAGE_KEY = "vantage.positions";
 const KNOWN_SHARE = 0.8;
 
 function mean(points) {
-  return [0, 1].map(axis => points.reduce((sum, point) => sum + point[axis], 0) / points.length);
+  return [0, 1].map(axis => points.reduce((sum, each) => sum + each[axis], 0) / points.length);
+}
+
+/** Returns the switches with a working port that has no link, so that a host can be there. */
+function accessSwitches({ links, ports, switches }) {
+  const linked = new Set(links.flatMap(({ a, b }) => [point(a), point(b)]));
+  const free = [...ports.values()].filter(port => port.up && Number.isInteger(port.port) && !linked.has(point(port)));
+  return [...new Set(free.map(port => port.dpid))].filter(id => switches.has(id));
 }
 
 /** Positions of switches and replicas. They stay the same until the network changes. */
@@ -34,7 +43,7 @@ export class Layout {
     const isNew = ids.some(id => !(id in this.#stored.at)) || names.some(name => !before.has(name));
     if (isNew) {
       const dragged = this.#stored.dragged.filter(id => network.switches.has(id));
-      const at = Object.fromEntries(spread(ids, links));
+      const at = Object.fromEntries(inLayers(ids, links, accessSwitches(network)) ?? spread(ids, links));
       dragged.forEach(id => { at[id] = this.#stored.at[id]; });
       this.#stored = { at, links: names, dragged };
       write(this.#stored);
@@ -88,8 +97,8 @@ function onEarth(ids, network) {
 }
 
 function around(points) {
-  const xs = points.map(point => point[0]);
-  const ys = points.map(point => point[1]);
+  const xs = points.map(each => each[0]);
+  const ys = points.map(each => each[1]);
   return points.length === 0
     ? { left: 0, top: 0, right: 1, bottom: 1 }
     : { left: Math.min(...xs), top: Math.min(...ys), right: Math.max(...xs), bottom: Math.max(...ys) };

@@ -53,6 +53,7 @@ export async function logIn(address) {
     return false;
   }
   byId("log-out").title = session.name ? `${session.name}, ${session.role}` : "";
+  document.body.dataset.role = session.role ?? "";
   addEventListener("unauthorized", () => byId("login").open || ask("the login has ended"));
   return true;
 }

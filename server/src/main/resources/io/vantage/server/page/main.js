@@ -8,7 +8,9 @@ import { Details } from "./details.js";
 import { byId, element, fill } from "./dom.js";
 import { readOutlines } from "./earth.js";
 import { findAnother } from "./failover.js";
+import { followAlarms } from "./history.js";
 import { Layout } from "./layout.js";
+import { Listing } from "./listing.js";
 import { logIn } from "./login.js";
 import { NetworkMap } from "./map.js";
 import { Network } from "./network.js";
@@ -21,7 +23,7 @@ import { Tracer } from "./trace.js";
 import { showWideArea } from "./wan.js";
 
 const FEW_SWITCHES = 60;
-const TABS = ["details", "trace", "cluster", "seer"];
+const TABS = ["details", "trace", "cluster", "seer", "timeline"];
 
 const network = new Network();
 const layout = new Layout();
@@ -38,6 +40,7 @@ const tracer = new Tracer(network, () => {
   remember({ trace: tracer.question.join(" ") });
 });
 const details = new Details(network, () => looks, select, (end, name) => path.set(end, name));
+const listing = new Listing(network, address, remember);
 new SeerView(network, () => looks, select);
 
 function remember(values) {
@@ -196,7 +199,19 @@ function onLost() {
   }, others => announce(others === 0 ? "no other replicas are known" : "no other replica answers either, retrying", true));
 }
 
+/** Follows a link to a table, or to an object on the map. The other parameters stay, such as the theme. */
+function onLink() {
+  const target = new URLSearchParams(location.hash.slice(1));
+  if (target.has("login") || target.has("token")) return; // The page is being reloaded.
+  listing.go(target);
+  const [kind, id] = (target.get("chosen") ?? "").split(" ");
+  if (id && id !== selected?.id) select({ kind, id });
+}
+
 function start() {
+  listing.go(new URLSearchParams(address));
+  addEventListener("hashchange", onLink);
+  followAlarms(network);
   startTabs();
   startMapControls();
   new Search(network, select);

@@ -26,11 +26,11 @@ export function linkKey({ from, to }) {
 /** Merges the two directions of each link. */
 function merged(links) {
   const all = new Map();
-  for (const { from, to } of links) {
+  for (const { from, to, latencyMillis } of links) {
     const [a, b] = point(from) < point(to) ? [from, to] : [to, from];
     const key = linkKey({ from, to });
     const other = all.get(key);
-    all.set(key, { key, a, b, directions: (other?.directions ?? 0) + 1 });
+    all.set(key, { key, a, b, latencyMillis: latencyMillis ?? other?.latencyMillis, directions: (other?.directions ?? 0) + 1 });
   }
   return [...all.values()];
 }
@@ -184,7 +184,7 @@ export class Network extends EventTarget {
   }
 
   #takeStructure({ switches, links, hosts }, { ports }, { configuration }) {
-    const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports };
+    const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports, switches: this.switches };
     this.places = readPlaces(configuration, this.wan);
     this.ports = new Map(ports.map(port => [point(port), port]));
     this.switches = new Map(switches.map(sw =>
@@ -256,6 +256,11 @@ export class Network extends EventTarget {
 
   nameOf(dpid) {
     return this.switches.get(dpid)?.name ?? plainName(dpid);
+  }
+
+  /** Returns where an alarm is: the cluster, a switch or a port. */
+  placeOf({ dpid, port }) {
+    return dpid ? `${this.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "the cluster";
   }
 
   hostName(host) {

@@ -171,14 +171,16 @@ function labelDelays(scene, { radius }, { selected, delayOf }, label) {
   }
 }
 
-/** Labels the busiest links first. */
+/** Labels links with their load, and with a latency of at least 1 ms. The busiest come first. */
 function labelLoad({ edges }, label) {
-  for (const { a, b, load } of edges.filter(edge => edge.load.rate > 0).sort((x, y) => y.load.rate - x.load.rate)) {
+  const labelled = edges.filter(({ load, link }) => load.rate > 0 || link.latencyMillis >= 1);
+  for (const { a, b, load, link } of labelled.sort((x, y) => y.load.rate - x.load.rate)) {
+    const text = [load.text, link.latencyMillis >= 1 && `${Math.round(link.latencyMillis)} ms`].filter(Boolean).join(", ");
     const across = Math.atan2(b.at[1] - a.at[1], b.at[0] - a.at[0]) - Math.PI / 2;
     const beside = (share, size) => [0, Math.PI].map(turn =>
       around(along(a.at, b.at, share), load.level.width / 2 + 4, size, across + turn)[0]);
     if (Math.hypot(b.at[0] - a.at[0], b.at[1] - a.at[1]) > 85) {
-      label("load", load.text, [FONTS.small, 4, 13], size => [0.5, 0.4, 0.6].flatMap(share => beside(share, size)));
+      label(load.rate > 0 ? "load" : "latency", text, [FONTS.small, 4, 13], size => [0.5, 0.4, 0.6].flatMap(share => beside(share, size)));
     }
   }
 }

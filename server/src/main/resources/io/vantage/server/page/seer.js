@@ -3,13 +3,15 @@
 import { chooseStrategy } from "./actions.js";
 import { read } from "./api.js";
 import { isInUse, replicaButton } from "./cluster.js";
-import { ago, byId, count, element, fill, millis, svg, table } from "./dom.js";
+import { byId, count, element, fill, millis, svg, table } from "./dom.js";
+import { record } from "./history.js";
 import { UNKNOWN_STYLE } from "./palette.js";
 import { Timeline } from "./timeline.js";
 
 const PERIOD_MILLIS = 2000;
 const MAX_PARTITIONS = 16;
-const MAX_MOVES = 40;
+/** Two readings of the same move give times that differ by less than this. */
+const SAME_MOVE_MILLIS = 3000;
 
 export class SeerView {
   #network;
@@ -17,6 +19,8 @@ export class SeerView {
   #select;
   #explanations = [];
   #timeline = new Timeline();
+  /** The moves that are in the timeline, each as {key, at, node}. */
+  #recorded = [];
 
   constructor(network, looks, select) {
     this.#network = network;
@@ -57,7 +61,7 @@ export class SeerView {
     fill(byId("candidates"), explanations.map(({ moves, decidedMsAgo, ...rest }) => rest), () =>
       explanations.flatMap(explanation => this.#partition(explanation)));
     byId("timeline").replaceChildren(...this.#timeline.picture(explanations, this.#replicaStyles()));
-    fill(byId("moves"), moves.map(({ msAgo, ...rest }) => [Math.round(msAgo / 10000), rest]), () => this.#list(moves));
+    this.#recordMoves(moves);
   }
 
   #partition({ id, leader, baselineLeader, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
@@ -82,11 +86,19 @@ export class SeerView {
     ];
   }
 
-  #list(moves) {
-    if (moves.length === 0) return element("p", { class: "note" }, "SEER has not moved any leader yet.");
-    return element("ol", { class: "moves" }, moves.slice(0, MAX_MOVES).map(({ id, msAgo, decision, pauseMs }) => element("li", {},
-      element("strong", {}, `${id}: ${decision.from} → ${decision.to}`), ` ${ago(msAgo)}${pauseMs == null ? "" : `, paused ${millis(pauseMs)}`}. `,
-      decision.reason)));
+  /** Puts each move into the timeline. Its text is renewed, because its effect is measured later. */
+  #recordMoves(moves) {
+    this.#recorded = moves.map(({ id, msAgo, decision: { from, to, reason, expectedGainMs }, pauseMs }) => {
+      const [key, at] = [[id, from, to].join(), performance.now() - msAgo];
+      const known = this.#recorded.find(each => each.key === key && Math.abs(each.at - at) < SAME_MOVE_MILLIS);
+      const entry = known ?? { key, at, node: record("", { millisAgo: msAgo }) };
+      const [before, after] = this.#timeline.around(id, at);
+      const effect = before != null ? ` The response time was ${millis(before)} before, and ${millis(after)} after.`
+        : expectedGainMs != null ? ` It expected to gain ${millis(expectedGainMs)}.` : "";
+      entry.node.textContent = `SEER moved ${id} from ${from} to ${to}: ${reason}.${effect}`
+        + (pauseMs == null ? "" : ` Changes waited ${millis(pauseMs)}.`);
+      return entry;
+    }).concat(this.#recorded.filter(({ key }) => !moves.some(({ id }) => key.startsWith(`${id},`))));
   }
 }
 

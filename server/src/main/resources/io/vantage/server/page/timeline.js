@@ -39,6 +39,13 @@ export class Timeline {
     while (now - this.#added[0].to > MAX_SPAN_MILLIS) this.#added.shift();
   }
 
+  /** Returns the last delay that was measured before a time, and the last one within ten seconds after it. */
+  around(id, at) {
+    const samples = (this.#samples.get(id) ?? []).filter(sample => sample.measured != null);
+    return [samples.findLast(sample => sample.at < at), samples.findLast(sample => sample.at > at && sample.at < at + 10e3)]
+      .map(sample => sample?.measured);
+  }
+
   /** Returns the expected commit delay if SEER had moved no leader. */
   native(id) {
     return this.#samples.get(id)?.at(-1).native;

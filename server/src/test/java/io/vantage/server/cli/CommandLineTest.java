@@ -81,7 +81,7 @@ class CommandLineTest {
   void shouldPrintTablesAndJson(String command) throws JsonProcessingException {
     Run table = run(command);
     assertThat(table.code()).as(table.err()).isZero();
-    assertThat(table.out().lines().findFirst().orElseThrow()).matches("[A-Z ()]+");
+    assertThat(table.out().lines().findFirst().orElseThrow()).matches("[A-Z ()/]+");
 
     Run json = run(command, "--json");
     assertThat(new JsonMapper().readTree(json.out()).isObject()).isTrue();

@@ -17,6 +17,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
+import io.vantage.network.DelayHistogram;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
@@ -32,6 +33,7 @@ import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.Health;
 import io.vantage.server.admin.PortCounterReader;
 import io.vantage.server.admin.ReplicatedState;
@@ -174,7 +176,9 @@ class EventsClusterTest {
                 cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
             new Paths(view::topology),
             new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
-            key -> false);
+            key -> false,
+            new Delays(System::nanoTime),
+            new DelayHistogram());
     RestServer server =
         new RestServer(
             served, TestApi.identity(served), services, switches, () -> new Health(List.of()));

@@ -104,6 +104,10 @@ class OpenApiTest {
       listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
       listLinks            | 200 | GET    /api/v1/links
       listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links
+      changeLink           | 404 | POST   /api/v1/switches/1/links/77
+      listPaths            | 200 | GET    /api/v1/paths/alternatives?from=1&to=2&metric=latency
+      listRoutes           | 200 | GET    /api/v1/routes
+      changeRoutes         | 400 | POST   /api/v1/routes
       listHosts            | 200 | GET    /api/v1/hosts
       listHostsOfSwitch    | 200 | GET    /api/v1/switches/1/hosts
       getHost              | 200 | GET    /api/v1/hosts/00:00:00:00:00:0a

@@ -33,6 +33,7 @@ import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.Assignment;
+import io.vantage.network.DelayHistogram;
 import io.vantage.network.LocalView;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -56,6 +57,7 @@ import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.Health;
 import io.vantage.server.admin.PortCounterReader;
 import io.vantage.server.admin.ReplicatedState;
@@ -254,7 +256,16 @@ public final class TestApi implements AutoCloseable {
             cluster, state.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
     identity = identity(settings);
     RestServer.Services services =
-        new RestServer.Services(state, seer, apps, backups, paths, subscriptions, HIDDEN);
+        new RestServer.Services(
+            state,
+            seer,
+            apps,
+            backups,
+            paths,
+            subscriptions,
+            HIDDEN,
+            new Delays(System::nanoTime),
+            new DelayHistogram());
     server = new RestServer(settings, identity, services, switches, () -> health);
   }
 

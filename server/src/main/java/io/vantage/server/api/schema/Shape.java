@@ -197,6 +197,12 @@ record Shape(ObjectNode schema, Reader reader) {
     return new Shape(either, reader);
   }
 
+  /** Adds a keyword to the schema. */
+  Shape with(String keyword, JsonNode value) {
+    schema.set(keyword, value);
+    return this;
+  }
+
   private Shape withLimits(String minKeyword, long min, String maxKeyword, long max) {
     if (max < UNLIMITED) {
       schema.put(minKeyword, min).put(maxKeyword, max);

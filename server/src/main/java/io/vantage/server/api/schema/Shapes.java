@@ -5,7 +5,9 @@ import static com.google.common.base.Preconditions.checkState;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
@@ -106,10 +108,13 @@ final class Shapes {
       case "String" -> Shape.text(min, max);
       case "Boolean" -> Shape.flag();
       case "Integer" -> Shape.number(true, min, max, JsonNode::intValue);
-      case "Long" -> Shape.number(true, min, max, JsonNode::longValue);
+      case "Long" ->
+          Shape.number(true, min, max, JsonNode::longValue)
+              .with("format", TextNode.valueOf("int64"));
       case "Double" -> Shape.number(false, min, max, JsonNode::doubleValue);
       case "JsonNode", "ObjectNode" ->
-          Shape.of("object", (value, at) -> value.isObject() ? value : at.reject(NOT_AN_OBJECT));
+          Shape.of("object", (value, at) -> value.isObject() ? value : at.reject(NOT_AN_OBJECT))
+              .with("additionalProperties", BooleanNode.TRUE);
       default -> throw new IllegalStateException("no JSON form of " + type);
     };
   }

@@ -7,6 +7,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.Match;
+import io.vantage.path.Metric;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.IntentApi;
 import io.vantage.server.api.IntentApi.IntentResponse;
@@ -96,8 +97,15 @@ final class IntentAddCommand implements Runnable {
   @Option(
       names = "--max-latency",
       paramLabel = "MILLIS",
-      description = "Maximum latency of the path, counting 1 ms per link (default: any).")
+      description = "Maximum measured latency of the path (default: any).")
   private Optional<Double> latency = Optional.empty();
+
+  @Option(
+      names = "--metric",
+      paramLabel = "METRIC",
+      description =
+          "What makes a path the best one: hops, latency, free-capacity or weight (default: hops).")
+  private Optional<Metric> metric = Optional.empty();
 
   @Option(
       names = "--wait",
@@ -149,7 +157,8 @@ final class IntentAddCommand implements Runnable {
         api.parse(
             "--avoid-link", () -> avoidedLinks.stream().map(IntentAddCommand::parseLink).toList()),
         bandwidth,
-        latency);
+        latency,
+        metric);
   }
 
   private IntentRequest.Type type() {

@@ -1,11 +1,11 @@
 package io.vantage.server.cli.network;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Link;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.SwitchApi.SwitchResponse;
 import io.vantage.server.api.TopologyApi;
 import io.vantage.server.api.TopologyApi.HostResponse;
+import io.vantage.server.api.TopologyApi.LinkResponse;
 import io.vantage.server.api.TopologyApi.TopologyResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
@@ -32,7 +32,7 @@ public final class TopologyCommand implements Runnable {
         .add("SWITCH", SwitchResponse::id)
         .add(
             "NEIGHBOURS (LOCAL PORT)",
-            sw -> attached(sw, topology.links(), Link::from, link -> link.to().dpid()))
+            sw -> attached(sw, topology.links(), LinkResponse::from, link -> link.to().dpid()))
         .add(
             "HOSTS (LOCAL PORT)",
             sw -> attached(sw, topology.hosts(), HostResponse::location, HostResponse::mac))

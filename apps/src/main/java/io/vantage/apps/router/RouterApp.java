@@ -1,0 +1,140 @@
+package io.vantage.apps.router;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.auto.service.AutoService;
+import io.vantage.apps.policy.Findings;
+import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.support.RuleReconciler;
+import io.vantage.apps.support.SettingLine;
+import io.vantage.model.IpPrefix;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.App;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.AppMap;
+import io.vantage.northbound.CheckedSettings;
+import io.vantage.northbound.PacketKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Routes between subnets, in the switches. Hosts within one subnet still need an app that forwards.
+ */
+@AutoService(App.class)
+public final class RouterApp implements App {
+  public static final String NAME = RouterLayout.OWNER;
+
+  /** The name of the app's map that holds the {@link DynamicRoutes}. */
+  public static final String ROUTES_MAP = "routes";
+
+  private static final int MAX_SUBNETS = 256;
+  private static final int MAX_STATIC_ROUTES = 1000;
+  private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
+
+  /**
+   * The settings of the app.
+   *
+   * @param subnets the router's address in each subnet, such as {@code 10.0.1.254/24}. It may be
+   *     followed by {@code vlan=10}, and by {@code nat} for the outside.
+   * @param routes static routes, such as {@code 0.0.0.0/0 via=10.0.3.1}
+   */
+  public record Settings(List<String> subnets, List<String> routes) implements CheckedSettings {
+    public static final Settings DEFAULT = new Settings(List.of(), List.of());
+
+    public Settings {
+      var unused = table(subnets, routes, List.of());
+      subnets = List.copyOf(subnets);
+      routes = List.copyOf(routes);
+    }
+
+    /** Returns the routing table of these settings, with further routes. */
+    public RoutingTable table(Collection<IpRoute> dynamicRoutes) {
+      return table(subnets, routes, dynamicRoutes);
+    }
+
+    private static RoutingTable table(
+        List<String> subnetLines, List<String> routeLines, Collection<IpRoute> dynamicRoutes) {
+      List<Subnet> subnets = new ArrayList<>();
+      var unused =
+          SettingLine.parseAll(
+              "subnets",
+              subnetLines,
+              MAX_SUBNETS,
+              line -> subnets.add(Subnet.parse(line).requireApartFrom(subnets)));
+      RoutingTable connected = new RoutingTable(subnets, List.of(), List.of());
+      Set<IpPrefix> prefixes = new HashSet<>();
+      List<IpRoute> routes =
+          SettingLine.parseAll(
+              "routes",
+              routeLines,
+              MAX_STATIC_ROUTES,
+              line -> {
+                IpRoute route = IpRoute.parse(line);
+                connected.requireUsable(route);
+                checkArgument(
+                    prefixes.add(route.prefix()), "%s already has a route", route.prefix());
+                return route;
+              });
+      return new RoutingTable(subnets, routes, dynamicRoutes);
+    }
+
+    @Override
+    public List<Finding> check(NetworkView network) {
+      if (subnets.isEmpty()) {
+        return List.of();
+      }
+      Findings findings = new Findings(network, "subnets");
+      findings.checkSwitches(
+          sw -> !sw.canResubmit(), "routed packets can neither start there nor pass");
+      if (table(List.of()).subnets().stream().anyMatch(Subnet::isOutside)) {
+        findings.requireTracking("nat");
+      }
+      return findings.finish(NAME);
+    }
+  }
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public Optional<Record> defaultSettings() {
+    return Optional.of(Settings.DEFAULT);
+  }
+
+  @Override
+  public void start(AppContext context) {
+    RuleReconciler reconciler = new RuleReconciler(context, NAME, CoalescingTask::isTopologyChange);
+    Responder responder = new Responder(context);
+    AppMap<List<IpRoute>> dynamicRoutes =
+        context.map(ROUTES_MAP, DynamicRoutes::encode, DynamicRoutes::decode);
+    AtomicReference<Settings> settings = new AtomicReference<>();
+    Runnable rebuild =
+        () -> {
+          RoutingTable table =
+              settings
+                  .get()
+                  .table(dynamicRoutes.all().values().stream().flatMap(List::stream).toList());
+          responder.setTable(table);
+          reconciler.setDesired(new RouterRules(table)::of);
+        };
+    context.configure(
+        Settings.DEFAULT,
+        changed -> {
+          settings.set(changed);
+          rebuild.run();
+        });
+    CoalescingTask rebuildSoon = new CoalescingTask(context, REBUILD_DELAY, rebuild);
+    dynamicRoutes.onChange((shard, routes) -> rebuildSoon.request());
+    context.onPacketIn(responder::handle);
+    context.onPacketIn(PacketKind.EXPIRED_TTL, responder::handle);
+  }
+}

@@ -1,0 +1,236 @@
+"""Sends the same OpenFlow messages to Open vSwitch directly and through the gateway, and compares. Needs root."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import random
+import signal
+import struct
+import subprocess
+import sys
+import time
+from collections import Counter
+from pathlib import Path
+
+import pytest
+from dummy_switches import dummy_switches
+from harness import DEADLINE_SECONDS, LAUNCHER, MODULE, Program, controllers, eventually, replica_process
+from scripted_controller import DATAPATH as DP
+from scripted_controller import ScriptedController, messages, ofp
+
+sys.path.insert(0, str(MODULE.parent / "python" / "src"))
+
+from vantage_sdn import Client
+
+SEED = int(os.environ.get("VANTAGE_SEED", "1"))
+FRAME = bytes.fromhex("000000000002 000000000001 88b5").ljust(60, b"\0")
+COOKIES = [0, 1, 0xFEDC_0000_0000_0001, 0xFEDC_0000_0000_0002]
+
+
+@contextlib.contextmanager
+def attached(ovs, *options: str):
+    """Attaches a controller to switch 1 through the gateway."""
+    with contextlib.closing(ScriptedController()) as controller:
+        controller.gateway = Program([LAUNCHER, "gateway", controller.address, *options])
+        try:
+            controller.features = controller.accept(1)
+            yield controller
+        finally:
+            controller.gateway.interrupt()
+            assert controller.gateway.wait() == 0 and "Traceback" not in controller.gateway.said, (
+                controller.gateway.said
+            )
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    """Three replicas that control the switch s1."""
+    print("VANTAGE_SEED is", SEED)
+    with controllers(LAUNCHER, "--timeout", "240", "--apps", ""), dummy_switches() as ovs:
+        ovs.add(1, "OpenFlow13", controlled=False)
+        ovs.run("ovs-vsctl", "set-controller", "s1", *(f"tcp:127.0.0.{number}" for number in (1, 2, 3)))
+        yield ovs
+
+
+@pytest.fixture
+def ours(cluster):
+    with attached(cluster, "--clear") as controller:
+        yield controller
+
+
+def apply(*actions):
+    return [messages.OFPInstructionActions(ofp.OFPIT_APPLY_ACTIONS, list(actions))]
+
+
+def add(priority: int, *actions, **options):
+    return messages.OFPFlowMod(DP, priority=priority, instructions=apply(*actions), **options)
+
+
+def output(port: int):
+    return messages.OFPActionOutput(port, ofp.OFPCML_NO_BUFFER)
+
+
+def random_selection(chance: random.Random) -> dict:
+    match = chance.choice([{}, {"in_port": chance.randint(1, 2)}])
+    subnet = ("10.0.0.0", chance.choice(["255.0.0.0", "255.255.0.0", "255.255.255.255"]))
+    match.update(chance.choice([{}, {"eth_type": 0x0800}, {"eth_type": 0x0800, "ipv4_dst": subnet}]))
+    return {
+        "table_id": chance.randint(0, 1),
+        "match": messages.OFPMatch(**match),
+        "cookie": chance.choice(COOKIES),
+        "cookie_mask": chance.choice([0, 0, 0, 2**64 - 1, 0xFFFF << 48]),
+        "out_port": chance.choice([ofp.OFPP_ANY] * 3 + [1]),
+        "out_group": chance.choice([ofp.OFPG_ANY] * 5 + [1]),
+    }
+
+
+def random_change(chance: random.Random):
+    kind, number = chance.random(), chance.randint(1, 2)
+    if kind < 0.08:
+        command = chance.choice([0, 0, 1, 2])
+        buckets = [messages.OFPBucket(actions=[output(chance.randint(1, 4))])] * (command != ofp.OFPGC_DELETE)
+        return messages.OFPGroupMod(DP, command, ofp.OFPGT_ALL, number, buckets)
+    if kind < 0.14:
+        bands = [messages.OFPMeterBandDrop(rate=chance.randint(1, 999))]
+        return messages.OFPMeterMod(DP, chance.choice([0, 0, 1, 2]), ofp.OFPMF_KBPS | ofp.OFPMF_STATS, number, bands)
+    command, selection = chance.choice([ofp.OFPFC_ADD] * 6 + [1, 2, 3, 4]), random_selection(chance)
+    instructions = apply(chance.choice([output(1), output(2), messages.OFPActionGroup(number)]))
+    instructions += chance.choice(
+        [[], [], [messages.OFPInstructionGotoTable(2)], [messages.OFPInstructionMeter(number)]]
+    )
+    if command >= ofp.OFPFC_DELETE:
+        instructions, selection["table_id"] = [], chance.choice([0, 1, ofp.OFPTT_ALL])
+    flags = chance.choice([0, 0, ofp.OFPFF_CHECK_OVERLAP])
+    # A late report names only the key and the cookie, so rules that share both must agree on this flag and the timeout.
+    flags |= ofp.OFPFF_SEND_FLOW_REM * (selection["cookie"] != COOKIES[0])
+    if flags & ofp.OFPFF_CHECK_OVERLAP:  # Of two errors in one message, a switch may report either.
+        instructions = instructions and apply(output(1))
+    timeout = 900 * (number - 1)
+    return messages.OFPFlowMod(
+        DP, command=command, priority=number, flags=flags, idle_timeout=timeout, instructions=instructions, **selection
+    )
+
+
+def identity(rule) -> str:
+    return f"{rule.table_id} {rule.priority} {rule.cookie:x} {rule.idle_timeout} {sorted(rule.match.items())}"
+
+
+def summary(rules: list) -> list[str]:
+    def instruction(each) -> str:
+        targets = [
+            getattr(action, "port", None) or f"group {action.group_id}" for action in getattr(each, "actions", [])
+        ]
+        return f"{each.type} {targets} {getattr(each, 'table_id', '')} {getattr(each, 'meter_id', '')}"
+
+    return sorted(f"{identity(rule)} {rule.flags & 1} {sorted(map(instruction, rule.instructions))}" for rule in rules)
+
+
+def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
+    theirs = ScriptedController()
+    cluster.run("ovs-vsctl", "set-controller", cluster.add(2, "OpenFlow13", controlled=False), f"tcp:{theirs.address}")
+    theirs.accept(2)
+    chance, refusals = random.Random(SEED), 0
+    for _ in range(150):
+        changes, selection = [random_change(chance) for _ in range(chance.randint(1, 8))], random_selection(chance)
+        results = []
+        for controller in (ours, theirs):
+            answers = controller.ask(*changes)
+            errors = [(each.xid - changes[0].xid, each.type, each.code) for each in answers if each.msg_type == 1]
+            results.append((sorted(errors), summary(controller.rules()), summary(controller.rules(**selection))))
+        assert results[0] == results[1], "\n".join(map(str, changes))
+        refusals += len(results[1][0])
+    assert refusals > 30
+
+    def removed(controller) -> Counter:  # Open vSwitch may report a removal after the barrier's reply.
+        controller.ask()
+        return Counter(map(identity, controller.removed))
+
+    # The gateway also reports the rules that are removed with their meter, which Open vSwitch does not.
+    eventually(lambda: len(removed(theirs)) > 30 and removed(ours) >= removed(theirs), "all reports arrive", 60)
+    assert all(each.cookie != COOKIES[0] for each in ours.removed)
+
+
+def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluster, ours):
+    assert ours.features.n_tables == 247 and not ours.rules()
+    goto = messages.OFPFlowMod(DP, instructions=[messages.OFPInstructionGotoTable(3)])
+    to_controller = add(7, output(ofp.OFPP_CONTROLLER), table_id=3, cookie=COOKIES[2])
+    ours.send(goto, to_controller, messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [output(ofp.OFPP_TABLE)], FRAME))
+
+    packet = ours.receive()  # So the packet-out has not overtaken the rules.
+    assert (packet.table_id, packet.cookie, packet.match["in_port"], packet.data) == (3, COOKIES[2], 1, FRAME)
+    (total,) = ours.ask(
+        messages.OFPAggregateStatsRequest(DP, 0, 255, ofp.OFPP_ANY, ofp.OFPG_ANY, 0, 0, messages.OFPMatch())
+    )
+    (tables,) = ours.ask(messages.OFPTableStatsRequest(DP))
+    assert total.body.flow_count == 2 and [each.active_count for each in tables.body[:5]] == [1, 0, 0, 1, 0]
+
+    (ports,) = ours.ask(messages.OFPPortDescStatsRequest(DP))
+    port = next(each for each in ports.body if each.port_no == 4)
+    ours.send(messages.OFPPortMod(DP, 4, port.hw_addr, ofp.OFPPC_NO_FWD, ofp.OFPPC_NO_FWD))
+    assert ours.receive().desc.config == ofp.OFPPC_NO_FWD
+    cluster.run("ovs-vsctl", "del-port", "s1-eth4")
+    while ours.receive().reason != ofp.OFPPR_DELETE:
+        pass
+
+    ours.ask(
+        messages.OFPFlowMod(DP, table_id=255, command=ofp.OFPFC_DELETE, out_port=ofp.OFPP_ANY, out_group=ofp.OFPG_ANY)
+    )
+    assert not ours.rules() and sum(flow.owner == "core" for flow in Client().flows(1)) == 9
+
+
+def test_should_keep_the_state_of_the_connection_and_refuse_what_it_lacks(ours):
+    def error_of(request) -> tuple[int, int]:
+        (error,) = ours.ask(request)
+        return error.type, error.code
+
+    (config,) = ours.ask(messages.OFPSetConfig(DP, 0, 77), messages.OFPGetConfigRequest(DP))
+    (masks,) = ours.ask(messages.OFPSetAsync(DP, [7, 0], [0, 0], [1, 0]), messages.OFPGetAsyncRequest(DP))
+    (role,) = ours.ask(messages.OFPRoleRequest(DP, ofp.OFPCR_ROLE_SLAVE, 5))
+    assert (config.miss_send_len, masks.packet_in_mask, role.role) == (77, [7, 0], ofp.OFPCR_ROLE_SLAVE)
+    assert error_of(add(1)) == (ofp.OFPET_BAD_REQUEST, ofp.OFPBRC_IS_SLAVE)
+    assert error_of(messages.OFPRoleRequest(DP, ofp.OFPCR_ROLE_MASTER, 4)) == (ofp.OFPET_ROLE_REQUEST_FAILED, 0)
+    ours.ask(messages.OFPRoleRequest(DP, ofp.OFPCR_ROLE_MASTER, 6))
+
+    assert error_of(add(1, match=messages.OFPMatch(pkt_mark=1))) == (ofp.OFPET_BAD_MATCH, ofp.OFPBMC_BAD_FIELD)
+    assert error_of(add(1, table_id=250)) == (ofp.OFPET_FLOW_MOD_FAILED, ofp.OFPFMFC_BAD_TABLE_ID)
+    assert error_of(messages.OFPTableMod(DP, 0, 0)) == (ofp.OFPET_BAD_REQUEST, ofp.OFPBRC_BAD_TYPE)
+    ours.gateway.expect("a message of type 17 gets the error")
+
+    chance = random.Random(SEED)
+    for kind in [9, 13, 14, 15, 16, 18, 24, 28, 29, 77] * 30:
+        body = bytes(chance.choice([0, 0, 0, 1, 4, 8, chance.randrange(256)]) for _ in range(chance.choice([0, 4, 64])))
+        ours.ask(struct.pack("!BBHI", 4, kind, 8 + len(body), 1) + body)
+    assert not ours.ask(add(1, output(2)))
+
+
+def test_should_keep_the_rules_of_a_dead_controller_from_another_one(cluster):
+    with attached(cluster, "--clear") as first:
+        first.ask(add(5, output(2)))
+    with contextlib.closing(ScriptedController()) as second:
+        rival = Program([LAUNCHER, "gateway", second.address, "--name", "other"])
+        with pytest.raises((EOFError, ConnectionError)):
+            second.accept(1)
+        assert rival.wait() == 1 and "another controller, 'gateway'" in rival.said
+    stranger = Program([LAUNCHER, "gateway", "1"], VANTAGE_TOKEN="wrong")
+    assert stranger.wait() == 1 and "operator" in stranger.said
+    with attached(cluster) as first_again:
+        assert [rule.priority for rule in first_again.rules()] == [5]
+
+
+@pytest.mark.slow
+def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
+    directory, count, pauses = next(Path("/tmp").glob("controllers-*")), 0, []
+    for victim in ("r1", "r2", "r3"):
+        os.kill(replica_process(victim), signal.SIGKILL)
+        pauses.append(0.0)
+        for _ in range(200):
+            start, count = time.monotonic(), count + 1
+            assert not ours.ask(add(count, output(2)))
+            pauses[-1] = max(pauses[-1], time.monotonic() - start)
+        assert len(ours.rules()) == count
+        subprocess.run([LAUNCHER, "cluster", "start", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
+        eventually(
+            lambda: all(each["ready"] for each in Client().request("GET", "members")["members"]), "all are ready"
+        )
+    print("the longest pauses, in seconds:", pauses)

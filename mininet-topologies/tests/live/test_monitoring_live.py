@@ -1,0 +1,63 @@
+"""Lets a real Prometheus scrape three replicas, with the alert rules and the dashboard that we ship. Needs root."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import urllib.parse
+import urllib.request
+
+import pytest
+from harness import LAUNCHER, MODULE, REPLICAS, ScenarioProgram, controllers, eventually, openvswitch, replica_process
+
+MONITORING = MODULE.parent / "packaging" / "monitoring"
+
+
+def query(expression: str) -> list[dict]:
+    url = "http://127.0.0.1:9099/api/v1/query?" + urllib.parse.urlencode({"query": expression})
+    with contextlib.suppress(OSError), urllib.request.urlopen(url, timeout=10) as answer:
+        return [each for each in json.load(answer)["data"]["result"] if each["value"][1] != "NaN"]
+    return []
+
+
+def alerts(state: str = ".*") -> set[str]:
+    return {each["metric"]["alertname"] for each in query(f'ALERTS{{alertstate=~"{state}"}}')}
+
+
+@pytest.mark.slow
+def test_should_fill_the_dashboard_and_alert_when_the_majority_is_lost(tmp_path):
+    openvswitch.ensure_open_vswitch()
+    with controllers(LAUNCHER, "--timeout", "240"), contextlib.ExitStack() as cleanup:
+        token = subprocess.check_output([LAUNCHER, "token", "create", "prometheus", "--role", "viewer"], text=True)
+        targets = [{"targets": [f"{ip}:8181" for ip in REPLICAS]}]
+        job = {"job_name": "vantage", "authorization": {"credentials": token.strip()}, "static_configs": targets}
+        periods = {"scrape_interval": "1s", "evaluation_interval": "1s"}
+        settings = {"global": periods, "rule_files": [str(MONITORING / "alerts.yml")], "scrape_configs": [job]}
+        (tmp_path / "prometheus.yml").write_text(json.dumps(settings))
+        prometheus = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
+        process = subprocess.Popen([*prometheus, "--web.listen-address=127.0.0.1:9099"], cwd=tmp_path)
+        cleanup.callback(process.wait)
+        cleanup.callback(process.kill)
+        eventually(lambda: len(query("vantage_ready == 1")) == 3, "all replicas are scraped", 120)
+        net = ScenarioProgram("linear,3")
+        cleanup.callback(net.end)
+        assert net.do("pingall", attempts=10)["received"] == 6
+
+        for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"]:
+            for target in panel["targets"]:
+                expression = target["expr"].replace("$__rate_interval", "5m")
+                eventually(lambda e=expression: bool(query(e)), f"data for {expression}", 60)
+        request = urllib.request.Request(
+            "http://127.0.0.1:8181/metrics", None, {"Authorization": f"Bearer {token}".strip()}
+        )
+        with urllib.request.urlopen(request, timeout=30) as metrics:
+            subprocess.run(["promtool", "check", "metrics"], input=metrics.read(), check=True)
+        eventually(lambda: not alerts(), "no alert", 60)
+
+        os.kill(replica_process("r1"), signal.SIGKILL)
+        eventually(lambda: alerts() == {"VantageReplicaDown"}, "only a warning for one replica", 60)
+        os.kill(replica_process("r2"), signal.SIGKILL)
+        eventually(lambda: "VantageNoMajority" in alerts("firing"), "the alert about the majority", 60)

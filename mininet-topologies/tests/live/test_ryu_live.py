@@ -1,0 +1,49 @@
+"""Runs a Ryu app with 'vantage ryu' on Open vSwitch. Needs root and os-ken."""
+
+from __future__ import annotations
+
+import json
+import urllib.request
+from pathlib import Path
+
+from harness import LAUNCHER, LiveTest, Program, ScenarioProgram, controllers, eventually, openvswitch
+
+APP = str(Path(__file__).with_name("ryu_app.py"))
+
+
+class RyuTest(LiveTest):
+    def test_should_start_vantage_and_run_the_app(self) -> None:
+        ryu = Program([LAUNCHER, "ryu", "--observe-links", "--wsapi-port", "8090", APP])
+        self.addCleanup(ryu.process.kill)
+        ryu.expect("ready: app ryu")
+        net = ScenarioProgram("linear,3", "--replicas-at", "127.0.0.1:6633")
+        self.addCleanup(net.end)
+
+        eventually(lambda: json.load(urllib.request.urlopen("http://127.0.0.1:8090/links/2")) == [1, 3], "links")
+        self.assertEqual(net.do("pingall", attempts=5)["received"], 6)
+        self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=6"])["out"])
+
+        openvswitch.vsctl("set", "bridge", "s3", "protocols=OpenFlow10")
+        ryu.expect("Run: sudo ovs-vsctl set bridge s3 protocols=OpenFlow13")
+        ryu.interrupt()
+        self.assertEqual(ryu.wait(), 0, ryu.said)
+        self.assertIn("a thread of the app runs", ryu.said)
+        self.assertNotIn("Traceback", ryu.said)
+
+    def test_should_join_a_running_vantage_and_forget_the_rules_of_an_earlier_network(self) -> None:
+        self.enterContext(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240", "--apps", ""))
+        ryu = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
+        self.addCleanup(ryu.process.kill)
+        ryu.expect("ready: app ryu")
+        for topo in "single,2", "linear,2":
+            net = ScenarioProgram(topo, "--replicas-at", "127.0.0.1:6653")
+            self.addCleanup(net.end)
+            eventually(lambda n=net: n.do("pingall", attempts=2)["received"] == 2, f"pings in {topo}", 30)
+            net.end()
+        ryu.expect("switch 1 has only new ports")
+
+    def test_should_say_what_is_missing(self) -> None:
+        for app, hint in ("ryu.app.ofctl_rest", "--ryu-source"), ("absent.py", "there is no file or module absent.py"):
+            ryu = Program([LAUNCHER, "ryu", app])
+            self.assertEqual(ryu.wait(), 1)
+            self.assertIn(hint, ryu.said)

@@ -1,0 +1,203 @@
+"""Implements `vantage ryu`. It runs the apps in a child process, and the gateway in this one."""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import collections
+import contextlib
+import os
+import socket
+import subprocess
+import sys
+
+from vantage_sdn import Client, Unavailable, VantageError
+from vantage_sdn.gateway import Gateway, add_options
+from vantage_sdn.rest import log
+from vantage_sdn.websocket import Refused
+
+OLD_OPENFLOW_PORT, OPENFLOW_PORT = 6633, 6653
+STOP_SECONDS = 20
+
+
+def parse_options() -> tuple[argparse.Namespace, list[str]]:
+    """Returns our own options, and the words for os-ken."""
+    parser = argparse.ArgumentParser(
+        prog="vantage ryu",
+        usage="vantage ryu [OPTIONS] APP...",
+        allow_abbrev=False,
+        description="Runs Ryu apps unchanged, in place of ryu-manager. An APP is a file or a module. If no Vantage is "
+        "running, this starts one. The other options of ryu-manager work too, such as --observe-links, --verbose, "
+        "--wsapi-port and --config-file.",
+        epilog="Example: vantage ryu --observe-links my_app.py",
+    )
+    parser.add_argument(
+        "--ryu-source",
+        metavar="DIRECTORY",
+        default=os.environ.get("RYU_SOURCE", ""),
+        help="A checkout of Ryu, for its samples such as ryu.app.ofctl_rest (default: $RYU_SOURCE).",
+    )
+    parser.add_argument(
+        "--ofp-tcp-listen-port", type=int, metavar="PORT", help="Port for switches (default: 6653 and 6633)."
+    )
+    parser.add_argument(
+        "--ofp-listen-host",
+        metavar="ADDRESS",
+        help="Address for switches (default: 127.0.0.1). Any program that reaches it can act as a switch.",
+    )
+    add_options(parser, "ryu")
+    options, rest = parser.parse_known_args()
+    if not rest:
+        parser.error("name an app, for example ryu.app.simple_switch_13")
+    if options.ryu_source and not os.path.isdir(os.path.join(options.ryu_source, "ryu", "app")):
+        parser.error(f"{options.ryu_source} is not a checkout of Ryu, because it lacks the folder ryu/app")
+    return options, rest
+
+
+def python_with_os_ken() -> str:
+    """Returns this Python if it has os-ken, so that the apps find the user's packages, and otherwise the system's."""
+    check = "from importlib.util import find_spec\nexit(not all(map(find_spec, ['os_ken', 'routes', 'webob'])))"
+    for python in dict.fromkeys([sys.executable, "/usr/bin/python3"]):
+        with contextlib.suppress(OSError):
+            if subprocess.run([python, "-c", check], timeout=60, check=False).returncode == 0:
+                return python
+    sys.exit(
+        "vantage ryu: needs os-ken. On Debian or Ubuntu: sudo apt-get install python3-os-ken python3-routes "
+        "python3-webob. Elsewhere: pip install os-ken routes webob"
+    )
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
+
+
+async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+    with contextlib.closing(writer), contextlib.suppress(OSError):
+        while data := await reader.read(1 << 16):
+            writer.write(data)
+            await writer.drain()
+
+
+class RyuGateway(Gateway):
+    """A gateway that starts its controller, and Vantage if necessary. If one of them ends, all end."""
+
+    def __init__(self, options: argparse.Namespace, words: list[str]) -> None:
+        super().__init__(options.name, ("127.0.0.1", free_port()), options.url, options.clear)
+        self._settings, self._words = options, words
+        self._host = options.ofp_listen_host or "127.0.0.1"
+
+    async def serve(self) -> None:
+        async with contextlib.AsyncExitStack() as self._cleanup:
+            apps = await self._start_apps()
+            self._vantage_ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+            tasks = [asyncio.ensure_future(each) for each in (self._await_exit(apps), self._connect())]
+            tasks.append(self._vantage_ended)
+            try:
+                done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+                done.pop().result()
+            finally:
+                for task in tasks:
+                    task.cancel()
+                await asyncio.wait(tasks)
+
+    async def _start(self, *command: str, **options) -> asyncio.subprocess.Process:
+        # Ctrl-C reaches only this process, which stops the children in order. If it is killed, the kernel stops them.
+        process = await asyncio.create_subprocess_exec(
+            "setpriv", "--pdeathsig", "TERM", *command, start_new_session=True, **options
+        )
+
+        async def stop() -> None:
+            with contextlib.suppress(ProcessLookupError):
+                process.terminate()
+                try:
+                    await asyncio.wait_for(process.wait(), STOP_SECONDS)
+                except asyncio.TimeoutError:
+                    process.kill()
+
+        self._cleanup.push_async_callback(stop)
+        return process
+
+    async def _start_apps(self) -> asyncio.subprocess.Process:
+        address = "--ofp-listen-host", self._controller[0], "--ofp-tcp-listen-port", str(self._controller[1])
+        command = python_with_os_ken(), "-B", "-m", "vantage_ryu.manager", *address, *self._words
+        self._started, signal = os.pipe()
+        environment = {**os.environ, "RYU_SOURCE": self._settings.ryu_source, "CLOSE_WHEN_STARTED": str(signal)}
+        try:
+            return await self._start(*command, env=environment, pass_fds=[signal])
+        finally:
+            os.close(signal)
+
+    @staticmethod
+    async def _await_exit(apps: asyncio.subprocess.Process) -> None:
+        if code := await apps.wait():
+            raise Refused(f"the apps have ended with the exit code {code}")
+
+    async def _connect(self) -> None:
+        if self._settings.url or "VANTAGE_URL" in os.environ or await asyncio.to_thread(self._finds_vantage):
+            await asyncio.to_thread(self._warn_about_running_vantage)
+        else:
+            await self._start_vantage()
+        await asyncio.to_thread(os.read, self._started, 1)  # returns when the apps have started or ended
+        await super().serve()
+
+    @staticmethod
+    def _finds_vantage() -> bool:
+        try:
+            Client().request("GET", "replicas")
+        except VantageError as error:
+            return not isinstance(error, Unavailable) or error.status != 0
+        return True
+
+    def _warn_about_running_vantage(self) -> None:
+        if self._settings.ofp_tcp_listen_port or self._settings.ofp_listen_host:
+            log.warning("Vantage is running already, so the switches connect to its address and port")
+        with contextlib.suppress(VantageError):
+            for app in self._list("apps"):
+                if (
+                    app["name"] in ("forwarding", "learning-switch", "router")
+                    and app["desiredState"].lower() == "running"
+                ):
+                    log.warning(
+                        "the rules of %s win over yours. Run: vantage app stop %s --clear", app["name"], app["name"]
+                    )
+
+    async def _start_vantage(self) -> None:
+        port = self._settings.ofp_tcp_listen_port or OPENFLOW_PORT
+        command = [os.environ.get("VANTAGE", "vantage"), "run", "--apps", "", "--port", str(port), "--bind", self._host]
+        command += ["--insecure"] if self._settings.ofp_listen_host else []
+        log.info("starting Vantage for switches at %s:%d", self._host, port)
+        vantage = await self._start(
+            *command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        )
+        last_lines: collections.deque[str] = collections.deque(maxlen=3)
+        async for line in vantage.stdout:
+            last_lines.append(line.decode(errors="replace").strip())
+            if last_lines[-1].startswith("Map of the network"):
+                log.info("%s", last_lines[-1])
+                self._spawn(self._show_problems(vantage.stdout))
+                if not self._settings.ofp_tcp_listen_port:
+                    await self._listen_at_old_port()
+                return
+        raise Refused("Vantage has not started: " + " ".join(last_lines))
+
+    async def _show_problems(self, output: asyncio.StreamReader) -> None:
+        async for line in output:
+            if b" WARN " in line or b" ERROR " in line:
+                log.warning("Vantage: %s", line.decode(errors="replace").strip())
+        if not self._vantage_ended.done():
+            self._vantage_ended.set_exception(Refused("the Vantage that this command has started has ended"))
+
+    async def _listen_at_old_port(self) -> None:
+        """Accepts switches at the port 6633 too, as Ryu does, because many Mininet scripts name it."""
+
+        async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+            with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
+                from_vantage, to_vantage = await asyncio.open_connection(self._host, OPENFLOW_PORT)
+                await asyncio.gather(copy(reader, to_vantage), copy(from_vantage, writer))
+
+        with contextlib.suppress(OSError):  # Another program has the port.
+            self._cleanup.callback((await asyncio.start_server(forward, self._host, OLD_OPENFLOW_PORT)).close)
+
+
+RyuGateway(*parse_options()).run()

@@ -1,0 +1,134 @@
+// Defines the tables: where their items come from, their columns, and the changes that they offer.
+
+import { send } from "./actions.js";
+import { read } from "./api.js";
+import { appButton, leadership } from "./cluster.js";
+import { bits } from "./counters.js";
+import { element, millis } from "./dom.js";
+import { addIntent, addRoute, configureApp, editRule } from "./forms.js";
+
+const READ_MILLIS = 60000;
+const GOOD = /^(added|installed|up|connected|running|ready|active)$/;
+const BAD = /^(failed|down|not |refused)/;
+
+const list = async (name, query = "") => (await read(name + query, READ_MILLIS))[name];
+const code = text => element("code", {}, text);
+const state = text => element("span", { class: `state ${GOOD.test(text) ? "good" : BAD.test(text) ? "bad" : ""}` }, text);
+const entryState = ({ state: word, reason }) => word.toLowerCase().replace("_", " ") + (reason ? `: ${reason}` : "");
+
+function button(text, key, onclick) {
+  return element("button", { type: "button", class: "change", "data-key": `${text} ${key}`, "aria-label": `${text} ${key}`,
+    onclick: event => onclick(event.currentTarget) }, text);
+}
+
+/** Gives each rule its packets per second, from the last two different readings of its counters. */
+function withRates(flows, before) {
+  const keyOf = flow => flow.dpid + flow.text;
+  const known = new Map(before.map(flow => [keyOf(flow), flow]));
+  for (const flow of flows) {
+    const last = known.get(keyOf(flow));
+    const seconds = (Date.parse(flow.readAt) - Date.parse(last?.readAt)) / 1000;
+    flow.rate = seconds > 0 && flow.packets >= last.packets ? (flow.packets - last.packets) / seconds : last?.rate;
+  }
+  return flows;
+}
+
+/**
+ * Returns the tables by name. Each has these parts:
+ *
+ * - `load` returns the items, given the previous ones.
+ * - `columns` are lists of a heading, a function from an item to a text or number, and optionally one that formats that.
+ * - `buttons` returns the changes for an item, and `add` has the text and the action of the button for a new item.
+ */
+export function defineTables(network) {
+  const name = item => network.nameOf(item.dpid);
+  const toMap = text => element("a", { href: `#chosen=switch+${[...network.switches.values()].find(sw => sw.name === text)?.id}` }, text);
+  const switchColumn = ["switch", name, toMap];
+  const peerOf = port => network.linksAt(port).map(({ a, b }) => network.placeOf(a.dpid === port.dpid ? b : a));
+  const hostsAt = port => network.hosts.filter(({ location }) => location.dpid === port.dpid && location.port === port.port);
+  return {
+    switches: {
+      load: () => [...network.switches.values()],
+      columns: [["switch", sw => sw.name, toMap], ["datapath ID", sw => sw.id, code], ["state", sw => (sw.connected ? "connected" : "not connected"), state],
+        ["master", sw => network.leaderOf(sw)], ["partition", sw => sw.partition], ["OpenFlow", sw => sw.openflow], ["ports", sw => sw.ports],
+        ["software", sw => `${sw.hardware} ${sw.software}`]],
+    },
+    ports: {
+      load: () => [...network.ports.values()].filter(port => port.up || port.port !== "local"),
+      columns: [switchColumn, ["port", port => port.port], ["name", port => port.name], ["state", port => (port.up ? "up" : "down"), state],
+        ["leads to", port => [...peerOf(port), ...hostsAt(port).map(host => network.hostName(host))].join(", ")],
+        ...["received", "sent"].map(way => [way, port => network.counters.rate(port, way), bits])],
+      buttons: port => [button(port.up ? "Disable" : "Enable", network.placeOf(port), self => send(self,
+        `${network.placeOf(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
+    },
+    links: {
+      load: async () => (await list("links")).map(link => ({ ...link, dpid: link.from.dpid })),
+      columns: [["from", link => network.placeOf(link.from)], ["to", link => network.placeOf(link.to)], ["latency", link => link.latencyMillis, millis],
+        ["load", link => network.counters.between(link.from, link.to), bits], ["capacity", link => link.capacityMbps, mbps => bits(1e6 * mbps)],
+        ["weight", link => link.weight]],
+    },
+    hosts: {
+      load: () => network.hosts.map(host => ({ ...host, dpid: host.location.dpid })),
+      columns: [["host", host => network.hostName(host)], ["MAC", host => host.mac, code], ["addresses", host => host.addresses.join(", ")],
+        ["VLAN", host => host.vlan || ""], switchColumn, ["port", host => host.location.port]],
+    },
+    rules: {
+      load: async before => withRates(await list("flows", "?all=true"), before),
+      columns: [switchColumn, ["table", flow => flow.table], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
+        ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], ["state", entryState, state],
+        ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
+      add: ["Add rule", dpid => editRule(network, dpid)],
+      buttons: flow => (flow.owner === "core" ? [] : [
+        button("Change", `${name(flow)} ${flow.text}`, () => editRule(network, flow.dpid, flow)),
+        button("Remove", `${name(flow)} ${flow.text}`, self =>
+          send(self, `removed from ${name(flow)}: ${flow.text}`, "DELETE", `switches/${flow.dpid}/flows/text`, { text: flow.text }))]),
+    },
+    groups: {
+      load: () => list("groups"),
+      columns: [switchColumn, ["group", group => group.id, String], ["type", group => group.type],
+        ["buckets", group => [...new Set(group.buckets.map(bucket => `[${bucket.actions}]`))].join(" "), code],
+        ["owner", group => group.owner], ["state", entryState, state], ["packets", group => group.packets]],
+    },
+    meters: {
+      load: () => list("meters"),
+      columns: [switchColumn, ["meter", meter => meter.id, String], ["rate", meter => meter.rate], ["unit", meter => meter.unit], ["owner", meter => meter.owner],
+        ["state", entryState, state], ["packets", meter => meter.packets], ["dropped", meter => meter.droppedPackets]],
+    },
+    intents: {
+      load: () => list("intents"),
+      columns: [["intent", intent => intent.id], ["type", intent => intent.type],
+        ["connects", ({ a, b, ingress = [], egress = [] }) =>
+          (a ? [a, b].map(mac => network.hostNamed(mac)) : [...ingress, ...egress].map(port => network.placeOf(port))).join(", ")],
+        ["path", ({ paths: [path] }) => path && [path.from, ...path.links.map(link => link.to)].map(name).join(" → ")],
+        ["state", entryState, state]],
+      add: ["Add intent", () => addIntent(network)],
+      buttons: ({ id }) => [button("Remove", id, self => send(self, `removing the intent ${id}`, "DELETE", `intents/${encodeURIComponent(id)}`))],
+    },
+    routes: {
+      load: () => list("routes"),
+      columns: [["prefix", route => route.prefix], ["via", route => route.via], ["origin", route => route.origin],
+        ["state", route => (route.active ? "active" : "not in use"), state]],
+      add: ["Add route", addRoute],
+      buttons: ({ prefix, origin }) => (origin !== "dynamic" ? [] :
+        [button("Remove", prefix, self => send(self, `removed the route to ${prefix}`, "POST", "routes", { withdraw: [prefix] }))]),
+    },
+    apps: {
+      load: () => list("apps"),
+      columns: [["app", app => app.name], ["version", app => app.version || "built in"],
+        ["state", app => [...new Set(Object.values(app.replicas).map(entryState))].join(", "), state], ["warnings", app => app.warnings.join(". ")]],
+      buttons: app => [button("Settings", app.name, () => configureApp(app.name)), appButton(app)],
+    },
+    replicas: {
+      load: () => network.members,
+      columns: [["replica", member => member.id], ["state", member => (member.ready ? "ready" : `not ready: ${member.reasons.join(", ")}`), state],
+        ["leads", leadership], ["address", member => member.url]],
+      buttons: ({ id, drained }) => [button(drained ? "Undrain" : "Drain", id, self =>
+        send(self, drained ? `${id} may lead again` : `${id} hands over its partitions`, drained ? "DELETE" : "PUT", `replicas/${id}/drain`))],
+    },
+    alarms: {
+      load: () => network.alarms,
+      columns: [["place", alarm => network.placeOf(alarm)], ["alarm", alarm => alarm.kind], ["details", alarm => alarm.message]],
+      buttons: ({ kind, dpid }) => (kind === "refused" ? [element("a", { href: `#table=rules&switch=${dpid}&search=failed` }, "Show rules")] : []),
+    },
+  };
+}
