@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Feeds the router with the routes that ExaBGP receives. ExaBGP starts this script, and writes each update to it."""
+"""Feeds the router with the routes of one BGP peer. ExaBGP starts this script, and writes each update to it."""
 
 import json
 import sys
+import time
 
 from vantage_sdn import Client, VantageError
 
@@ -21,9 +22,14 @@ for line in sys.stdin:
     }
     if peer.get("state") == "down":
         withdrawn = set(learned)
-    try:
-        if added or withdrawn:
+    while added or withdrawn:
+        try:
             vantage.change_routes(added, withdrawn)
             learned = learned - withdrawn | set(added)
-    except VantageError as error:
-        print(error, file=sys.stderr)
+            break
+        except VantageError as error:
+            print(error, file=sys.stderr)
+            if error.status == 400:  # A next hop is unusable, so its route must go.
+                added, withdrawn = {}, (withdrawn | set(added)) & learned
+            else:
+                time.sleep(1)

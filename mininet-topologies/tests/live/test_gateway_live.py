@@ -179,6 +179,18 @@ def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluste
     assert not ours.rules() and sum(flow.owner == "core" for flow in Client().flows(1)) == 9
 
 
+def test_should_report_the_expiry_of_a_rule_that_follows_a_deleted_one(ours):
+    delete = messages.OFPFlowMod(DP, command=ofp.OFPFC_DELETE, out_port=ofp.OFPP_ANY, out_group=ofp.OFPG_ANY)
+    ours.ask(add(3), delete)
+    ours.ask(add(3, hard_timeout=1, flags=ofp.OFPFF_SEND_FLOW_REM))
+
+    def has_expired() -> bool:
+        ours.ask()
+        return (ofp.OFPRR_HARD_TIMEOUT, 1) in [(each.reason, each.hard_timeout) for each in ours.removed]
+
+    eventually(has_expired, "the report arrives", 60)
+
+
 def test_should_keep_the_state_of_the_connection_and_refuse_what_it_lacks(ours):
     def error_of(request) -> tuple[int, int]:
         (error,) = ours.ask(request)

@@ -192,6 +192,9 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net):
         with pytest.raises(VantageError, match=why):
             configure("router", **bad)
 
+    with pytest.raises(VantageError, match="another subnet"):
+        Client().request("POST", "intents", {"type": "host-to-host", "a": "10.0.1.1", "b": "10.0.2.2"})
+
     net.configLinkStatus("s1", "s2", "down")
     eventually(lambda: all_ping(net), "pings after the link's failure", SECONDS)
     kill_leader("system")
@@ -265,9 +268,14 @@ def test_should_let_only_the_inside_open_connections_also_during_a_failover(net)
     try:
         eventually(lambda: seen_as("h2", "10.0.1.1") == "10.0.2.2", "the servers run", SECONDS)
         configure("router", subnets=[each + " nat" * each.startswith("10.0.3.") for each in SUBNETS])
-        configure("acl", rules=["allow reply", "allow src=10.0.1.0/24", "deny src=0.0.0.0/0"])
-        eventually(lambda: not seen_as("h2", "10.0.1.1"), "the firewall is in force", SECONDS)
         eventually(lambda: seen_as("h1", "10.0.3.3") == "10.0.3.254", "NAT is in force", SECONDS)
+        assert seen_as("h3", "10.0.1.1") == "10.0.3.3", "as with Linux, NAT alone lets the outside in"
+
+        configure("acl", rules=["allow reply dst=10.0.1.0/24", "allow src=10.0.1.0/24", "deny"])
+        eventually(lambda: not seen_as("h2", "10.0.1.1"), "the firewall is in force", SECONDS)
+        assert seen_as("h1", "10.0.3.3") == "10.0.3.254"
+        assert " 1 received" in net["h1"].cmd("ping -c1 -W5 -s 2900 10.0.3.3")
+        assert "So does the answer" in command("trace", "10.0.1.1", "10.0.3.3", "tcp/7")
         assert seen_as("h1", "10.0.2.2") == "10.0.1.1"
         assert pings(net["h1"], "10.8.0.1") and pings(net["h1"], "10.0.1.254")
         assert "So does the answer" in command("trace", "10.0.1.1", "10.0.2.2", "tcp/7")
@@ -289,6 +297,10 @@ def test_should_let_only_the_inside_open_connections_also_during_a_failover(net)
                 connection.stdin.write("\n")
                 assert connection.stdout.readline() == seen + "\n"
             eventually(lambda: seen_as("h1", "10.0.2.2") == "10.0.1.1", "new connections work", SECONDS)
+
+        configure("acl", rules=["allow reply", "allow src=fd00:2::2/128", "deny"])
+        eventually(lambda: pings(net["h2"], "fd00:2::4"), "IPv6 finds its neighbour", SECONDS)
+        assert not pings(net["h4"], "fd00:2::2")
     finally:
         for server in servers:
             server.terminate()
@@ -343,7 +355,7 @@ def test_should_measure_latencies_and_move_an_intent():
     openvswitch.ensure_open_vswitch()
     with controllers(LAUNCHER, "--timeout", "240"), network(Delayed(), 3) as net:
         vantage = Client()
-        eventually(is_accurate, "accurate latencies", SECONDS)
+        eventually(is_accurate, "accurate latencies")
         print("masters:", [each["master"] for each in vantage.request("GET", "switches")["switches"]])
         assert round_trip() > 300
         assert [[hop.switch for hop in path] for path in vantage.paths(1, 3, metric="latency")] == [[1, 2, 3], [1, 3]]
@@ -355,4 +367,4 @@ def test_should_measure_latencies_and_move_an_intent():
         for end in slow.intf1, slow.intf2:
             end.config(delay="250ms")
         assert round_trip() > 500
-        eventually(lambda: 300 < round_trip() < 400, "the intent takes the direct link", SECONDS)
+        eventually(lambda: 300 < round_trip() < 400, "the intent takes the direct link")

@@ -23,6 +23,11 @@ class RyuTest(LiveTest):
         self.assertEqual(net.do("pingall", attempts=5)["received"], 6)
         self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=6"])["out"])
 
+        second = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
+        self.addCleanup(second.process.kill)
+        second.expect("name all Ryu apps in one command")
+        self.assertEqual(second.wait(), 1)
+
         openvswitch.vsctl("set", "bridge", "s3", "protocols=OpenFlow10")
         ryu.expect("Run: sudo ovs-vsctl set bridge s3 protocols=OpenFlow13")
         ryu.interrupt()
@@ -41,6 +46,10 @@ class RyuTest(LiveTest):
             eventually(lambda n=net: n.do("pingall", attempts=2)["received"] == 2, f"pings in {topo}", 30)
             net.end()
         ryu.expect("switch 1 has only new ports")
+
+        ryu.interrupt()
+        self.assertEqual(ryu.wait(), 0, ryu.said)
+        eventually(lambda: Program([LAUNCHER, "app", "stop", "ryu", "--clear"]).wait() == 0, "its rules can go", 60)
 
     def test_should_say_what_is_missing(self) -> None:
         for app, hint in ("ryu.app.ofctl_rest", "--ryu-source"), ("absent.py", "there is no file or module absent.py"):

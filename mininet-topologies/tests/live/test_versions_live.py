@@ -20,12 +20,14 @@ class MixedVersionsTest(LiveTest):
         self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
         net, vantage = ScenarioProgram("ring,4"), Client()
         self.addCleanup(net.end)
+        eventually(lambda: len(vantage.links()) == 8, "all switches have spoken OpenFlow 1.3")
         offers = {1: "OpenFlow10", 2: "OpenFlow13", 3: "OpenFlow14", 4: "OpenFlow13,OpenFlow14,OpenFlow15"}
         for dpid, protocols in offers.items():
             openvswitch.vsctl("set", "bridge", f"s{dpid}", f"protocols={protocols}")
         eventually(lambda: [each.openflow for each in vantage.switches()] == ["1.0", "1.3", "1.4", "1.3"], "versions")
         eventually(lambda: len(vantage.links()) == 8, "all links are known")
         self.assertEqual(net.do("pingall", attempts=10)["received"], 12)
+        eventually(lambda: "refused" not in str(vantage.request("GET", "alarms")), "no rule for 1.3 is left on s1", 60)
 
         os.kill(replica_process(vantage.request("GET", "switches/3")["master"]), signal.SIGKILL)
         net.do("link", a="s1", b="s4", up=False)  # The traffic needs new rules now.

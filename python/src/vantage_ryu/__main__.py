@@ -18,6 +18,8 @@ from vantage_sdn.websocket import Refused
 
 OLD_OPENFLOW_PORT, OPENFLOW_PORT = 6633, 6653
 STOP_SECONDS = 20
+NAMESAKE_SECONDS = 8
+"""How long to wait for Vantage to notice that an earlier run has ended."""
 
 
 def parse_options() -> tuple[argparse.Namespace, list[str]]:
@@ -135,6 +137,7 @@ class RyuGateway(Gateway):
 
     async def _connect(self) -> None:
         if self._settings.url or "VANTAGE_URL" in os.environ or await asyncio.to_thread(self._finds_vantage):
+            await self._await_end_of_namesake()
             await asyncio.to_thread(self._warn_about_running_vantage)
         else:
             await self._start_vantage()
@@ -148,6 +151,16 @@ class RyuGateway(Gateway):
         except VantageError as error:
             return not isinstance(error, Unavailable) or error.status != 0
         return True
+
+    async def _await_end_of_namesake(self) -> None:
+        """Refuses to replace another `vantage ryu`, which would stop the Vantage that it has started."""
+        for _ in range(NAMESAKE_SECONDS):
+            try:
+                await asyncio.to_thread(self.request, "GET", f"apps/{self.name}")
+            except VantageError:
+                return
+            await asyncio.sleep(1)
+        raise Refused(f"the app '{self.name}' is running already. Stop it, and name all Ryu apps in one command")
 
     def _warn_about_running_vantage(self) -> None:
         if self._settings.ofp_tcp_listen_port or self._settings.ofp_listen_host:

@@ -9,6 +9,7 @@ import os
 import runpy
 import signal
 import sys
+from importlib import metadata
 
 from os_ken import cfg, flags, log  # noqa: F401
 from os_ken.base.app_manager import AppManager
@@ -43,6 +44,8 @@ def load(manager: AppManager, names: list[str]) -> None:
                 f"os-ken lacks the sample {missing}. Run 'git clone https://github.com/faucetsdn/ryu', "
                 "and add '--ryu-source ryu'"
             )
+        if missing == "tinyrpc":
+            sys.exit("WebSockets are not supported. For a map, open Vantage's web UI with 'vantage login'")
         if any(missing and name.split(".")[0] == missing for name in names):
             sys.exit(f"there is no file or module {next(name for name in names if name.split('.')[0] == missing)}")
         raise
@@ -67,7 +70,7 @@ def main() -> None:
     ofproto_v1_0.OFPET_EXPERIMENTER = 0xFFFF  # Without it, os-ken drops an OpenFlow 1.0 switch at its first error.
     if "--user-flags" in sys.argv[:-1]:
         runpy.run_path(sys.argv[sys.argv.index("--user-flags") + 1])
-    cfg.CONF(prog="vantage ryu", project="ryu")
+    cfg.CONF(prog="vantage ryu", project="ryu", version=f"os-ken {metadata.version('os-ken')}")
     log.init_log()
     if not cfg.CONF.enable_debugger:
         hub.patch(thread=True)

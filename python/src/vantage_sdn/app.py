@@ -212,7 +212,7 @@ class App(Client):
         self._clear_entries_of(self.name)
 
     def _clear_entries_of(self, owner: str, switch: Switch | None = None) -> None:
-        self.request("DELETE", f"switches/{switch_json(switch)}/flows" if switch else "flows", owner=owner)
+        self.request("DELETE", "flows", owner=owner, dpid=switch_json(switch) if switch else None)
         for kind in ("groups", "meters"):
             for each in self._list(kind, switch, owner=owner):
                 if each["state"] != "PENDING_REMOVE":

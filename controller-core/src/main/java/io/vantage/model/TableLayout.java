@@ -58,6 +58,9 @@ public final class TableLayout {
    */
   public static final int TRACKING_PRIORITY = POLICY_TOP_PRIORITY + 3;
 
+  /** The priority of the rules that undo the router's NAT, before any policy sees a reply. */
+  public static final int NAT_PRIORITY = TRACKING_PRIORITY + 2;
+
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
 

@@ -48,10 +48,14 @@ final class RemovedRules {
     Optional<FlowEntry> stored =
         view.flow(reported.key())
             .filter(entry -> Cookies.replicated(entry.rule().cookie()) == reported.cookie());
-    // A stored rule that is not being removed may be the successor of the reported one.
+    // After a deletion, a stored rule that is not being removed may be the reported one's
+    // successor.
+    boolean hasExpired =
+        reported.reason() == FlowRemoved.Reason.IDLE_TIMEOUT
+            || reported.reason() == FlowRemoved.Reason.HARD_TIMEOUT;
     FlowRule rule =
         stored
-            .filter(entry -> entry.state() == FlowState.PENDING_REMOVE)
+            .filter(entry -> hasExpired || entry.state() == FlowState.PENDING_REMOVE)
             .map(FlowEntry::rule)
             .or(
                 () ->

@@ -54,6 +54,8 @@ public final class Acl implements App {
   private static final int MAX_RULES = 1000;
   private static final String EDGE = "edge";
   private static final String ALL = "all";
+  private static final int NEIGHBOUR_SOLICITATION = 135;
+  private static final int NEIGHBOUR_ADVERTISEMENT = 136;
 
   /**
    * The settings of the app.
@@ -238,6 +240,14 @@ public final class Acl implements App {
               .actions(tracking.lookUp(sw.table(Stage.ACCESS)))
               .build());
       rules.add(allow.apply(1, Match.of(family)));
+    }
+    // Neighbour discovery passes like ARP, because the tracker does not recognise its replies.
+    for (int type : List.of(NEIGHBOUR_SOLICITATION, NEIGHBOUR_ADVERTISEMENT)) {
+      Match match = Match.of(MatchField.IPV6, MatchField.ICMPV6, Field.ICMPV6_TYPE.is(type));
+      rules.add(
+          DesiredRules.rule(sw, Stage.ACCESS, TableLayout.TRACKING_PRIORITY + 1, match, NAME)
+              .gotoTable(sw.tableAfter(Stage.ACCESS))
+              .build());
     }
     return List.copyOf(rules);
   }

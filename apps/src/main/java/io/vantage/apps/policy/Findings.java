@@ -227,8 +227,10 @@ public final class Findings {
                     + owner
                     + " on "
                     + describeSwitches(ids)
-                    + " forward packets before this setting is applied to them. Put them into table "
-                    + Stage.FORWARDING.ordinal()));
+                    + " forward packets before this setting is applied to them. "
+                    + (topology.switches().get(ids.get(0)).supportsPolicyTables()
+                        ? "Put them into table " + Stage.FORWARDING.ordinal()
+                        : "Give them a priority below " + TableLayout.POLICY_FLOOR_PRIORITY)));
   }
 
   private static boolean forwards(FlowRule rule) {

@@ -4,6 +4,7 @@ import static io.vantage.apps.support.RouterLayout.MAC;
 
 import io.vantage.apps.support.CoalescingTask;
 import io.vantage.apps.support.Neighbours;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -217,12 +218,11 @@ final class Responder {
           .filter(entry -> entry.state() == FlowState.ADDED)
           .isPresent()) {
         all.remove();
+        int resumeAt =
+            each.nextHop.isPresent() ? RouterLayout.ROUTE_TABLE : RouterRules.FORWARDING_TABLE;
         context
             .switchOf(each.packet.dpid())
-            .ifPresent(
-                sw ->
-                    sw.packetOut(
-                        each.packet, List.of(new Action.Resubmit(RouterRules.FORWARDING_TABLE))));
+            .ifPresent(sw -> sw.packetOut(each.packet, List.of(new Action.Resubmit(resumeAt))));
       } else if (context.nanoTime() - each.deadlineNanos >= 0) {
         all.remove();
         each.nextHop.ifPresent(

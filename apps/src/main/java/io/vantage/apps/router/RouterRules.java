@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Computes the router's rules for one routing table. Runs on the app's thread.
@@ -68,6 +69,9 @@ final class RouterRules {
   private static final int NEIGHBOUR = 1;
   private static final List<Field> NEXT_HOP =
       List.of(Field.REG12, Field.REG13, Field.REG14, Field.REG15);
+
+  /** Marks a reply whose destination has been restored, until the register gets the next hop. */
+  private static final Field IS_TRANSLATED = NEXT_HOP.get(0);
 
   private final RoutingTable table;
   private final Map<DatapathId, List<FlowRule>> routeRules = new HashMap<>();
@@ -157,14 +161,23 @@ final class RouterRules {
               .gotoTable(ROUTE_TABLE)
               .build());
       if (subnet.isOutside() && sw.tracksConnections()) {
-        Match reply = entering.and(Field.IP_DST.is(IpPrefix.of(subnet.gateway())));
-        rules.add(
-            rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, reply))
-                .actions(new Tracking(sw.id()).translateBack(ROUTE_TABLE))
-                .build());
+        rules.add(translateBack(sw, subnet));
       }
     }
     return rules;
+  }
+
+  /**
+   * Returns the rule that restores the destination of replies. It comes first, so that the policies
+   * see the inside host's address in both directions.
+   */
+  private static FlowRule translateBack(SwitchInfo sw, Subnet outside) {
+    int first = sw.table(Stage.ACCESS);
+    Match reply = to(IpPrefix.of(outside.gateway())).and(Field.ETH_DST.is(MAC), Tracking.UNTRACKED);
+    return rule(new FlowKey(sw.id(), first, TableLayout.NAT_PRIORITY, reply))
+        .actions(
+            new Action.SetField(IS_TRANSLATED.is(1)), new Tracking(sw.id()).translateBack(first))
+        .build();
   }
 
   private List<FlowRule> routeRules(DatapathId dpid) {
@@ -262,20 +275,29 @@ final class RouterRules {
   private List<FlowRule> translations(SwitchInfo sw, Host host, List<InetAddress> addresses) {
     Tracking tracking = new Tracking(sw.id());
     Match delivered = deliveryKey(sw.id(), host.mac(), host.vlan()).match().and(MatchField.IPV4);
+    Match openedOutside =
+        Match.of(
+            Field.ETH_SRC.is(host.mac()),
+            Field.ETH_DST.is(MAC),
+            Field.VLAN_VID.is(host.vlan()),
+            MatchField.IPV4,
+            IS_TRANSLATED.is(0));
     return addresses.stream()
         .flatMap(address -> table.subnetOfNeighbour(address).stream())
         .filter(subnet -> subnet.isOutside() && sw.tracksConnections())
         .limit(1)
-        // The access list must remember the translated connection, because it sees the replies
-        // before they are translated back.
-        .map(
+        .flatMap(
             outside ->
-                rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, delivered))
-                    .actions(
-                        tracking.translateSource(outside.gateway()),
-                        tracking.remember(),
-                        new Action.Output(host.location().port()))
-                    .build())
+                Stream.of(
+                    rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, delivered))
+                        .actions(
+                            tracking.translateSource(outside.gateway()),
+                            new Action.Output(host.location().port()))
+                        .build(),
+                    rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, openedOutside))
+                        .actions(tracking.exemptFromNat())
+                        .gotoTable(ROUTE_TABLE)
+                        .build()))
         .toList();
   }
 

@@ -2,6 +2,7 @@ package io.vantage.apps.router;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -54,6 +55,19 @@ public final class RoutingTable {
         subnetOfNeighbour(route.via()).isPresent(),
         "the next hop %s is unreachable, because it is not a host in one of the router's subnets",
         IpPrefix.of(route.via()));
+  }
+
+  /** Returns whether two hosts are in subnets of the router, but share none. */
+  public boolean separates(Host a, Host b) {
+    List<Subnet> ofA = subnetsOf(a);
+    List<Subnet> ofB = subnetsOf(b);
+    return !ofA.isEmpty() && !ofB.isEmpty() && Collections.disjoint(ofA, ofB);
+  }
+
+  private List<Subnet> subnetsOf(Host host) {
+    return host.addresses().stream()
+        .flatMap(address -> subnetOfNeighbour(address).stream())
+        .toList();
   }
 
   /** Returns whether packets to or from an address may leave their subnet. */

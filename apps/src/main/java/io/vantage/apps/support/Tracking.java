@@ -45,6 +45,14 @@ public record Tracking(DatapathId dpid) {
     return action(true, accessZone() + 1, OptionalInt.empty(), Optional.of(Nat.source(address)));
   }
 
+  /**
+   * Remembers a connection that the outside has opened, so that {@link #translateSource} leaves its
+   * replies alone.
+   */
+  public Action exemptFromNat() {
+    return action(true, accessZone() + 1, OptionalInt.empty(), Optional.empty());
+  }
+
   /** Restores the destination of a reply to {@link #translateSource}, and continues in a table. */
   public Action translateBack(int table) {
     return action(false, accessZone() + 1, OptionalInt.of(table), Optional.of(Nat.EXISTING));

@@ -20,6 +20,9 @@ record PageMap(Browser browser, Duration timeout) {
       })(document.getElementById("map").getContext("2d"))
       """;
 
+  private static final String HAS_TEXTS =
+      "drawn.filter(({text}) => /^%s$/.test(text)).length >= %d";
+
   private static final String OVERLAPS =
       """
       drawn.flatMap((a, i) => drawn.slice(0, i)
@@ -46,7 +49,11 @@ record PageMap(Browser browser, Duration timeout) {
     browser.await(
         number + " texts like " + pattern + " on the map",
         timeout,
-        "drawn.filter(({text}) => /^%s$/.test(text)).length >= %d".formatted(pattern, number));
+        HAS_TEXTS.formatted(pattern, number));
+  }
+
+  boolean hasTexts(int number, String pattern) {
+    return browser.evaluate(HAS_TEXTS.formatted(pattern, number)).asBoolean();
   }
 
   List<String> overlappingTexts() {

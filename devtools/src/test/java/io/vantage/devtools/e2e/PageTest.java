@@ -221,10 +221,9 @@ class PageTest {
           for (int i = 0; i < 10; i++) {
             var unused = hosts.get(0).ping(hosts.get(5).address(), PING);
           }
-          return map.has("load-1");
+          return map.has("load-1") && map.hasTexts(1, "[\\d.]+ kbit.s(, \\d+ ms)?");
         });
 
-    map.awaitTexts(1, "[\\d.]+ kbit.s");
     awaitText("details", "Busiest links.*Denver.*kbit");
   }
 
@@ -277,7 +276,9 @@ class PageTest {
           "trace-result", "On the switches: . lost.*Sunnyvale.*Denver.*wall.*tcp_dst=80 . drop");
       map.awaitColour("bad");
     } finally {
-      cluster.api(1, FlowApi.class).removeFlows(Optional.of("wall"), Optional.empty());
+      cluster
+          .api(1, FlowApi.class)
+          .removeFlows(Optional.empty(), Optional.of("wall"), Optional.empty());
     }
   }
 

@@ -136,6 +136,21 @@ class TablesTest {
     save();
     awaitText("listing-rows", "^(?!.*group:99).*10.9.9.8 actions=drop.*added");
     awaitText("history", "refused. at s1 has ended");
+
+    // Neither a refused change nor another spelling may lose the rule.
+    press("Change");
+    fill("text", "priority=777,ip,nw_dst=10.9.9.8,actions=group:99");
+    save();
+    awaitText("error-text", "group");
+    awaitText("listing-rows", "^(?!.*group:99).*10.9.9.8 actions=drop.*added");
+    fill(
+        "text",
+        "priority=777,ip,nw_dst=10.9.9.8/32,actions=drop\npriority=777,arp,arp_op=9,actions=drop");
+    save();
+    browser.await("the form to close", TIMEOUT, "!document.getElementById('form').open");
+    awaitText("listing-pages", "^2 rows");
+    press("Remove");
+    awaitText("listing-pages", "^1 row");
     press("Remove");
     awaitText("listing-pages", "^0 rows");
   }

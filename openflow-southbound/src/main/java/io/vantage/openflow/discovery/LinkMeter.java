@@ -2,7 +2,6 @@ package io.vantage.openflow.discovery;
 
 import static io.vantage.openflow.discovery.Probe.Timing.UNKNOWN;
 
-import com.google.common.collect.EvictingQueue;
 import io.vantage.model.Link;
 import io.vantage.model.PortCounters;
 import io.vantage.network.LinkMeasurement;
@@ -10,13 +9,11 @@ import io.vantage.network.NetworkView;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 
 /**
  * Measures the latency and the load of the links that end at one switch (ADR 55). It commits a
@@ -28,15 +25,6 @@ import java.util.Queue;
  * show.
  */
 final class LinkMeter {
-  /**
-   * A latency must have risen in this many rounds in a row, because a busy machine delays probes
-   * too.
-   */
-  private static final int ROUNDS_TO_RISE = 4;
-
-  private static final int ROUNDS_TO_FALL = 2;
-  private static final long LATENCY_NOISE_MICROS = 1_500;
-  private static final double LATENCY_NOISE_FRACTION = 0.08;
   private static final long LOAD_NOISE_KBPS = 1_000;
   private static final double LOAD_NOISE_FRACTION = 0.25;
   private static final int ROUNDS_PER_LOAD = 2;
@@ -49,7 +37,7 @@ final class LinkMeter {
   /** The recent measurements of the link that ends at a port. */
   private static final class Samples {
     final Link link;
-    final Queue<Long> latencyOfRounds = EvictingQueue.create(ROUNDS_TO_RISE);
+    final LatencyFilter latencyOfRounds = new LatencyFilter();
     long travelMicros = UNKNOWN;
     long latencyOfThisRound = Long.MAX_VALUE;
     long receivedBytes = -1;
@@ -80,27 +68,17 @@ final class LinkMeter {
      * Returns the measurement to store, which keeps each stored value unless it is clearly wrong.
      */
     Optional<LinkMeasurement> update(Optional<LinkMeasurement> stored) {
-      if (latencyOfRounds.size() < ROUNDS_TO_FALL) {
+      if (!latencyOfRounds.isReady()) {
         return stored;
       }
-      long lowest = Collections.min(latencyOfRounds);
-      if (stored.isEmpty()) {
-        return Optional.of(new LinkMeasurement(link, lowest, 0));
-      }
-      long latency = stored.get().latencyMicros();
-      double noise = Math.max(LATENCY_NOISE_MICROS, LATENCY_NOISE_FRACTION * lowest);
-      boolean hasRisen = latencyOfRounds.size() == ROUNDS_TO_RISE && lowest > latency + noise;
-      // Noise only adds delay, so a lower value is believed sooner.
-      boolean hasFallen =
-          latencyOfRounds.stream().filter(each -> each < latency - noise / 3).count()
-              >= ROUNDS_TO_FALL;
-      long load = stored.get().loadKbps();
+      long latency =
+          latencyOfRounds.correct(
+              stored.map(LinkMeasurement::latencyMicros).orElse(Long.MAX_VALUE));
+      long load = stored.map(LinkMeasurement::loadKbps).orElse(0L);
       long newLoad = loadKbps.orElse(load);
       boolean hasNewLoad =
           Math.abs(newLoad - load) > Math.max(LOAD_NOISE_KBPS, LOAD_NOISE_FRACTION * load);
-      return Optional.of(
-          new LinkMeasurement(
-              link, hasRisen || hasFallen ? lowest : latency, hasNewLoad ? newLoad : load));
+      return Optional.of(new LinkMeasurement(link, latency, hasNewLoad ? newLoad : load));
     }
   }
 

@@ -3,6 +3,7 @@ package io.vantage.openflow.flow;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.MatchField;
@@ -15,6 +16,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Defines the rules that every switch has. They send discovery probes and unmatched packets to the
@@ -68,6 +70,19 @@ public final class BaseRules {
                 .filter(e -> e.rule().equals(rule) && e.state() != FlowState.PENDING_REMOVE)
                 .isPresent());
     return missing;
+  }
+
+  /**
+   * Returns the stored base rules that no longer fit a switch, because it has returned with another
+   * version of OpenFlow.
+   */
+  public static List<FlowKey> obsolete(NetworkView view, SwitchInfo sw) {
+    List<FlowKey> current = of(sw).stream().map(FlowRule::key).toList();
+    return Stream.ofNullable(view.topology().switches().get(sw.id()))
+        .flatMap(before -> of(before).stream())
+        .map(FlowRule::key)
+        .filter(key -> !current.contains(key))
+        .toList();
   }
 
   private static FlowRule probeRule(DatapathId dpid, MatchField type) {

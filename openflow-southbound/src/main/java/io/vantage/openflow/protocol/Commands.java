@@ -8,6 +8,7 @@ import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.OpenFlowVersion;
@@ -108,6 +109,8 @@ public final class Commands {
       return readGroupMod(in, dpid);
     } else if (type == MessageType.METER_MOD && !v10) {
       return readMeterMod(in, dpid);
+    } else if (type == MessageType.PORT_MOD && !v10) {
+      return readPortMod(in);
     }
     throw new UnsupportedFeatureException("message " + type);
   }
@@ -251,6 +254,14 @@ public final class Commands {
     }
     out.writeInt(mod.enabled() ? 0 : PORT_DOWN).writeInt(PORT_DOWN);
     out.writeZero(version == OpenFlowVersion.OF_1_4 ? 0 : 8); // the features to advertise
+  }
+
+  private static PortMod readPortMod(ByteBuf in) {
+    int port = in.readInt();
+    MacAddress mac = new MacAddress(in.skipBytes(4).readLong() >>> Short.SIZE);
+    int config = in.readInt();
+    check(in.readInt() == PORT_DOWN, "a port-mod can only enable or disable a port");
+    return new PortMod(port, mac, (config & PORT_DOWN) == 0);
   }
 
   // ---- meter-mod (OpenFlow 1.3, section A.3.4.4)

@@ -8,6 +8,7 @@ import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.UpdatePorts;
+import io.vantage.network.NetworkCommands;
 import io.vantage.network.Topology;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.Backoff;
@@ -151,6 +152,9 @@ public final class SwitchReporter {
       // A list of ports replaces all ports. An empty list keeps the old ports, which are then
       // updated in parts.
       changes.add(new NetworkCommand.ConnectSwitch(sw, hasManyPorts ? List.of() : ports()));
+    }
+    if (!known) {
+      changes.addAll(NetworkCommands.removeFlows(BaseRules.obsolete(context.network().view(), sw)));
     }
     List<FlowRule> missing = BaseRules.missing(context.network().view(), baseRules);
     if (!missing.isEmpty()) {

@@ -274,6 +274,9 @@ public interface FlowApi {
   @Description("Adds flow rules in the syntax of ovs-ofctl")
   FlowChangeResponse addFlowsFromText(
       DatapathId dpid,
+      @Description(
+              "A rule to delete afterwards, unless a new one has its table, priority and match.")
+          Optional<String> replace,
       @Description("Wait until the switch has confirmed every rule.") Optional<Wait> wait,
       @Description("How long to wait, in milliseconds. The default is 10 s.")
           @Bounds(min = 1, max = 120_000)
@@ -294,6 +297,7 @@ public interface FlowApi {
               + " For an owner, it deletes the rules that are in this replica's view.")
   @Description("Deletes flow rules from one or more switches")
   FlowChangeResponse removeFlows(
+      Optional<DatapathId> dpid,
       @Description("Owner of the rules.") @Bounds(min = 1, max = Json.MAX_OWNER)
           Optional<String> owner,
       @Body @Description("Rules.") @Bounds(min = 1, max = MAX_RULES)

@@ -28,7 +28,7 @@ public interface RouteApi {
               "Subnets and static routes are settings of the app. Dynamic routes come from this API.")
           Origin origin,
       @Description(
-              "False if another route has the same prefix, or if the next hop is in no subnet any more.")
+              "False if the app is stopped, if another route has the same prefix, or if the next hop is in no subnet any more.")
           boolean active) {}
 
   @Description("A route to add, which replaces a dynamic route with the same prefix.")

@@ -66,8 +66,6 @@ public final class AppControl implements AutoCloseable {
   private static final AppOnReplica PENDING =
       AppOnReplica.missing(State.PENDING, "the replica has not received the app yet");
 
-  /** Maximum size of a jar. */
-
   /** The apps in other processes. */
   public final RemoteApps remote;
 
@@ -356,11 +354,12 @@ public final class AppControl implements AutoCloseable {
 
   /** Returns the settings of an app, or empty if it has none or does not exist. */
   public Optional<StoredSettings> settings(String name) {
-    boolean runsHere = apps.statistics().containsKey(name);
+    DesiredApp desired = list().get(name);
+    boolean isStopped = desired != null && !(desired.run() && apps.statistics().containsKey(name));
     boolean isBuiltIn = BuiltInApps.names().contains(name);
     Optional<Record> defaults =
         isBuiltIn ? BuiltInApps.create(name).defaultSettings() : apps.defaultSettings(name);
-    return defaults.isPresent() || (!isBuiltIn && !runsHere && list().containsKey(name))
+    return defaults.isPresent() || (!isBuiltIn && isStopped)
         ? Optional.of(new StoredSettings(network, name, defaults))
         : Optional.empty();
   }

@@ -76,12 +76,9 @@ final class CommandCatalog {
           Map.entry("tokens", "token list"),
           Map.entry("upgrade", "cluster upgrade"));
 
-  /** The commands that the launcher passes to Python. */
-  private static final String PYTHON_COMMANDS =
-      """
-        ryu          Runs Ryu apps unchanged, in place of ryu-manager.
-        gateway      Lets any OpenFlow controller, such as POX, control the switches through Vantage.
-      """;
+  /** The launcher passes this command to Python, so it has no class. */
+  private static final String RYU_HELP =
+      "  ryu          Runs Ryu apps unchanged, in place of ryu-manager.\n";
 
   private CommandCatalog() {}
 
@@ -175,12 +172,11 @@ final class CommandCatalog {
               .append('\n');
         }
       }
-      text.append(group == CommandGroup.START ? PYTHON_COMMANDS : "");
+      text.append(group == CommandGroup.START ? RYU_HELP : "");
     }
     return text
         + """
-
-        Also: completion, docs, sbom, --version. In a checkout of the sources: build, test, package.
+        Also: gateway, completion, docs, sbom, --version. With the sources: build, test, package.
         Exit codes: 1 failed, 2 wrong usage, 3 not found, 4 unreachable, 5 timeout, 6 not allowed.
         """;
   }

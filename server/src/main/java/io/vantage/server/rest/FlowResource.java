@@ -71,19 +71,27 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
 
   @Override
   public FlowChangeResponse addFlowsFromText(
-      DatapathId dpid, Optional<Wait> wait, Optional<Integer> timeoutMs, FlowTextRequest request) {
+      DatapathId dpid,
+      Optional<String> replace,
+      Optional<Wait> wait,
+      Optional<Integer> timeoutMs,
+      FlowTextRequest request) {
     TargetSwitch target = state.target(dpid);
-    return add(
-        Optional.of(dpid),
-        wait,
-        timeoutMs,
+    List<FlowRule> rules =
         parseLines(
             request.text(),
             line -> {
               FlowRule rule = RuleText.parse(dpid, line, target).owner(request.owner()).build();
               TableLayout.checkUnreserved(rule.actions());
               return rule.withCookie(Cookie.of(rule.cookie()).value());
-            }));
+            });
+    Optional<FlowKey> obsolete =
+        replace
+            .map(text -> parseLines(text, line -> RuleText.parseKey(dpid, line, target)).get(0))
+            .filter(key -> rules.stream().noneMatch(rule -> rule.key().equals(key)));
+    FlowChangeResponse added = add(Optional.of(dpid), wait, timeoutMs, rules);
+    obsolete.ifPresent(key -> flows.remove(List.of(key)));
+    return added;
   }
 
   @Override
@@ -124,7 +132,9 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
 
   @Override
   public FlowChangeResponse removeFlows(
-      Optional<String> owner, Optional<OneOrMany<FlowKeyRequest>> rules) {
+      Optional<DatapathId> dpid,
+      Optional<String> owner,
+      Optional<OneOrMany<FlowKeyRequest>> rules) {
     checkField(
         owner.isEmpty() || rules.isEmpty(), "owner", "already selects the rules. Send no body");
     checkField(
@@ -132,8 +142,12 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
         "body",
         "is missing. Send the rules, or name their owner");
     return owner.isPresent()
-        ? remove(Optional.empty(), flows.keysOf(owner.get()))
-        : remove(Optional.empty(), rules.get());
+        ? remove(
+            Optional.empty(),
+            flows.keysOf(owner.get()).stream()
+                .filter(key -> dpid.map(key.dpid()::equals).orElse(true))
+                .toList())
+        : remove(dpid, rules.get());
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.StoredIntent;
+import io.vantage.apps.router.RouterApp;
 import io.vantage.model.Host;
 import io.vantage.network.StateEntry;
 import io.vantage.path.PathPair;
@@ -23,6 +24,7 @@ import io.vantage.server.apps.DesiredApp;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Serves the operations on intents. */
 record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) implements IntentApi {
@@ -61,7 +63,12 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
    */
   private Function<IntentId, Intent> validated(IntentRequest request) {
     Function<IntentId, Intent> definition = id -> request.toIntent(id, this::findHost);
-    if (definition.apply(new IntentId(IntentId.MAX)) instanceof Intent.HostToHost pair
+    Intent intent = definition.apply(new IntentId(IntentId.MAX));
+    if (intent instanceof Intent.HostToHost pair && isRouted(pair)) {
+      throw ApiException.badRequest(
+          "b",
+          "is in another subnet than the first host. Their packets take the router's paths, which an intent cannot change");
+    } else if (intent instanceof Intent.HostToHost pair
         && request.vlan().isEmpty()
         && request.a().get().mac().isEmpty()
         && request.b().get().mac().isEmpty()
@@ -70,6 +77,16 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
           "b", "is not on VLAN " + pair.b().vlan() + " like the first host");
     }
     return definition;
+  }
+
+  private boolean isRouted(Intent.HostToHost pair) {
+    List<Host> known =
+        Stream.of(pair.a(), pair.b())
+            .flatMap(end -> store.state().topology().host(end.mac(), end.vlan()).stream())
+            .toList();
+    return known.size() == 2
+        && apps.list().get(RouterApp.NAME).run()
+        && RouteResource.settings(apps).table(List.of()).separates(known.get(0), known.get(1));
   }
 
   private Host findHost(String field, HostName name) {

@@ -36,7 +36,7 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
 
   @Override
   public List<RouteResponse> listRoutes() {
-    RouterApp.Settings settings = settings();
+    RouterApp.Settings settings = settings(apps);
     List<IpRoute> dynamic =
         dynamicRoutes().stream()
             .sorted(
@@ -45,7 +45,8 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
                         Arrays::compareUnsigned)
                     .thenComparingInt(route -> route.prefix().length()))
             .toList();
-    Set<IpRoute> active = new HashSet<>(settings.table(dynamic).routes());
+    boolean isRouting = apps.list().get(RouterApp.NAME).run();
+    Set<IpRoute> active = new HashSet<>(isRouting ? settings.table(dynamic).routes() : List.of());
     RoutingTable configured = settings.table(List.of());
     List<RouteResponse> all = new ArrayList<>();
     configured
@@ -54,7 +55,7 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
             subnet ->
                 all.add(
                     new RouteResponse(
-                        subnet.prefix().toString(), Optional.empty(), Origin.SUBNET, true)));
+                        subnet.prefix().toString(), Optional.empty(), Origin.SUBNET, isRouting)));
     configured
         .routes()
         .forEach(route -> all.add(toResponse(route, Origin.STATIC, active.remove(route))));
@@ -72,7 +73,7 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
 
   @Override
   public RouteChangeResponse changeRoutes(RouteChangeRequest request) {
-    RoutingTable table = settings().table(List.of());
+    RoutingTable table = settings(apps).table(List.of());
     Map<IpPrefix, Optional<IpRoute>> changes = new HashMap<>();
     forEach(
         "withdraw",
@@ -135,7 +136,8 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
       try {
         action.accept(items.get(i));
       } catch (IllegalArgumentException e) {
-        throw ApiException.badRequest(field + "[" + i + "]", e.getMessage());
+        throw ApiException.badRequest(
+            items.size() == 1 ? "body" : field + "[" + i + "]", e.getMessage());
       }
     }
   }
@@ -150,7 +152,7 @@ record RouteResource(Network network, AppControl apps) implements RouteApi {
     return new StateMap(network, RouterApp.NAME, RouterApp.ROUTES_MAP);
   }
 
-  private RouterApp.Settings settings() {
+  static RouterApp.Settings settings(AppControl apps) {
     return new JsonSettings()
         .read(
             apps.settings(RouterApp.NAME).orElseThrow().get().toString(),

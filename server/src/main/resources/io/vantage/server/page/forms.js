@@ -62,14 +62,17 @@ function openForm(title, fields, submit) {
 export function editRule(network, dpid, old) {
   const switches = [...network.switches.values()].filter(({ id }) => !old || id === dpid).map(({ id, name }) => [id, name]);
   openForm(old ? "Change a rule" : "Add rules", [
-    { name: "switch", label: "Switch", value: dpid, choices: switches },
+    { name: "switch", label: "Switch", alias: "dpid", value: dpid, choices: switches },
     { name: "text", label: "Rule", lines: 4, value: old?.text,
       hint: "In the syntax of ovs-ofctl, such as table=5,priority=200,ip,nw_dst=10.0.0.2,actions=output:2. A rule that forwards belongs in table 5." },
   ], async ({ switch: id, text }) => {
-    const path = `switches/${id}/flows`;
-    const { warnings } = await change("POST", `${path}/text?wait=ADDED`, { text, owner: old?.owner || "web" });
-    const isSame = flow => flow.revision === old.revision && flow.text === old.text && old.text !== text;
-    if (old && (await read(`${path}?table=${old.table}`, 30000)).flows.some(isSame)) await change("DELETE", `${path}/text`, { text: old.text });
+    const add = (rule, query) => change("POST", `switches/${id}/flows/text?wait=ADDED${query}`, { text: rule, owner: old?.owner || "web" });
+    const { warnings } = await add(text, old ? `&replace=${encodeURIComponent(old.text)}` : "").catch(async failure => {
+      // A rule that the switch has refused may have displaced the old one, which worked.
+      if (failure.status === 409 && old?.state === "ADDED") await add(old.text, "");
+      failure.message = failure.message.replace(/ It stays listed.*/, ""); // That advice is for the command line.
+      throw failure;
+    });
     return [`${network.nameOf(id)} has confirmed the rule`, ...warnings].join(". Warning: ");
   });
 }
@@ -82,6 +85,9 @@ export function addIntent(network) {
     { name: "protect", label: "Keep a backup path ready", value: false },
     { name: "metric", label: "Best path by", choices: ["hops", "latency", "free-capacity", "weight"].map(each => [each, each]) },
   ], async ({ name, a, b, ...options }) => {
+    if ((await read("intents")).intents.some(({ id }) => id === name)) {
+      throw new ApiError(409, { detail: `intent ${name} exists already. Choose another name` });
+    }
     const body = { type: "host-to-host", a: network.findHost(a)?.mac ?? a, b: network.findHost(b)?.mac ?? b, ...options };
     const { id } = await (name ? change("PUT", `intents/${encodeURIComponent(name)}`, body) : change("POST", "intents", body));
     return `installing the intent ${id}`;

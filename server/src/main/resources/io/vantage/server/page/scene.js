@@ -171,11 +171,11 @@ function labelDelays(scene, { radius }, { selected, delayOf }, label) {
   }
 }
 
-/** Labels links with their load, and with a latency of at least 1 ms. The busiest come first. */
+/** Labels links with their load, and with a latency of at least 2 ms. The busiest come first. */
 function labelLoad({ edges }, label) {
-  const labelled = edges.filter(({ load, link }) => load.rate > 0 || link.latencyMillis >= 1);
+  const labelled = edges.filter(({ load, link }) => load.rate > 0 || link.latencyMillis >= 2);
   for (const { a, b, load, link } of labelled.sort((x, y) => y.load.rate - x.load.rate)) {
-    const text = [load.text, link.latencyMillis >= 1 && `${Math.round(link.latencyMillis)} ms`].filter(Boolean).join(", ");
+    const text = [load.text, link.latencyMillis >= 2 && `${Math.round(link.latencyMillis)} ms`].filter(Boolean).join(", ");
     const across = Math.atan2(b.at[1] - a.at[1], b.at[0] - a.at[0]) - Math.PI / 2;
     const beside = (share, size) => [0, Math.PI].map(turn =>
       around(along(a.at, b.at, share), load.level.width / 2 + 4, size, across + turn)[0]);

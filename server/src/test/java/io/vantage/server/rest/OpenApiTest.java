@@ -104,10 +104,12 @@ class OpenApiTest {
       listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
       listLinks            | 200 | GET    /api/v1/links
       listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links
-      changeLink           | 404 | POST   /api/v1/switches/1/links/77
+      changeLink           | 404 | POST   /api/v1/switches/1/links/77 | {"weight":5}
+      changeLink           | 200 | POST   /api/v1/switches/1/links/2 | {"weight":5}
       listPaths            | 200 | GET    /api/v1/paths/alternatives?from=1&to=2&metric=latency
       listRoutes           | 200 | GET    /api/v1/routes
-      changeRoutes         | 400 | POST   /api/v1/routes
+      changeRoutes         | 400 | POST   /api/v1/routes | {"add":[{"prefix":"10.8.0.0/16","via":"10.0.3.1"}]}
+      changeRoutes         | 200 | POST   /api/v1/routes | {"withdraw":["10.8.0.0/16"]}
       listHosts            | 200 | GET    /api/v1/hosts
       listHostsOfSwitch    | 200 | GET    /api/v1/switches/1/hosts
       getHost              | 200 | GET    /api/v1/hosts/00:00:00:00:00:0a

@@ -34,6 +34,7 @@ import io.vantage.openflow.protocol.UnsupportedFeatureException;
 import io.vantage.openflow.session.Backoff;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
 import io.vantage.testbed.emulation.datapath.Datapath;
 import io.vantage.testbed.emulation.datapath.Frame;
@@ -311,7 +312,12 @@ final class EmulatedSwitch implements Datapath.Outlet {
           if (controllers.isSlave(this)) {
             throw new SwitchRefusedException(Errors.named("OFPBRC_IS_SLAVE"));
           }
-          datapath.execute(Commands.read(message, dpid));
+          SwitchMessage command = Commands.read(message, dpid);
+          if (command instanceof SwitchMessage.PortMod mod) {
+            setPortState(mod.port(), mod.enabled());
+          } else {
+            datapath.execute(command);
+          }
         }
       }
     }

@@ -17,6 +17,7 @@ import io.vantage.server.cli.base.ReadOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -90,13 +91,19 @@ public final class AppCommands {
                   "Also deletes the app's flow rules, groups and meters, even if the app is"
                       + " already stopped.")
           boolean clear) {
-    change.print(change.setState(app, RunState.STOPPED));
     FlowApi flows = change.of(FlowApi.class, 60);
     EntryFilter owned = EntryFilter.ownedBy(app);
+    BooleanSupplier hasRules =
+        () -> !flows.listFlows(Optional.empty(), owned, Optional.empty(), false, false).isEmpty();
+    // An app in another process, such as a Ryu app, is no longer listed when it has ended.
+    boolean isListed =
+        change.of(AppApi.class).listApps().stream().anyMatch(each -> each.name().equals(app));
+    if (isListed || !clear || !hasRules.getAsBoolean()) {
+      change.print(change.setState(app, RunState.STOPPED));
+    }
     if (clear) {
-      flows.removeFlows(
-          Optional.of(app),
-          Optional.empty()); // Remove rules first, because they use groups and meters.
+      // Remove the rules first, because they use groups and meters.
+      flows.removeFlows(Optional.empty(), Optional.of(app), Optional.empty());
       GroupApi groups = change.of(GroupApi.class);
       groups.listGroups(Optional.empty(), owned).stream()
           .filter(group -> group.status().state() != FlowState.PENDING_REMOVE)
@@ -105,8 +112,7 @@ public final class AppCommands {
       meters.listMeters(Optional.empty(), owned).stream()
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
           .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
-    } else if (!change.json
-        && !flows.listFlows(Optional.empty(), owned, Optional.empty(), false, false).isEmpty()) {
+    } else if (!change.json && hasRules.getAsBoolean()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");
     }
   }

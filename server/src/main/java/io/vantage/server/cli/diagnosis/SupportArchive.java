@@ -27,6 +27,7 @@ import io.vantage.server.api.MetricsApi;
 import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.PortApi;
 import io.vantage.server.api.ReplicaApi;
+import io.vantage.server.api.RouteApi;
 import io.vantage.server.api.SeerApi;
 import io.vantage.server.api.SwitchApi;
 import io.vantage.server.api.TopologyApi;
@@ -132,6 +133,7 @@ final class SupportArchive {
     parts.put("groups", () -> api.of(GroupApi.class).listGroups(all, EntryFilter.ALL));
     parts.put("meters", () -> api.of(MeterApi.class).listMeters(all, EntryFilter.ALL));
     parts.put("intents", () -> api.of(IntentApi.class).listIntents(Optional.empty()));
+    parts.put("routes", api.of(RouteApi.class)::listRoutes);
     parts.put("apps", api.of(AppApi.class)::listApps);
     parts.put("settings", () -> settings(api));
     parts.forEach(

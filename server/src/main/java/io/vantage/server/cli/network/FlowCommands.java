@@ -284,7 +284,7 @@ public final class FlowCommands {
     Optional<Integer> timeoutMillis = wait.map(state -> seconds * 1000);
     FlowChangeResponse added =
         text.isPresent()
-            ? flows.addFlowsFromText(key.dpid, wait, timeoutMillis, text.get())
+            ? flows.addFlowsFromText(key.dpid, Optional.empty(), wait, timeoutMillis, text.get())
             : flows.addFlows(
                 Optional.of(key.dpid),
                 wait,
