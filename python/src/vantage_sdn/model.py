@@ -241,7 +241,7 @@ class Refusal:
 
     switch: int
     request: str
-    """What the switch has refused, such as `rule table=5,priority=100,ip actions=group:7`."""
+    """What the switch has refused, such as `rule table=5,priority=100,ip actions=drop`."""
     error: str
     """The reason, such as `OFPET_BAD_ACTION/OFPBAC_BAD_OUT_GROUP`."""
 
