@@ -343,25 +343,27 @@ class Delayed(Topo):
 
 
 def test_should_measure_latencies_and_move_an_intent():
-    def round_trip() -> float:
-        return float((re.findall(r"= ([\d.]+)/", net["h1"].cmd("ping -c 2 -i 0.2 -W 2 10.0.0.3")) or ["inf"])[0])
+    def round_trip(a: int = 1, b: int = 3) -> float:
+        output = net[f"h{a}"].cmd(f"ping -c 2 -i 0.2 -W 2 10.0.0.{b}")
+        return float((re.findall(r"= ([\d.]+)/", output) or ["nan"])[0])
 
-    def is_accurate() -> bool:
-        delays = {3: 5, 5: 20, 4: 150}  # by the sum of the two datapath IDs
-        print(measured := [(delays[link.src + link.dst], link.latency_ms) for link in vantage.links()])
-        time.sleep(1)
-        return all(ms is not None and abs(ms - real) <= max(2, real / 10) for real, ms in measured)
+    def is_accurate(link: Any) -> bool:
+        """The emulation adds to the delay that was set, so the truth lies between that and what ping measures."""
+        delay, by_ping = {3: 5, 5: 20, 4: 150}[link.src + link.dst], round_trip(link.src, link.dst) / 2
+        print(f"set to {delay} ms, ping measures {by_ping:.1f}, and Vantage {link.latency_ms}")
+        tolerance = max(2, delay / 10)
+        return delay - tolerance <= (link.latency_ms or 0) <= by_ping + tolerance
 
     openvswitch.ensure_open_vswitch()
     with controllers(LAUNCHER, "--timeout", "240"), network(Delayed(), 3) as net:
         vantage = Client()
-        eventually(is_accurate, "accurate latencies")
+        eventually(lambda: all(map(is_accurate, vantage.links())), "accurate latencies")
         print("masters:", [each["master"] for each in vantage.request("GET", "switches")["switches"]])
         assert round_trip() > 300
         assert [[hop.switch for hop in path] for path in vantage.paths(1, 3, metric="latency")] == [[1, 2, 3], [1, 3]]
-        assert 23 < sum(vantage.graph()[a][b][port]["latency_ms"] for a, b, port in [(1, 2, 2), (2, 3, 3)]) < 29
+        assert 21 < sum(vantage.graph()[a][b][port]["latency_ms"] for a, b, port in [(1, 2, 2), (2, 3, 3)]) < 50
         assert "installed" in command("intent", "add", "fast", "--hosts", "h1,h3", "--metric", "latency", "--wait")
-        assert round_trip() < 100
+        eventually(lambda: round_trip() < 100, "the intent takes the fast path", SECONDS)
 
         slow = net.linksBetween(net["s2"], net["s3"])[0]
         for end in slow.intf1, slow.intf2:

@@ -133,7 +133,9 @@ public record TestTraffic(
     long macs = hosts.stream().map(Host::mac).distinct().count();
     String reason =
         macs == 0
-            ? "host " + endpoint + " is not known. A host is known once it has sent something"
+            ? "host "
+                + endpoint
+                + " is not known. A host is known once it has sent something, and a name such as h5 stands for 10.0.0.5"
             : macs + " hosts have the address " + endpoint + ". Name one by its MAC address";
     return macs == 1 ? Optional.empty() : Optional.of(Trace.unknown(reason));
   }

@@ -156,6 +156,26 @@ class TablesTest {
   }
 
   @Test
+  void shouldLeadFromATraceToItsRuleAndUndoARemoval() {
+    open("table=rules&switch=0000000000000007");
+    browser.click("#listing-add button");
+    fill("text", "priority=888,ip,nw_dst=10.0.0.3,actions=drop");
+    save();
+    awaitText("status", "has confirmed");
+    open("tab=trace");
+    browser.click("#trace-from");
+    browser.type("h1" + Keys.TAB + "h3" + Keys.TAB + "ping" + Keys.ENTER);
+
+    browser.click("#trace-result .lost a");
+    awaitText("listing-pages", "^1 row");
+    press("Remove");
+    awaitText("listing-pages", "^0 rows");
+    browser.click("#status button");
+
+    awaitText("listing-rows", "priority=888.*web.*added");
+  }
+
+  @Test
   void shouldDisableAndEnableAPort() {
     open("table=ports&search=h16");
     press("Disable");

@@ -20,19 +20,23 @@ import java.util.Set;
 public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches onSwitches) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration ROLLOUT_TIMEOUT = Duration.ofSeconds(8);
+  private static final int MANY_RULES = 2_000;
 
   public PacketTracer ofDesiredRules() {
     return PacketTracer.ofDesiredRules(state.view(), anAppForwards());
   }
 
-  /** Returns a tracer for the rules on the switches, as read now or as last read. */
+  /**
+   * Returns a tracer for the rules on the switches. For a switch with many rules, it uses the last
+   * reading unless {@code fresh} is set.
+   */
   public PacketTracer ofRulesOnSwitches(boolean fresh) {
     return PacketTracer.ofSwitches(
         state.view(),
         anAppForwards(),
         dpid ->
             onSwitches
-                .read(Set.of(dpid), fresh)
+                .read(Set.of(dpid), fresh || state.view().flowCount(dpid) < MANY_RULES)
                 .on(dpid)
                 .filter(FlowCounters::isFullyDecoded)
                 .map(flow -> apps.remote.withOwner(flow.rule())));

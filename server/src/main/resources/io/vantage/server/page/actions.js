@@ -11,16 +11,21 @@ export function announce(text, isFailure = false, mark = isFailure ? "Failed: " 
   record(mark + text, { isFailure });
 }
 
-/** Runs a button's action, one at a time. The button stays enabled, because disabling it would remove the focus. */
+/**
+ * Runs a button's action, one at a time, and returns whether it has worked. The button stays enabled, because disabling
+ * it would remove the focus.
+ */
 async function attempt(button, task) {
   if (button.hasAttribute("aria-busy")) {
-    return;
+    return false;
   }
   button.setAttribute("aria-busy", "true");
   try {
     announce(await task());
+    return true;
   } catch (failure) {
     announce(failure instanceof ApiError ? failure.message : `the replica does not answer (${failure.message})`, true);
+    return false;
   } finally {
     button.removeAttribute("aria-busy");
   }

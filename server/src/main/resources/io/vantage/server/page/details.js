@@ -196,7 +196,8 @@ export class Details {
   }
 
   #hostData(mac) {
-    return this.#network.hosts.find(host => host.mac === mac) ?? null;
+    const host = this.#network.hosts.find(host => host.mac === mac) ?? null;
+    return host && { ...host, isCutOff: this.#network.portAt(host.location)?.up === false };
   }
 
   #host(host) {
@@ -210,6 +211,8 @@ export class Details {
         ["At", element("span", {}, objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`)],
         ["Since", new Date(host.since).toLocaleString("en-GB")],
       ]),
+      host.isCutOff ? element("p", { class: "failure" }, "Its port is disabled or has no cable. ",
+        element("a", { href: `#table=ports&switch=${dpid}` }, "Show the ports")) : [],
       this.#endButtons(this.#network.hostName(host)),
     ];
   }

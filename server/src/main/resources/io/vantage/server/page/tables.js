@@ -4,14 +4,16 @@ import { send } from "./actions.js";
 import { read } from "./api.js";
 import { appButton, leadership } from "./cluster.js";
 import { bits } from "./counters.js";
-import { element, millis } from "./dom.js";
+import { byId, element, millis } from "./dom.js";
 import { addIntent, addRoute, configureApp, editRule } from "./forms.js";
 
 const READ_MILLIS = 60000;
+const STALE_MILLIS = 30000;
 const GOOD = /^(added|installed|up|connected|running|ready|active)$/;
 const BAD = /^(failed|down|not |refused)/;
 
 const list = async (name, query = "") => (await read(name + query, READ_MILLIS))[name];
+const keyOf = flow => flow.dpid + flow.text;
 const code = text => element("code", {}, text);
 const state = text => element("span", { class: `state ${GOOD.test(text) ? "good" : BAD.test(text) ? "bad" : ""}` }, text);
 const entryState = ({ state: word, reason }) => word.toLowerCase().replace("_", " ") + (reason ? `: ${reason}` : "");
@@ -23,7 +25,6 @@ function button(text, key, onclick) {
 
 /** Gives each rule its packets per second, from the last two different readings of its counters. */
 function withRates(flows, before) {
-  const keyOf = flow => flow.dpid + flow.text;
   const known = new Map(before.map(flow => [keyOf(flow), flow]));
   for (const flow of flows) {
     const last = known.get(keyOf(flow));
@@ -46,6 +47,19 @@ export function defineTables(network) {
   const switchColumn = ["switch", name, toMap];
   const peerOf = port => network.linksAt(port).map(({ a, b }) => network.placeOf(a.dpid === port.dpid ? b : a));
   const hostsAt = port => network.hosts.filter(({ location }) => location.dpid === port.dpid && location.port === port.port);
+  // The last reading of a switch can still have a rule that the user has just removed. It is listed without an owner.
+  const justRemoved = new Set();
+  const isGone = flow => !flow.owner && justRemoved.has(keyOf(flow));
+  const removeRule = (self, flow) => {
+    const [path, body] = [`switches/${flow.dpid}/flows/text`, { text: flow.text, owner: flow.owner || "web" }];
+    const undo = button("Undo", "the removal", again => send(again, `added to ${name(flow)} again: ${flow.text}`, "POST", path, body));
+    return send(self, `removed from ${name(flow)}: ${flow.text}`, "DELETE", path, body).then(hasWorked => {
+      if (!hasWorked) return;
+      byId("status").append(" ", undo);
+      justRemoved.add(keyOf(flow));
+      setTimeout(() => justRemoved.delete(keyOf(flow)), STALE_MILLIS);
+    });
+  };
   return {
     switches: {
       load: () => [...network.switches.values()],
@@ -73,15 +87,14 @@ export function defineTables(network) {
         ["VLAN", host => host.vlan || ""], switchColumn, ["port", host => host.location.port]],
     },
     rules: {
-      load: async before => withRates(await list("flows", "?all=true"), before),
+      load: async before => withRates((await list("flows", "?all=true")).filter(flow => !isGone(flow)), before),
       columns: [switchColumn, ["table", flow => flow.table], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
         ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], ["state", entryState, state],
         ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
       add: ["Add rule", dpid => editRule(network, dpid)],
       buttons: flow => (["core", "fragments"].includes(flow.owner) ? [] : [
         button("Change", `${name(flow)} ${flow.text}`, () => editRule(network, flow.dpid, flow)),
-        button("Remove", `${name(flow)} ${flow.text}`, self =>
-          send(self, `removed from ${name(flow)}: ${flow.text}`, "DELETE", `switches/${flow.dpid}/flows/text`, { text: flow.text }))]),
+        button("Remove", `${name(flow)} ${flow.text}`, self => removeRule(self, flow))]),
     },
     groups: {
       load: () => list("groups"),
@@ -128,7 +141,7 @@ export function defineTables(network) {
     alarms: {
       load: () => network.alarms,
       columns: [["place", alarm => network.placeOf(alarm)], ["alarm", alarm => alarm.kind], ["details", alarm => alarm.message]],
-      buttons: ({ kind, dpid }) => (kind === "refused" ? [element("a", { href: `#table=rules&switch=${dpid}&search=failed` }, "Show rules")] : []),
+      buttons: ({ kind, dpid }) => (kind === "refused" ? [element("a", { href: `#table=rules&switch=${dpid}&sort=-state` }, "Show rules")] : []),
     },
   };
 }

@@ -103,7 +103,8 @@ export class Tracer {
     const differs = trace.desired.works === trace.onSwitches.works ? []
       : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
     return element("div", { class: `verdict ${works ? "good" : "bad"}` },
-      element("strong", {}, title), element("p", {}, this.#named(way.reason)), differs);
+      element("strong", {}, title), element("p", {}, this.#named(way.reason)), differs,
+      way.reason.includes("is down") ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
   }
 
   /** Replaces the datapath IDs in a sentence with names. */
@@ -127,7 +128,7 @@ export class Tracer {
     const item = ({ dpid, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
       element("strong", {}, this.#network.nameOf(dpid)), element("span", { class: "note" }, ` in at port ${port}`),
       steps.filter(step => step.dpid === dpid && step.port === port).flatMap(step => [
-        rule(step.rule), ...step.skipped.map(other => rule(other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
+        rule(dpid, step.rule), ...step.skipped.map(other => rule(dpid, other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
     const note = steps.some(step => step.rule.actions.includes("output:controller"))
       ? [element("p", { class: "note rule" }, "Where it reaches the controller, the trace assumes the shortest path.")] : [];
     return hops.length === 0 ? [] : [element("h3", {}, `${title}, hop by hop`), element("ol", { class: "way" }, hops.map(item)), ...note];
@@ -135,9 +136,10 @@ export class Tracer {
 }
 
 /** @param why says why the rule has no effect, if it has none */
-function rule({ table, priority, match, actions, owner }, why = "") {
+function rule(dpid, { table, priority, match, actions, owner }, why = "") {
   const spaced = text => text.replaceAll(",", ", ");
+  const href = `#${new URLSearchParams({ table: "rules", switch: dpid, search: `table=${table}, priority=${priority} ${match === "any" ? "" : match}` })}`;
   return element("div", { class: why ? "rule passed" : "rule" },
-    element("div", {}, why, element("b", {}, owner || "unknown owner"), `, table ${table}, priority ${priority}`),
+    element("div", {}, why, element("b", {}, owner || "unknown owner"), ", ", element("a", { href }, `table ${table}, priority ${priority}`)),
     element("code", {}, `${spaced(match)} → `, element("b", {}, spaced(actions))));
 }
