@@ -13,7 +13,7 @@ import sys
 import time
 from pathlib import Path
 
-ROUNDS = 3000
+ROUNDS = 20_000
 RULES = 10_000
 FRAME = bytes.fromhex("020000000002 020000000001 88b5") + bytes(46)
 
@@ -22,11 +22,11 @@ def main() -> None:
     python = Path(__file__).resolve().parent.parent
     sys.path[:0] = [str(python.parent / "mininet-topologies/tests/live"), str(python / "src")]
     from dummy_switches import dummy_switches
-    from harness import LAUNCHER, Program, controllers
+    from harness import LAUNCHER, REPLICAS, Program, controllers
     from vantage_sdn import Client
 
     def report(name: str, app: Program) -> None:
-        app.expect("result:")
+        app.expect("rules a second")
         print(f"{name}:", app.said.partition("result: ")[2].splitlines()[0])
         app.interrupt()
         app.wait()
@@ -36,7 +36,8 @@ def main() -> None:
         manager = ["/usr/bin/python3", "-m", "vantage_ryu.manager", "--ofp-tcp-listen-port", "6700", __file__]
         report("os-ken alone", Program(manager, PYTHONPATH=str(python / "src")))
     with controllers(LAUNCHER, "--apps", ""), dummy_switches() as ovs:
-        ovs.add(1, "OpenFlow13")
+        replicas = [f"tcp:{address}" for address in REPLICAS]
+        ovs.run("ovs-vsctl", "set-controller", ovs.add(1, "OpenFlow13", controlled=False), *replicas)
         report("through three replicas", Program([LAUNCHER, "ryu", __file__]))
         shared, times = Client().map("benchmark"), []
         for number in range(500):
@@ -87,4 +88,4 @@ else:
         def finish(self, _) -> None:
             delay = statistics.median(b - a for a, b in itertools.pairwise(self.times[ROUNDS // 2 :]))
             rate = RULES / (time.perf_counter() - self.times[-1])
-            print(f"result: {1000 * delay:.2f} ms for a first packet, {rate:.0f} rules a second", flush=True)
+            print(f"result: {1000 * delay:.2f} ms for a first packet, {rate:.0f} rules a second", file=sys.stderr)

@@ -6,6 +6,7 @@ import io.vantage.model.Link;
 import io.vantage.model.PortCounters;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
+import io.vantage.openflow.session.LatencyFilter;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -25,6 +26,9 @@ import java.util.OptionalLong;
  * show.
  */
 final class LinkMeter {
+  /** A lower sample shows that a master or the delay of a control channel has just changed. */
+  private static final long MIN_PLAUSIBLE_MICROS = -2_000;
+
   private static final long LOAD_NOISE_KBPS = 1_000;
   private static final double LOAD_NOISE_FRACTION = 0.25;
   private static final int ROUNDS_PER_LOAD = 2;
@@ -106,7 +110,7 @@ final class LinkMeter {
    * Takes a sample from a probe. It ignores a port with several neighbours, because one probe
    * cannot answer them all.
    */
-  void heard(Link link, Probe.Timing timing) {
+  void heard(Link link, Probe.Timing timing, long arrivalMicros) {
     Optional<Long> controlDelay = controlDelayMicros();
     if (timing.departureMicros() == UNKNOWN
         || controlDelay.isEmpty()
@@ -117,10 +121,12 @@ final class LinkMeter {
         byPort.compute(
             link.to().port(),
             (port, known) -> known != null && known.link.equals(link) ? known : new Samples(link));
-    samples.travelMicros = nowMicros() - controlDelay.get() - timing.departureMicros();
+    samples.travelMicros = arrivalMicros - controlDelay.get() - timing.departureMicros();
     if (timing.reverseMicros() != UNKNOWN) {
-      long latency = Math.max(0, (samples.travelMicros + timing.reverseMicros()) / 2);
-      samples.latencyOfThisRound = Math.min(samples.latencyOfThisRound, latency);
+      long latency = (samples.travelMicros + timing.reverseMicros()) / 2;
+      if (latency >= MIN_PLAUSIBLE_MICROS) {
+        samples.latencyOfThisRound = Math.min(samples.latencyOfThisRound, Math.max(0, latency));
+      }
     }
   }
 
@@ -163,7 +169,7 @@ final class LinkMeter {
     return context.roundTrip().map(time -> time.toNanos() / 2_000);
   }
 
-  private long nowMicros() {
+  long nowMicros() {
     return ChronoUnit.MICROS.between(Instant.EPOCH, context.clock().instant());
   }
 

@@ -172,14 +172,15 @@ public final class SwitchDiscovery {
   /** Processes an LLDP or BDDP packet-in, which may come from another controller. */
   public void packetIn(PacketIn packet) {
     if (context.isMaster()) {
+      long arrivalMicros = meter.nowMicros(); // Checking the signature must not count as latency.
       discovery
           .codec()
           .flatMap(codec -> codec.decode(packet.data()))
-          .ifPresent(probe -> handleProbe(probe, packet.receivedAt()));
+          .ifPresent(probe -> handleProbe(probe, packet.receivedAt(), arrivalMicros));
     }
   }
 
-  private void handleProbe(Probe probe, ConnectPoint to) {
+  private void handleProbe(Probe probe, ConnectPoint to, long arrivalMicros) {
     if (!PortNumbers.isOrdinary(probe.from().port())) {
       if (probe.from().dpid().equals(context.dpid())) {
         watch.loopbackReturned(probe);
@@ -204,7 +205,7 @@ public final class SwitchDiscovery {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, age);
-      meter.heard(link, probe.timing());
+      meter.heard(link, probe.timing(), arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);

@@ -1,6 +1,5 @@
 package io.vantage.openflow.session;
 
-import com.google.common.collect.EvictingQueue;
 import com.google.common.hash.Hashing;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
@@ -8,9 +7,7 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -26,7 +23,8 @@ public final class SwitchContext extends SwitchLoop {
   private final Clock clock;
   private final Pacer pacer;
   private volatile boolean master;
-  private final Queue<Duration> roundTrips = EvictingQueue.create(3);
+  private final LatencyFilter roundTrips = new LatencyFilter();
+  private long roundTripMicros = Long.MAX_VALUE;
 
   public SwitchContext(SwitchChannel channel, Network network, Clock clock, Pacer pacer) {
     super(channel.eventLoop(), "switch " + channel.dpid());
@@ -89,14 +87,19 @@ public final class SwitchContext extends SwitchLoop {
 
   /** Records the round-trip time of an echo request. Call it on the event loop. */
   public void recordRoundTrip(Duration time) {
-    roundTrips.add(time);
+    long micros = time.toNanos() / 1_000;
+    roundTrips.add(micros);
+    roundTripMicros =
+        Math.min(micros, roundTrips.isReady() ? roundTrips.correct(roundTripMicros) : micros);
   }
 
   /**
-   * Returns the shortest of the last three round-trip times, because noise only adds to them. Call
-   * it on the event loop.
+   * Returns the round-trip time without its noise, once there are enough samples. Call it on the
+   * event loop.
    */
   public Optional<Duration> roundTrip() {
-    return roundTrips.stream().min(Comparator.naturalOrder());
+    return roundTrips.isReady()
+        ? Optional.of(Duration.ofNanos(roundTripMicros * 1_000))
+        : Optional.empty();
   }
 }

@@ -1,4 +1,4 @@
-package io.vantage.openflow.discovery;
+package io.vantage.openflow.session;
 
 import com.google.common.math.Quantiles;
 import java.util.ArrayList;
@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Tells a change of a link's latency from noise (ADR 55). Noise only adds delay, so the lowest
- * sample is the best estimate. All values are in microseconds. Not thread-safe.
+ * Tells a change of a latency from noise (ADR 55). Noise only adds delay, so the lowest sample is
+ * the best estimate. All values are in microseconds. Not thread-safe.
  */
-final class LatencyFilter {
+public final class LatencyFilter {
   private static final int SAMPLES_TO_FALL = 2;
   private static final int SAMPLES_TO_RISE = 4;
 
@@ -24,13 +24,13 @@ final class LatencyFilter {
   /** The samples since the last rise, the oldest first. */
   private final List<Long> samples = new ArrayList<>();
 
-  void add(long sample) {
+  public void add(long sample) {
     samples.add(sample);
     keepLatest(WINDOW);
   }
 
   /** Returns whether there are enough samples to call {@link #correct}. */
-  boolean isReady() {
+  public boolean isReady() {
     return samples.size() >= SAMPLES_TO_FALL;
   }
 
@@ -39,14 +39,14 @@ final class LatencyFilter {
    *
    * @param stored the latency so far, or {@code Long.MAX_VALUE} if there is none
    */
-  long correct(long stored) {
+  public long correct(long stored) {
     long lowest = Collections.min(samples);
     double tolerance = Math.max(MIN_RISE, MIN_RISE_FRACTION * lowest);
     if (standsOutAbove(stored + tolerance)) {
       keepLatest(SAMPLES_TO_RISE);
       return Collections.min(samples);
     }
-    boolean hasRisen = samples.size() == WINDOW && lowest > stored + tolerance + jitter();
+    boolean hasRisen = samples.size() == WINDOW && lowest > stored + tolerance + jitter() / 2;
     boolean hasFallen =
         samples.stream().filter(each -> each < stored - tolerance / 3).count() >= SAMPLES_TO_FALL;
     return hasRisen || hasFallen ? lowest : stored;

@@ -1,4 +1,4 @@
-package io.vantage.openflow.discovery;
+package io.vantage.openflow.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +26,11 @@ class LatencyFilterTest {
   @BeforeEach
   void measureAQuietLink() {
     assertThat(measure(30, 5_000, 300)).isEqualTo(1);
+  }
+
+  @Test
+  void shouldIgnoreOneSampleThatIsTooLow() {
+    assertThat(measure(1, 0, 1) + measure(30, 5_000, 300)).isZero();
   }
 
   @Test
