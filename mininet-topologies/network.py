@@ -54,6 +54,11 @@ class VantageSwitch(OVSSwitch):
         self.checkSetup()  # Starting Open vSwitch may load the kernel module.
         params.setdefault("protocols", DEFAULT_PROTOCOLS)
         params.setdefault("datapath", default_datapath())
+        if params["datapath"] == "user" and not Path("/dev/net/tun").exists():
+            raise OpenVSwitchError(
+                "the userspace datapath of Open vSwitch needs /dev/net/tun. Run 'modprobe tun', or give this"
+                " container access to that file"
+            )
         params["protocols"] = str(params["protocols"]).replace("+", ",")
         LEDGER.bridge(name)
         super().__init__(name, **params)

@@ -10,6 +10,8 @@ from typing import Any
 
 OVS_CTL_DIRECTORIES = "/usr/share/openvswitch/scripts:/usr/local/share/openvswitch/scripts"
 OVS_START_DEADLINE_SECONDS = 60
+START_VSWITCHD = "ulimit -n 65535; nice -n -10 ovs-vswitchd -vconsole:err --pidfile --log-file --detach"
+"""Starts the switch with the limit on open files and the priority that ovs-ctl would give it."""
 STATS_INTERVAL = "stats-update-interval"
 RUN_MARKER = "VANTAGE_MININET_RUN"
 """The environment variable that marks the processes of a run. The daemons do not get it, because they outlive it."""
@@ -30,11 +32,20 @@ def ensure_open_vswitch() -> None:
     ovs_ctl = shutil.which("ovs-ctl", path=OVS_CTL_DIRECTORIES)
     if ovs_ctl is None:
         raise OpenVSwitchError("Open vSwitch is not installed: apt-get install openvswitch-switch")
-    environment = {k: v for k, v in os.environ.items() if k != RUN_MARKER}
+    output = _start([ovs_ctl, "start", "--system-id=random"])
+    if is_up("ovsdb-server") and not is_up("ovs-vswitchd"):
+        # ovs-ctl gives up if it cannot load the kernel module, although the userspace datapath needs none.
+        output = _start(["sh", "-c", START_VSWITCHD])
+    if not (is_up("ovsdb-server") and is_up("ovs-vswitchd")):
+        raise OpenVSwitchError(f"Open vSwitch does not start: {output}")
+
+
+def _start(command: list[str]) -> str:
+    """Runs a command that starts daemons, and returns its messages as one line."""
     try:
         outcome = subprocess.run(
-            [ovs_ctl, "start", "--system-id=random"],
-            env=environment,
+            command,
+            env={name: value for name, value in os.environ.items() if name != RUN_MARKER},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,
@@ -43,10 +54,8 @@ def ensure_open_vswitch() -> None:
             check=False,
         )
     except subprocess.TimeoutExpired:
-        raise OpenVSwitchError(f"{ovs_ctl} start did not end in {OVS_START_DEADLINE_SECONDS} s") from None
-    if not (is_up("ovsdb-server") and is_up("ovs-vswitchd")):
-        output = (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
-        raise OpenVSwitchError(f"Open vSwitch does not start: {output}")
+        raise OpenVSwitchError(f"{' '.join(command)} did not end in {OVS_START_DEADLINE_SECONDS} s") from None
+    return (outcome.stderr or outcome.stdout).strip().replace("\n", "; ")
 
 
 def is_up(daemon: str) -> bool:
@@ -139,3 +148,5 @@ def _plain(value: Any, column: str) -> Any:
     return [value] if many else value
 
 
+if __name__ == "__main__":
+    ensure_open_vswitch()

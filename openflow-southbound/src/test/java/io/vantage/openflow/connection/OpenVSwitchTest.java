@@ -57,13 +57,13 @@ class OpenVSwitchTest {
   @BeforeAll
   static void startOpenVSwitch() throws Exception {
     Process start =
-        new ProcessBuilder("/usr/share/openvswitch/scripts/ovs-ctl", "start", "--system-id=random")
+        new ProcessBuilder("python3", "../mininet-topologies/openvswitch.py")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     assertTrue(
         start.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS) && start.exitValue() == 0,
-        "ovs-ctl start");
+        "Open vSwitch starts");
   }
 
   @AfterEach
