@@ -98,10 +98,14 @@ switches() {
   command -v ovs-vsctl >/dev/null || return
   local version ours='--custom mininet-topologies/vantage.py'
   [ -d /usr/share/vantage ] && ours='--controller vantage' # the Debian package
-  if version=$(ovs-vsctl --timeout=2 get Open_vSwitch . ovs_version 2>/dev/null); then
+  if ! pgrep -x ovs-vswitchd >/dev/null; then
+    finding ovs-vswitchd limited 'not running' "${sudo}mn $ours starts it, and so does the demo"
+  elif version=$(ovs-vsctl --timeout=2 get Open_vSwitch . ovs_version 2>/dev/null); then
     finding ovs-vswitchd good "running, ${version//\"/}"
+  elif [ -n "$sudo" ]; then # Only root may ask Open vSwitch.
+    finding ovs-vswitchd good running
   else
-    finding ovs-vswitchd limited 'not responding' "${sudo}service openvswitch-switch start"
+    finding ovs-vswitchd limited 'not responding' 'service openvswitch-switch restart'
   fi
   if [ -d /sys/module/openvswitch ]; then
     finding datapath good "in the kernel"
@@ -126,9 +130,9 @@ rights() {
 print_table() {
   local i widths=(5 5 5)
   for i in "${!things[@]}"; do
-    [ ${#things[i]} -gt ${widths[0]} ] && widths[0]=${#things[i]}
-    [ ${#states[i]} -gt ${widths[1]} ] && widths[1]=${#states[i]}
-    [ ${#founds[i]} -gt ${widths[2]} ] && widths[2]=${#founds[i]}
+    [ ${#things[i]} -gt "${widths[0]}" ] && widths[0]=${#things[i]}
+    [ ${#states[i]} -gt "${widths[1]}" ] && widths[1]=${#states[i]}
+    [ ${#founds[i]} -gt "${widths[2]}" ] && widths[2]=${#founds[i]}
   done
   local row="%-${widths[0]}s  %-${widths[1]}s  %-${widths[2]}s  %s\n"
   {

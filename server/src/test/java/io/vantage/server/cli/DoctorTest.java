@@ -75,6 +75,20 @@ class DoctorTest {
   }
 
   @Test
+  void shouldNotBlameOpenVSwitchForRefusingAnOrdinaryUser() throws IOException {
+    install("ovs-vsctl", "echo 'database connection failed (Permission denied)' >&2; exit 1");
+    install("pgrep", "echo 42");
+    install("id", "echo 1000");
+    assertThat(finding("ovs-vswitchd").path("found").asText()).isEqualTo("running");
+
+    install("id", "echo 0");
+    assertThat(finding("ovs-vswitchd").path("found").asText()).isEqualTo("not responding");
+
+    install("pgrep", "exit 1");
+    assertThat(finding("ovs-vswitchd").path("found").asText()).isEqualTo("not running");
+  }
+
+  @Test
   void shouldSayHowMininetWorksWithoutADatapathInTheKernel() throws IOException {
     install("ovs-vsctl", "echo 3.1.0");
     JsonNode datapath = finding("datapath");
