@@ -10,7 +10,6 @@ import argparse
 import ast
 import json
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -91,7 +90,7 @@ def findings(files: list[Path]) -> list[str]:
     with tempfile.NamedTemporaryFile("w", encoding="utf-8", suffix=".md") as collected:
         collected.write("".join(re.sub(r"^\W+|[<*]", "", text) + "\n\n" for _, text in texts))
         collected.flush()
-        vale = shutil.which("vale") or HOME / "target" / "vale"
+        vale = HOME / "target" / "linters" / "bin" / "vale"
         options = [f"--config={HOME}/docs/vale/vale.ini", "--output=JSON", "--no-exit"]
         checked = [collected.name, *(file for file in files if file.suffix == ".md")]
         report = subprocess.run([vale, *options, *checked], stdout=subprocess.PIPE, check=True, timeout=600)
@@ -108,7 +107,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="*", type=Path, metavar="FILE", help="pages or source files (default: all)")
     files = parser.parse_args().files or pages() + sources()
-    if subprocess.run([HOME / "scripts" / "install-docs-tools", "--vale"], check=False).returncode:
+    if subprocess.run([HOME / "scripts" / "install", "lint"], check=False).returncode:
         return 2
     found = findings(files)
     print("\n".join(found) or f"{len(files)} files follow the rules")

@@ -1,10 +1,12 @@
-# shellcheck shell=bash
-# Functions for the scripts that work on a checkout of the sources.
+# shellcheck shell=bash disable=SC2034
+# Variables and functions that the other scripts share.
 
 home=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 
 # Its time is that of the last successful build. It contains the home directory of the JDK that was used.
 stamp=$home/target/built
+
+linters=$home/target/linters
 
 say() { echo "vantage: $*" >&2; }
 
@@ -26,10 +28,13 @@ refuse_arguments() {
 
 # Installs a JDK and Maven if they are missing, and selects that JDK.
 use_jdk() {
-  "$home/scripts/install-jdk" || exit
+  "$home/scripts/install" build || exit
   JAVA_HOME=$("$home/scripts/find-java" javac) || exit
   export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
 }
+
+# Succeeds if Open vSwitch can use the kernel's datapath. It loads the module if necessary, as Open vSwitch would.
+has_kernel_datapath() { [ -d /sys/module/openvswitch ] || /sbin/modprobe openvswitch 2>/dev/null; }
 
 # Removes the compiled classes if a source file has been moved or deleted since the last build, for example by
 # 'git pull'. Maven would keep the old class names in META-INF/services, and every command would then fail.

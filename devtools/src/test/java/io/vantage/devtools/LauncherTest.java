@@ -27,7 +27,7 @@ class LauncherTest {
           "scripts/build",
           "scripts/common.bash",
           "scripts/find-java",
-          "scripts/install-jdk",
+          "scripts/install",
           "scripts/run-java",
           "scripts/test",
           "server/src/main/resources/io/vantage/server/doctor.sh");
@@ -93,7 +93,27 @@ class LauncherTest {
 
   @Test
   void shouldSayWhatToInstallIfItCannotInstallIt() throws IOException {
-    assertThat(vantage("--help")).contains("apt-get install openjdk-17-jdk-headless maven");
+    assertThat(vantage("--help")).contains("needs openjdk-17-jdk-headless maven", "scripts/install build");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OSTYPE=darwin24 BASH_VERSION=3.2.57, in a virtual machine",
+    "BASH_VERSION=4.2.46, needs Bash 4.4",
+    "unset BASH_VERSION, needs Bash 4.4"
+  })
+  void shouldSayInOneLineWhatToDoOnAnUnsupportedSystem(String system, String advice)
+      throws IOException {
+    assertThat(run(system + "; source " + clone.resolve("vantage") + " demo"))
+        .hasLineCount(1)
+        .contains(advice);
+  }
+
+  @Test
+  void shouldNeedNeitherABrowserNorAServerForTheQuickTests() throws IOException {
+    assertThat(run(clone.resolve("scripts/install") + " test"))
+        .contains("mininet")
+        .doesNotContain("chromium", "prometheus", "testcontroller");
   }
 
   @Test

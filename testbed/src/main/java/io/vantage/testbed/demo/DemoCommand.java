@@ -134,7 +134,7 @@ public final class DemoCommand extends LocalCommand {
       return false;
     }
     Process install =
-        new ProcessBuilder(HOME.resolve("scripts/install-network").toString())
+        new ProcessBuilder(HOME.resolve("scripts/install").toString(), "network")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
