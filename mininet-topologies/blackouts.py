@@ -85,9 +85,7 @@ class Blackout:
 class BackgroundPings:
     """A thread that pings some pairs every `interval` seconds until stopped."""
 
-    def __init__(
-        self, engine: EchoEngine, pairs: list[tuple[str, str, str]], interval: float, timeout: float
-    ) -> None:
+    def __init__(self, engine: EchoEngine, pairs: list[tuple[str, str, str]], interval: float, timeout: float) -> None:
         """Starts pinging. Each pair is a tuple of the source, the name of the target, and its address."""
         self._engine = engine
         self._interval = interval

@@ -331,6 +331,6 @@ def _require_free(replica: Replica) -> None:
         return
     raise ClusterError(
         f"something listens on {replica.ip}:{replica.port} already: if it is Vantage, use it with a plain"
-        " '--controller vantage', or stop it: the service with 'sudo systemctl stop vantage', 'vantage run' with Ctrl-C,"
-        " a cluster with 'vantage cluster stop'"
+        " '--controller vantage', or stop it: the service with 'sudo systemctl stop vantage', 'vantage run'"
+        " with Ctrl-C, a cluster with 'vantage cluster stop'"
     )

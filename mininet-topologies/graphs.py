@@ -179,9 +179,7 @@ def _coordinate(path: Path, node: str, name: str, data: dict[str, str], limit: f
     return value
 
 
-def _graphml_pairs(
-    path: Path, graph: ElementTree.Element, ids: dict[str, int]
-) -> tuple[list[tuple[int, int]], int]:
+def _graphml_pairs(path: Path, graph: ElementTree.Element, ids: dict[str, int]) -> tuple[list[tuple[int, int]], int]:
     pairs: list[tuple[int, int]] = []
     loops = 0
     for edge in (e for e in graph if _tag(e) == "edge"):

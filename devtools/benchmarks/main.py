@@ -40,7 +40,9 @@ BENCHMARKS = {
     for each in (
         Benchmark(emulated.idle, functools.partial(Vantage, replicas=1)),
         Benchmark(emulated.writes, peers=[Etcd()]),
-        Benchmark(emulated.packet_ins, functools.partial(Vantage, replicas=1, apps="learning-switch"), [TestController()]),
+        Benchmark(
+            emulated.packet_ins, functools.partial(Vantage, replicas=1, apps="learning-switch"), [TestController()]
+        ),
         Benchmark(emulated.python_apps, functools.partial(PythonApp, replicas=1, apps=""), [OsKen()]),
         Benchmark(real.rules, peers=[real.Ofctl(), real.Ofctl("--bundle")]),
         Benchmark(real.pingall, peers=[TestController()]),
@@ -113,7 +115,13 @@ def main() -> int:
     parser.add_argument("--before", type=Path, metavar="DIR", help="measures another checkout of Vantage too")
     parser.add_argument("--seconds", type=float, default=15, help="length of one measurement (default: 15)")
     parser.add_argument("--no-peers", action="store_true", help="measures only Vantage")
-    parser.add_argument("--out", type=Path, default=CHECKOUT / "target/bench", metavar="DIR", help="for the table, data, plot and command (default: target/bench)")
+    parser.add_argument(
+        "--out",
+        type=Path,
+        default=CHECKOUT / "target/bench",
+        metavar="DIR",
+        help="for the table, data, plot and command (default: target/bench)",
+    )
     parser.add_argument("--json", action="store_true", help="prints JSON instead of the table")
     options = parser.parse_args()
     for name in set(options.names) - BENCHMARKS.keys():

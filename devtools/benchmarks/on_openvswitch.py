@@ -1,4 +1,4 @@
-"""The benchmarks on Open vSwitch, which need root. Each measures one program, and yields its figures with their names."""
+"""The benchmarks on Open vSwitch, which need root. Each measures one program, and yields its named figures."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ def rules(writer: Vantage | Ofctl, _: float) -> Figures:
         for _ in range(ROUNDS):
             if isinstance(writer, Vantage):
                 path = "/api/v1/switches/%s/flows?wait=ADDED&timeoutMs=60000"
-                rates.append(rate(lambda name: writer.call(path % name, "POST", body, int(name[1:]) % 3)))
+                rates.append(rate(lambda name, path=path: writer.call(path % name, "POST", body, int(name[1:]) % 3)))
                 writer.call("/api/v1/flows?owner=rest", "DELETE")
                 until("the removal", lambda: not count() and writer.has(**{'flows{state="PENDING_REMOVE"}': 0}))
             else:

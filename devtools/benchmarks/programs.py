@@ -178,7 +178,9 @@ class Etcd(Program):
     def write(self, key: str, value: str) -> tuple[int, bytes]:
         """Returns the port and the HTTP request that stores a value."""
         fields = {"key": key, "value": value}
-        return 12379, _http("POST /v3/kv/put HTTP/1.1", {k: base64.b64encode(v.encode()).decode() for k, v in fields.items()})
+        return 12379, _http(
+            "POST /v3/kv/put HTTP/1.1", {k: base64.b64encode(v.encode()).decode() for k, v in fields.items()}
+        )
 
 
 def _http(head: str, content: object) -> bytes:
@@ -204,7 +206,12 @@ class OsKen(Program):
     name = "os-ken"
 
     def start(self) -> None:
-        self.spawn("osken-manager", f"--ofp-listen-host={HOSTS[0]}", f"--ofp-tcp-listen-port={OPENFLOW_PORT}", HERE / "os_ken_switch.py")
+        self.spawn(
+            "osken-manager",
+            f"--ofp-listen-host={HOSTS[0]}",
+            f"--ofp-tcp-listen-port={OPENFLOW_PORT}",
+            HERE / "os_ken_switch.py",
+        )
         until(self.name, lambda: listens(HOSTS[0], OPENFLOW_PORT))
 
 

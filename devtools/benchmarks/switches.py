@@ -27,7 +27,17 @@ import time
 from struct import pack, unpack_from
 
 # Message types (OpenFlow 1.3, section 7.1). A reply has the type after that of its request.
-HELLO, ERROR, ECHO, EXPERIMENTER, FEATURES, GET_CONFIG, PACKET_IN, FLOW_REMOVED, PORT_STATUS = 0, 1, 2, 4, 5, 7, 10, 11, 12
+HELLO, ERROR, ECHO, EXPERIMENTER, FEATURES, GET_CONFIG, PACKET_IN, FLOW_REMOVED, PORT_STATUS = (
+    0,
+    1,
+    2,
+    4,
+    5,
+    7,
+    10,
+    11,
+    12,
+)
 PACKET_OUT, FLOW_MOD, GROUP_MOD, MULTIPART, BARRIER, ROLE, METER_MOD = 13, 14, 15, 18, 20, 24, 29
 EQUAL, MASTER, SLAVE = 1, 2, 3
 ADD, MODIFY_STRICT, DELETE, DELETE_STRICT = 0, 2, 3, 4
@@ -233,7 +243,9 @@ class Connection:
             if role == other.role == MASTER:
                 other.role = SLAVE
         self.role = role or self.role
-        self.send(ROLE + 1, xid, pack("!I4xQ", self.role, 2**64 - 1 if switch.generation is None else switch.generation))
+        self.send(
+            ROLE + 1, xid, pack("!I4xQ", self.role, 2**64 - 1 if switch.generation is None else switch.generation)
+        )
 
     def answer_multipart(self, xid: int, body: bytes) -> None:
         entries = self.switch.statistics(body)

@@ -93,7 +93,9 @@ def partitions() -> None:
         picture.text(left + 70, 267, f"switches of p{s + 1}", "middle")
         if s < 2:
             picture.line(left + 140, 262, left + 240, 262)
-    picture.text(20, 316, "A thick line connects switches to their master. Dashed lines are standby connections.", "small")
+    picture.text(
+        20, 316, "A thick line connects switches to their master. Dashed lines are standby connections.", "small"
+    )
     picture.save()
 
 

@@ -18,7 +18,6 @@ PYTHON = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(PYTHON / "src"), str(PYTHON.parent / "mininet-topologies/tests/live")]
 
 from harness import LAUNCHER, Program, ScenarioProgram, controllers, eventually, openvswitch, replica_process
-
 from vantage_sdn import Client, VantageError
 
 HUB = "from vantage_sdn import App; app = App('hub'); app.on_packet_in(lambda packet: packet.flood()); app.run()"

@@ -7,7 +7,6 @@ import time
 
 import pytest
 from scapy.layers.inet import IP, UDP, Ether
-
 from vantage_sdn import App, Hop, NotFound, VantageError
 from vantage_sdn.testing import Network
 
@@ -19,7 +18,10 @@ SYN_TO_UNKNOWN_MAC = bytes.fromhex(
 )
 
 
-def frame(payload=b"hello".ljust(46), tag=b""):
+PAYLOAD = b"hello".ljust(46)
+
+
+def frame(payload=PAYLOAD, tag=b""):
     return bytes.fromhex("000000000002000000000001") + tag + b"\x88\xb5" + payload
 
 

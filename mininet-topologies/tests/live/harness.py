@@ -102,7 +102,7 @@ def host_process(name: str) -> str:
 
 @contextlib.contextmanager
 def controllers(launcher: str = FAKE_LAUNCHER, *options: str) -> Iterator[None]:
-    """Three controllers, unless the options name a number: the learning switches of Open vSwitch, or Vantage replicas."""
+    """Three controllers, unless the options name a number: learning switches, or Vantage replicas."""
     directory = tempfile.mkdtemp(prefix="controllers-")
     three = [] if "--replicas" in options else ["--replicas", "3"]
     start = [launcher, "cluster", "start", *three, "--dir", directory, *options]

@@ -171,7 +171,10 @@ class Generator(random.Random):
 
     def packet(self) -> bytes:
         """Returns a frame of any of the protocols. Its addresses and ports are those of dense rules."""
-        small = lambda: self.randint(1, 3)
+
+        def small():
+            return self.randint(1, 3)
+
         ports = {"sport": small(), "dport": small()}
         tos, ttl = small() << 2 | small(), self.choice([1, 2, 3, 64])
         ip = IP(src=self.value("nw_src"), dst=self.value("nw_dst"), tos=tos, ttl=ttl)

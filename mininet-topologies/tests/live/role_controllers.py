@@ -42,9 +42,7 @@ async def main(addresses: list[str]) -> None:
     servers = []
     for i, address in enumerate(addresses):
         role = ROLE_SLAVE if i else ROLE_MASTER
-        servers.append(
-            await asyncio.start_server(lambda r, w, role=role: serve(r, w, role), address, 6653)
-        )
+        servers.append(await asyncio.start_server(lambda r, w, role=role: serve(r, w, role), address, 6653))
     print("ready", flush=True)
     await asyncio.gather(*(server.serve_forever() for server in servers))
 

@@ -45,9 +45,22 @@ def test_should_generate_the_reference_from_the_code(site: Path, page: str, text
 
 @pytest.mark.usefixtures("site")
 def test_should_not_build_with_a_broken_link(tmp_path: Path) -> None:
-    (tmp_path / "index.md").write_text("# Top\n- [Page](page.md)\n\n[a](gone.md) [b](page.md#nowhere) [c](page.md#here)\n")
+    (tmp_path / "index.md").write_text(
+        "# Top\n- [Page](page.md)\n\n[a](gone.md) [b](page.md#nowhere) [c](page.md#here)\n"
+    )
     (tmp_path / "page.md").write_text("# Page\n## Here\n")
-    command = [sys.executable, "-B", "-m", "sphinx", "-qW", "--keep-going", "-c", HOME / "docs", tmp_path, tmp_path / "out"]
+    command = [
+        sys.executable,
+        "-B",
+        "-m",
+        "sphinx",
+        "-qW",
+        "--keep-going",
+        "-c",
+        HOME / "docs",
+        tmp_path,
+        tmp_path / "out",
+    ]
 
     build = subprocess.run(command, capture_output=True, text=True, check=False)
 

@@ -396,7 +396,10 @@ class EverydayTest(LiveTest):
             for family in ("udp", "eth_type=0x86dd,ip_proto=17"):
                 rule = {"match": f"{family},udp_dst=53", "actions": "set_field:udp_dst=5353,output:2"}
                 vantage("switches/1/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
-            states = lambda: Counter(flow["state"] for flow in vantage("flows?owner=fragments")["flows"])
+
+            def states():
+                return Counter(flow["state"] for flow in vantage("flows?owner=fragments")["flows"])
+
             eventually(lambda: states()["ADDED"] == 7 or bool(states()["FAILED"]), "rules for fragments")
             self.assertFalse(states()["FAILED"])
             with socket_in(net["h2"].pid, udp_socket) as server, socket_in(net["h1"].pid, udp_socket) as client:

@@ -68,7 +68,9 @@ class MnTest(LiveTest):
         run.expect("told: wan run --topology torus,3,3 --replicas 2 --at s1x1,s2x3")
         run.expect("*** Starting CLI:")
         targets = subprocess.check_output(["ovs-vsctl", "get-controller", "s2x1"], text=True).split()
-        dpid = int(subprocess.check_output(["ovs-vsctl", "get", "bridge", "s2x1", "datapath_id"], text=True).strip('"\n'), 16)
+        dpid = int(
+            subprocess.check_output(["ovs-vsctl", "get", "bridge", "s2x1", "datapath_id"], text=True).strip('"\n'), 16
+        )
         self.assertEqual(targets, [f"tcp:127.{r}.{dpid >> 8}.{dpid & 255}:6653" for r in (101, 102)])
         self.assertEqual(run.end(), 0)
         self.nothing_remains()

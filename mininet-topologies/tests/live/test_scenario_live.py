@@ -1,6 +1,6 @@
 """Every command of scenario.py on a real network with a real learning switch. Needs root.
 
-    /usr/bin/python3 -m unittest discover -s mininet-topologies/tests/live
+/usr/bin/python3 -m unittest discover -s mininet-topologies/tests/live
 """
 
 from __future__ import annotations
@@ -258,9 +258,7 @@ class CleanUpTest(LiveTest):
     def test_should_start_again_after_sigkill(self) -> None:
         killed = self.ready()
         killed.do("pingStart", pairs=[["h1", "h3"]])
-        left = subprocess.Popen(
-            ["mnexec", "-a", host_process("h1"), "sleep", "300"], env={**os.environ, **run_mark()}
-        )
+        left = subprocess.Popen(["mnexec", "-a", host_process("h1"), "sleep", "300"], env={**os.environ, **run_mark()})
         eventually(lambda: b"sleep" in Path(f"/proc/{left.pid}/cmdline").read_bytes()[:6], "it sleeps in h1")
         killed.process.kill()
         killed.wait()

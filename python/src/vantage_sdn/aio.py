@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from .client import Client, SharedMap
 
 if TYPE_CHECKING:
-    from typing_extensions import Concatenate, ParamSpec
+    from typing import Concatenate
+
+    from typing_extensions import ParamSpec
 
     P = ParamSpec("P")
 T = TypeVar("T")

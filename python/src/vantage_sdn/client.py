@@ -9,7 +9,7 @@ import random
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, Sequence
-from typing import Any, Union
+from typing import Any
 from urllib.parse import quote
 
 from .model import (
@@ -32,7 +32,7 @@ from .model import (
 )
 from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
 
-Endpoint = Union[str, int, Host, Switch]
+Endpoint = str | int | Host | Switch
 
 _MAX_PORT = 0xFFFFFF00
 _UPDATE_SECONDS = 30.0
@@ -223,7 +223,7 @@ class Client:
         Returns when the switch has it, and raises `VantageError` if the switch refuses it.
 
         Args:
-            kind: `all`, `select`, `indirect`, or `fast-failover`, where each bucket watches the port that it outputs to.
+            kind: `all`, `select`, `indirect`, or `fast-failover`, where each bucket watches its output port.
             buckets: the actions of each.
             weights: each bucket's share of the flows in a `select` group. By default, the shares are equal.
         """

@@ -12,7 +12,6 @@ from .model import Json
 from .rest import PREFIX, log
 from .websocket import Refused, WebSocket
 
-
 _CONNECT_SECONDS = 1.0
 _SUBSCRIBE_SECONDS = 5.0
 _HEARTBEAT_SECONDS = 0.5

@@ -107,7 +107,7 @@ class Gateway(App):
             await asyncio.sleep(next(delays))
 
     def _clear_if_replaced(self, switch: Switch) -> None:
-        """Removes the rules of a switch whose ports are all new, as in each run of Mininet, because they may not fit."""
+        """Removes the rules of a switch whose ports are all new, as in each run of Mininet. They may not fit."""
         macs = sorted(port.mac for port in self.ports(switch) if port.number < _FIRST_RESERVED_PORT)[:_KNOWN_PORTS]
         known = self.map("ports")
         before = known.get(str(switch.id))

@@ -8,23 +8,23 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, SupportsBytes, Union
+from typing import Any, SupportsBytes
 
 Json = dict[str, Any]
 
-Match = Union[str, Mapping[str, Any]]
+Match = str | Mapping[str, Any]
 """Packets to match: `"tcp,tcp_dst=80"`, or `{"eth_type": 0x0800, "ip_dst": "10.0.0.0/24"}`. Empty matches all.
 
 Fields have the names of Ryu or of `ovs-ofctl`. A value with a mask can also be a pair.
 """
 
-Actions = Union[int, str, Iterable[Union[int, str]]]
+Actions = int | str | Iterable[int | str]
 """What to do with a packet: one action or a list, in order. A number is an output port, and `[]` or `"drop"` drops.
 
-The others are written as for `ovs-ofctl`, for example `"flood"`, `"group:7"` or `"push_mpls,set_field:100->mpls_label"`.
+The others are written as for `ovs-ofctl`, such as `"flood"`, `"group:7"` or `"push_mpls,set_field:100->mpls_label"`.
 """
 
-Frame = Union[bytes, SupportsBytes]
+Frame = bytes | SupportsBytes
 """An Ethernet frame, as bytes or as a packet of Scapy."""
 
 _RESERVED_PORTS = {"controller": 0xFFFFFFFD, "local": 0xFFFFFFFE}

@@ -62,16 +62,11 @@ def elastic_net() -> None:
     probe, _ = delays(4, 20)
     results = {"x": x, "y": y, "probe": probe}
     settings = [
-        (alpha, ratio, intercept)
-        for alpha in (0.1, 0.01)
-        for ratio in (0.1, 0.5, 0.9)
-        for intercept in (True, False)
+        (alpha, ratio, intercept) for alpha in (0.1, 0.01) for ratio in (0.1, 0.5, 0.9) for intercept in (True, False)
     ]
     results["settings"] = np.array(settings, dtype=float)
     for i, (alpha, ratio, intercept) in enumerate(settings):
-        net = ElasticNet(
-            alpha=alpha, l1_ratio=ratio, fit_intercept=intercept, tol=1e-14, max_iter=1_000_000
-        )
+        net = ElasticNet(alpha=alpha, l1_ratio=ratio, fit_intercept=intercept, tol=1e-14, max_iter=1_000_000)
         terms = make_pipeline(StandardScaler(), PolynomialFeatures(2, include_bias=False), net)
         model = TransformedTargetRegressor(terms, transformer=StandardScaler()).fit(x, y)
         results[f"coefficients{i}"] = model.regressor_[-1].coef_

@@ -165,7 +165,7 @@ export class Network extends EventTarget {
 
   /** Reads the topology only once for a burst of events. The delay grows with the size of the network. */
   #readStructureSoon() {
-    this.#due ??= setTimeout(() => {
+    this.#due = this.#due ?? setTimeout(() => {
       this.#due = null;
       this.#readStructure().catch(failure => console.debug(failure));
     }, Math.min(400, 50 + this.switches.size));
