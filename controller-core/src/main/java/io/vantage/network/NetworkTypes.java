@@ -1,6 +1,7 @@
 package io.vantage.network;
 
 import com.google.common.collect.ImmutableList;
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.Action;
@@ -16,7 +17,7 @@ import java.util.List;
  * record or the constants of a stored enum change. A new type with a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = 2;
+  public static final int VERSION = Cluster.DATA_FORMAT;
 
   /** The shared codec, which is thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());

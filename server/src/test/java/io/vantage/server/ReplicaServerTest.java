@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class ReplicaServerTest {
@@ -96,6 +98,18 @@ class ReplicaServerTest {
     assertThatThrownBy(() -> new ReplicaServer(settings("file/data", "openflow.port = 0")))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(directory.resolve("file/data").toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1 1\n", "format 1\n1 1\n", "format 99\n1 1\n"})
+  void shouldLeaveTheDataOfAnotherVersionUntouched(String content) throws IOException {
+    Path data = Files.createDirectory(directory.resolve("data"));
+    Path file = Files.writeString(data.resolve("partitions"), content);
+
+    assertThatThrownBy(() -> new ReplicaServer(settings("data", "openflow.port = 0")).close())
+        .hasMessageContainingAll(data.toString(), "another version of Vantage", "vantage export");
+    assertThat(data.toFile().list()).containsExactly("partitions");
+    assertThat(file).hasContent(content);
   }
 
   @Test

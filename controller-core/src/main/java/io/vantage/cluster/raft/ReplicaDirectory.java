@@ -2,6 +2,7 @@ package io.vantage.cluster.raft;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.raft.storage.LogFiles;
@@ -30,7 +31,12 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
   private static final String PARTITIONS = "partitions";
-  private static final Pattern COUNT = Pattern.compile("(\\d{1,4}) (\\d{1,4})\n");
+
+  /**
+   * The data format, which early builds left out, and the initial and current number of partitions.
+   */
+  private static final Pattern CONTENT =
+      Pattern.compile("(?:format (\\d+)\n)?(\\d{1,4}) (\\d{1,4})\n");
 
   /**
    * The free space that each log needs, counted in log files. The engine creates a new file only if
@@ -88,7 +94,9 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
 
   /**
    * Returns the number of partitions in a directory, or empty if the replica has not joined a
-   * cluster yet.
+   * cluster yet. Call this before anything is written there.
+   *
+   * @throws IllegalStateException if the directory has another {@link Cluster#DATA_FORMAT}
    */
   static Optional<PartitionCount> partitions(Path path) {
     Path file = path.resolve(PARTITIONS);
@@ -96,21 +104,26 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
       return Optional.empty();
     }
     try {
-      Matcher numbers = COUNT.matcher(Files.readString(file));
+      Matcher numbers = CONTENT.matcher(Files.readString(file));
       checkState(
           numbers.matches(),
           "%s is damaged. Start with an empty data directory, and the other replicas will fill it",
           file);
+      checkState(
+          String.valueOf(Cluster.DATA_FORMAT).equals(numbers.group(1)),
+          "another version of Vantage wrote it, in a format that this one cannot read. Nothing in it was changed."
+              + " Start with an empty data directory. To keep the data, run 'vantage export' with the other version, and 'vantage import' with this one");
       return Optional.of(
           new PartitionCount(
-              Integer.parseInt(numbers.group(1)), Integer.parseInt(numbers.group(2))));
+              Integer.parseInt(numbers.group(2)), Integer.parseInt(numbers.group(3))));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }
   }
 
   static void store(PartitionCount count, Path path) {
-    String text = count.initial() + " " + count.current() + "\n";
+    String text =
+        "format " + Cluster.DATA_FORMAT + "\n" + count.initial() + " " + count.current() + "\n";
     try {
       LogFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
     } catch (IOException e) {
