@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
@@ -124,51 +125,31 @@ final class Browser implements AutoCloseable {
   }
 
   /**
-   * Clicks with the mouse into the middle of an element, once it is there, enabled and not covered.
-   * The page changes by itself, so the element can move while the mouse is on its way. A click that
-   * misses is then swallowed and repeated.
+   * Clicks an element once, as soon as it is there, enabled and not covered. Finding and clicking
+   * are one step in the page, because live data can move the element at any other time.
    */
   void click(String selector) {
-    String aim =
+    String clickIfReachable =
         """
-        (selector => {
-          const node = document.querySelector(selector);
+        (node => {
           node?.scrollIntoView({block: "center"});
           const {x, y, width, height} = node?.getBoundingClientRect() ?? {};
-          const [left, top] = [x + width / 2, y + height / 2];
-          if (!node || node.disabled || !node.contains(document.elementFromPoint(left, top))) return null;
-          window.hasMissed = true;
-          removeEventListener("click", window.clickGuard, true);
-          window.clickGuard = event => {
-            window.hasMissed = !event.target.closest(selector);
-            if (window.hasMissed) {
-              event.preventDefault();
-              event.stopPropagation();
-            }
-          };
-          addEventListener("click", window.clickGuard, {capture: true, once: true});
-          return {left, top};
-        })(`%s`)
+          if (!node || node.disabled || !node.contains(document.elementFromPoint(x + width / 2, y + height / 2))) return false;
+          node.focus();
+          node.click();
+          return true;
+        })(document.querySelector(`%s`))
         """
             .formatted(selector);
     ClusterProcesses.await(
-        "a click on " + selector,
-        TIMEOUT,
-        () -> {
-          JsonNode middle = evaluate(aim);
-          if (!middle.isObject()) {
-            return false;
-          }
-          new Actions(driver)
-              .moveToLocation(middle.path("left").asInt(), middle.path("top").asInt())
-              .click()
-              .perform();
-          try {
-            return !evaluate("window.hasMissed").asBoolean();
-          } catch (AssertionError | WebDriverException e) {
-            return true; // The click has started to load another page.
-          }
-        });
+        selector + " to be clickable", TIMEOUT, () -> evaluate(clickIfReachable).asBoolean());
+  }
+
+  /** Clicks with the mouse, and runs some code while the button is down. */
+  void clickSlowly(String selector, Runnable whilePressed) {
+    new Actions(driver).clickAndHold(driver.findElement(By.cssSelector(selector))).perform();
+    whilePressed.run();
+    new Actions(driver).release().perform();
   }
 
   /** Presses and releases a key. */

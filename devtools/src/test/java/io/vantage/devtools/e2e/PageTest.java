@@ -65,8 +65,6 @@ class PageTest {
   private static final Duration PING = Duration.ofSeconds(5);
   private static final int SWITCHES = 34;
 
-  private static final String MESSAGES = "document.getElementById('history').children.length";
-
   private static Sites sites;
   private static int[] places;
   private static WanEmulator emulator;
@@ -309,9 +307,12 @@ class PageTest {
   void shouldMoveALeaderByAClickAndSayWhatCameOfIt() {
     openPage(0, "#tab=cluster");
 
-    int to = moveByClicks();
-
+    int to = (cluster.leaderOf("p1", 0) + 1) % 3;
     String id = cluster.replicas().get(to).id();
+
+    browser.click("#partitions .move[data-key='p1 " + id + "']");
+
+    awaitText("history", "p1 moved from r. to " + id + ", and changes waited");
     ClusterProcesses.await("p1 at " + id, TIMEOUT, () -> cluster.leaderOf("p1", 2) == to);
     browser.await(
         "the new leader in the table",
@@ -320,32 +321,23 @@ class PageTest {
             .formatted(id));
   }
 
-  /**
-   * Has the next replica lead p1, and returns its number. While a replica is late the cluster
-   * refuses a move, and says so: then somebody clicks again.
-   */
-  private static int moveByClicks() {
-    int[] to = {-1};
-    ClusterProcesses.await(
-        "p1 to move by a click",
-        TIMEOUT,
-        () -> {
-          to[0] = (cluster.leaderOf("p1", 0) + 1) % 3;
-          String id = cluster.replicas().get(to[0]).id();
-          return isAcceptedClick("#partitions .move[data-key='p1 " + id + "']", "p1 moved from");
-        });
-    return to[0];
-  }
+  @Test
+  void shouldNotLoseAClickIfNewDataArrivesWhileTheButtonIsDown() {
+    openPage(1, "");
+    browser.evaluate(
+        """
+        import(new URL("dom.js", document.querySelector("script[type=module]").src)).then(({element, fill}) => {
+          const box = document.body.appendChild(element("div", {id: "box"}));
+          Object.assign(box.style, {position: "fixed", top: "300px", left: "300px", zIndex: 99});
+          window.show = text => fill(box, text, () => element("button", {onclick: () => window.clicked = text}, text));
+          show("old");
+        })
+        """);
 
-  /** Clicks a button, waits for the page's message, and returns whether it reports success. */
-  private static boolean isAcceptedClick(String selector, String success) {
-    int messages = browser.evaluate(MESSAGES).asInt();
-    browser.click(selector);
-    browser.await("a message", TIMEOUT, MESSAGES + " > " + messages);
-    return browser
-        .evaluate("document.getElementById('status').textContent")
-        .asText()
-        .contains(success);
+    browser.clickSlowly("#box button", () -> browser.evaluate("show('new')"));
+
+    awaitText("box", "new");
+    assertThat(browser.evaluate("window.clicked").asText()).isEqualTo("old");
   }
 
   @Test
@@ -468,9 +460,8 @@ class PageTest {
     String ends = "#from=%s&to=%s".formatted(hosts.get(0).mac(), hosts.get(9).mac());
     openPage(1, ends);
 
-    // A change is refused during an election. The page then says so, and the user clicks again.
-    ClusterProcesses.await(
-        "the request", TIMEOUT, () -> isAcceptedClick("#path-install", "installing a path"));
+    browser.click("#path-install");
+    awaitText("history", "installing a path");
 
     browser.await(
         "the path",

@@ -3,6 +3,23 @@
 const SVG = "http://www.w3.org/2000/svg";
 const shown = new WeakMap();
 
+// A browser drops a click if its element is replaced while the mouse button is down. So fill() postpones the updates of
+// a container in which the user is pressing something.
+let pressed = null;
+const postponed = new Map();
+
+function release() {
+  if (pressed) {
+    pressed = null;
+    setTimeout(() => [...postponed.values()].forEach(update => update())); // after the click
+  }
+}
+
+addEventListener("pointerdown", event => (pressed = event.target), true);
+addEventListener("pointerup", release, true);
+addEventListener("pointercancel", release, true);
+addEventListener("pointermove", event => event.buttons === 0 && release(), true); // A menu swallows the pointerup.
+
 function make(node, attributes, children) {
   for (const [key, value] of Object.entries(attributes)) {
     if (typeof value === "function") {
@@ -49,6 +66,11 @@ export function facts(pairs) {
  * the scroll positions of tables.
  */
 export function fill(container, data, build) {
+  if (container.contains(pressed)) {
+    postponed.set(container, () => fill(container, data, build));
+    return;
+  }
+  postponed.delete(container);
   const text = JSON.stringify(data);
   if (shown.get(container) === text) {
     return;
