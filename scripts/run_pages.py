@@ -41,8 +41,17 @@ END_MARK = "--- exit code"
 START_SECONDS = 300
 """The time that a command may take, or a program until it is ready."""
 
-RETRY_SECONDS = 60
-"""How long a command is repeated until it prints the right output. The network needs time to follow a change."""
+QUERY = re.compile(
+    r"vantage (\w+ )*?(list|show|status|topology|trace|explain|log|counters|paths|audit|policy test|seer$)"
+    r"|curl [^|]*/(health|metrics)"
+)
+"""Matches the commands that only read the controller's state. All others run once, so that no lost packet is hidden."""
+
+QUERY_SECONDS = 60
+"""How long a query is repeated until it shows the expected state, because counters and measurements take time."""
+
+READING_SECONDS = 3
+"""The time between a change and the packets that test it. A reader needs longer to type the next command."""
 
 TIME_OR_COMMIT = r"(?:[\d-]+T)?\d\d:\d\d:\d\d(?:\.\d+Z?|Z)|\d[\d./]* ?(?:ms|s|min)\b|\bp\d+:\d+"
 """Matches the parts of an output that may always differ."""
@@ -234,12 +243,15 @@ class Reader:
         self.update = update
         self.shell = Shell(folder)
         self.terminals: list[Terminal] = []
+        self.is_network_new = False
         self.corrections: dict[tuple[int, int], str] = {}
         """In update mode, the real output for each position where the page shows something else."""
 
     def follow(self, command: Command) -> None:
         """Runs a command where its block says, and raises PageError if it does not do what the page shows."""
         if "mininet" in command.markers:
+            if command.shown.strip() and not self.is_network_new:  # Mininet's first prompt promises a ready network.
+                time.sleep(READING_SECONDS)
             self._run(command, next(filter(Terminal.is_mininet, reversed(self.terminals))))
         elif "terminal" in command.markers:
             self._start(command, keep=0)
@@ -249,6 +261,7 @@ class Reader:
             if "alone" in command.markers:
                 self._close_terminals(keep=0)
             self._run(command, self.shell)
+        self.is_network_new = "terminal" in command.markers
 
     def _start(self, command: Command, keep: int) -> None:
         self._close_terminals(keep)
@@ -271,7 +284,7 @@ class Reader:
             output = where.type(command.text)[1]
             self._correct(command, output, command.is_shown(output))
             return
-        deadline = time.monotonic() + (RETRY_SECONDS if command.shown.strip() else 0)
+        deadline = time.monotonic() + (QUERY_SECONDS if command.shown.strip() and QUERY.match(command.text) else 0)
         first = last = where.type(command.text)
         while not command.is_expected(*last):
             if time.monotonic() >= deadline:

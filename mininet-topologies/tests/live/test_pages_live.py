@@ -41,15 +41,19 @@ def test_should_name_the_command_that_fails(tmp_path: Path) -> None:
         run_pages.run(page)
 
 
-def test_should_check_the_exit_code_although_the_output_fits(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(run_pages, "RETRY_SECONDS", 0)
+def test_should_check_the_exit_code_although_the_output_fits(tmp_path: Path) -> None:
     run_pages.run(page_with(tmp_path, "```console fails\n$ false\n...\n```\n"))
     with pytest.raises(run_pages.PageError, match="Its exit code is 1"):
         run_pages.run(page_with(tmp_path, "```console\n$ false\n...\n```\n"))
 
 
-def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(run_pages, "RETRY_SECONDS", 0)
+def test_should_not_give_a_command_a_second_try(tmp_path: Path) -> None:
+    page = page_with(tmp_path, "```console\n$ echo >>tries; wc -l <tries\n2\n```\n")
+    with pytest.raises(run_pages.PageError, match="its output differs"):
+        run_pages.run(page)
+
+
+def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path) -> None:
     page = page_with(tmp_path, "```text file=ping\n0 received\n```\n```console\n$ cat ping\n1 received\n```\n")
     with pytest.raises(run_pages.PageError, match="its output differs"):
         run_pages.run(page)
