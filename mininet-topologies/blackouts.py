@@ -127,6 +127,7 @@ class BackgroundPings:
             "longestGapMs": max(f["longestGapMs"] for f in flows),
             "longestSilenceMs": max(f["longestSilenceMs"] for f in flows),
             "senderBehindMs": round(self._behind * 1000, 2),
+            "lost": [pair[:2] for pair, flow in self._flows if flow.received < flow.sent],
             "pairs": flows,
         }
 

@@ -159,11 +159,10 @@ def _request(identifier: int, sequence: int) -> bytes:
 
 @dataclass
 class Sweep:
-    """The results of pinging many pairs once each (a pair that fails may be retried)."""
+    """The results of pinging many pairs once each."""
 
     sent: int = 0
     received: int = 0
-    first_try: int = 0
     lost: list[tuple[str, str]] = field(default_factory=list)
     unsent: int = 0
 
@@ -172,46 +171,40 @@ def sweep(
     engine: EchoEngine,
     pairs: Iterable[tuple[str, str, str]],
     timeout: float,
-    attempts: int,
     parallel: int,
     deadline: float,
 ) -> Sweep:
     """Pings every (source, name of target, address of target), at most `parallel` at a time.
 
-    `timeout` is in seconds per attempt. After the monotonic time `deadline`, nothing is sent or awaited.
+    `timeout` is in seconds per ping. After the monotonic time `deadline`, nothing is sent or awaited.
     """
-    waiting = deque((pair, 1) for pair in pairs)
-    flying: dict[int, tuple[Echo, tuple[str, str, str], int]] = {}
+    waiting = deque(pairs)
+    flying: dict[int, tuple[Echo, tuple[str, str, str]]] = {}
     result = Sweep()
     while waiting or flying:
         now = time.monotonic()
         if now > deadline:
             break
         while waiting and len(flying) < parallel:
-            pair, attempt = waiting.popleft()
-            result.sent += attempt == 1
+            pair = waiting.popleft()
+            result.sent += 1
             echo = engine.send(pair[0], pair[2])
-            flying[id(echo)] = (echo, pair, attempt)
+            flying[id(echo)] = (echo, pair)
         with engine.changed:
-            if all(echo.replied is None for echo, _, _ in flying.values()):
-                oldest = min(echo.sent for echo, _, _ in flying.values())
+            if all(echo.replied is None for echo, _ in flying.values()):
+                oldest = min(echo.sent for echo, _ in flying.values())
                 engine.changed.wait(max(0.0, min(oldest + timeout, deadline) - time.monotonic()))
         now = time.monotonic()
-        for key, (echo, pair, attempt) in list(flying.items()):
+        for key, (echo, pair) in list(flying.items()):
             if echo.rtt_ms is not None:
                 result.received += 1
-                result.first_try += attempt == 1
             elif now - echo.sent < timeout:
                 continue
             else:
                 engine.forget([echo])
-                if attempt < attempts:
-                    waiting.append((pair, attempt + 1))
-                else:
-                    result.lost.append(pair[:2])
+                result.lost.append(pair[:2])
             del flying[key]
-    engine.forget(echo for echo, _, _ in flying.values())
-    result.lost += [pair[:2] for _, pair, _ in flying.values()]
-    result.lost += [pair[:2] for pair, attempt in waiting if attempt > 1]
-    result.unsent = sum(attempt == 1 for _, attempt in waiting)
+    engine.forget(echo for echo, _ in flying.values())
+    result.lost += [pair[:2] for _, pair in flying.values()]
+    result.unsent = len(waiting)
     return result

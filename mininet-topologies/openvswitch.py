@@ -10,7 +10,7 @@ from typing import Any
 
 OVS_CTL_DIRECTORIES = "/usr/share/openvswitch/scripts:/usr/local/share/openvswitch/scripts"
 OVS_START_DEADLINE_SECONDS = 60
-START_VSWITCHD = "ulimit -n 65535; nice -n -10 ovs-vswitchd -vconsole:err --pidfile --log-file --detach"
+START_VSWITCHD = "ulimit -n 65535\nnice -n -10 ovs-vswitchd -vconsole:err --pidfile --log-file --detach"
 """Starts the switch with the limit on open files and the priority that ovs-ctl would give it."""
 STATS_INTERVAL = "stats-update-interval"
 RUN_MARKER = "VANTAGE_MININET_RUN"

@@ -11,15 +11,14 @@ and answers each with one line on stdout. Progress goes to stderr. The first lin
 command accepts "deadline" (seconds, default 60). Everything is removed at the end of input and at "quit",
 SIGTERM, SIGINT and SIGHUP. After SIGKILL, the next start removes it.
 
-{"cmd": "pingall", "timeout": 1, "attempts": 1, "parallel": 64}     every ordered pair of hosts, one packet.
-    A pair that fails is tried up to `attempts` times (results of the first attempts are reported, too)
-    -> sent, received, lossPercent (pairs), firstTryReceived, lost [[a, b], ...20]
+{"cmd": "pingall", "timeout": 10, "parallel": 64}     every ordered pair of hosts, one packet.
+    -> sent, received, lossPercent (pairs), lost [[a, b], ...20]
 {"cmd": "ping", "from": "h1", "to": "h3", "count": 5, "interval": 0.2, "timeout": 1}
     -> sent, received, lossPercent
 {"cmd": "pingStart", "name": "p", "pairs": [["h1", "h3"], ...], "interval": 0.01, "timeout": 2}
     -> name, pairs (their number)
 {"cmd": "pingStop", "name": "p"}
-    -> sent, received, lossPercent, longestGapMs, longestSilenceMs, senderBehindMs, pairs [the same each]
+    -> sent, received, lossPercent, lost, longestGapMs, longestSilenceMs, senderBehindMs, pairs [the same each]
     gap: time between sending two answered pings with none answered in between. silence: time between the arrival
     of two replies. Without loss, both are about equal to the interval. senderBehindMs: how late this process was.
 {"cmd": "arp", "from": "h1", "address": "10.0.0.3", "sender": "10.0.0.1", "timeout": 1}     one request, by default
@@ -87,7 +86,7 @@ class Scenario:
         self._commands = {
             "pingall": Command(
                 self._pingall,
-                {"timeout": seconds(1), "attempts": Field(int, 1, 1, 100), "parallel": Field(int, 64, 1, 1024)},
+                {"timeout": seconds(10), "parallel": Field(int, 64, 1, 1024)},
             ),
             "ping": Command(
                 self._ping,
@@ -161,12 +160,11 @@ class Scenario:
         hosts = [host.name for host in self._emulation.net.hosts]
         shifts = range(1, len(hosts))  # Ordered by distance, so that no host sends or receives everything at once.
         pairs = [self._target(h, hosts[(i + shift) % len(hosts)]) for shift in shifts for i, h in enumerate(hosts)]
-        done = sweep(self._engine, pairs, request["timeout"], request["attempts"], request["parallel"], deadline)
+        done = sweep(self._engine, pairs, request["timeout"], request["parallel"], deadline)
         answer = {
             "sent": done.sent,
             "received": done.received,
             "lossPercent": loss_percent(done.sent, done.received),
-            "firstTryReceived": done.first_try,
             "lost": done.lost[:20],
         }
         if done.unsent:

@@ -105,6 +105,6 @@ def pingall(controller: Vantage | TestController, _: float) -> Figures:
         with contextlib.closing(EchoEngine({host.name: host.pid for host in hosts})) as engine:
             for name in "first", "second":
                 began = time.monotonic()
-                done = sweep(engine, pairs, timeout=3, attempts=1, parallel=1, deadline=began + 300)
+                done = sweep(engine, pairs, timeout=3, parallel=1, deadline=began + 300)
                 yield f"{name} pingall in tree,2,5, s", time.monotonic() - began
                 yield f"pings lost in the {name} pingall", len(pairs) - done.received

@@ -169,12 +169,12 @@ class SweepTest(unittest.TestCase):
 
     PAIRS = [(f"h{i}", f"h{j}", f"10.0.0.{j}") for i in range(1, 5) for j in range(1, 5) if i != j]
 
-    def sweep(self, engine: FakeEngine, attempts: int = 1, parallel: int = 4, seconds: float = 20) -> echoes.Sweep:
-        return echoes.sweep(engine, self.PAIRS, 0.01, attempts, parallel, time.monotonic() + seconds)  # type: ignore
+    def sweep(self, engine: FakeEngine, parallel: int = 4, seconds: float = 20) -> echoes.Sweep:
+        return echoes.sweep(engine, self.PAIRS, 0.01, parallel, time.monotonic() + seconds)  # type: ignore
 
     def test_should_count_every_pair_once(self) -> None:
         done = self.sweep(FakeEngine(lambda *_: True))
-        self.assertEqual((done.sent, done.received, done.first_try, done.lost), (12, 12, 12, []))
+        self.assertEqual((done.sent, done.received, done.lost), (12, 12, []))
 
     def test_should_report_loss_and_name_the_pairs(self) -> None:
         engine = FakeEngine(lambda source, target, n: source != "h2")
@@ -184,15 +184,13 @@ class SweepTest(unittest.TestCase):
         self.assertLessEqual(engine.most_flying, 4)
         self.assertEqual(engine.flying, 0)
 
-    def test_should_tell_first_tries_from_retries(self) -> None:
-        engine = FakeEngine(lambda source, target, n: n == 3)
-        done = self.sweep(engine, attempts=3)
-        self.assertEqual((done.sent, done.received, done.first_try, len(engine.sent)), (12, 12, 0, 36))
-        done = self.sweep(FakeEngine(lambda source, target, n: n == 3), attempts=2)
-        self.assertEqual((done.sent, done.received, len(done.lost)), (12, 0, 12))
+    def test_should_not_repeat_a_lost_ping(self) -> None:
+        engine = FakeEngine(lambda source, target, n: n == 2)
+        done = self.sweep(engine)
+        self.assertEqual((done.sent, done.received, len(engine.sent)), (12, 0, 12))
 
     def test_should_stop_at_the_deadline_and_say_what_was_not_sent(self) -> None:
-        done = self.sweep(FakeEngine(lambda *_: False), attempts=1000, parallel=1, seconds=0.1)
+        done = self.sweep(FakeEngine(lambda *_: False), parallel=1, seconds=0.1)
         self.assertEqual((done.received, done.sent + done.unsent), (0, 12))
         self.assertEqual(len(done.lost), done.sent)
 

@@ -93,7 +93,8 @@ class LauncherTest {
 
   @Test
   void shouldSayWhatToInstallIfItCannotInstallIt() throws IOException {
-    assertThat(vantage("--help")).contains("needs openjdk-17-jdk-headless maven", "scripts/install build");
+    assertThat(vantage("--help"))
+        .contains("needs openjdk-17-jdk-headless maven", "scripts/install build");
   }
 
   @ParameterizedTest
@@ -111,7 +112,7 @@ class LauncherTest {
 
   @Test
   void shouldNeedNeitherABrowserNorAServerForTheQuickTests() throws IOException {
-    assertThat(run(clone.resolve("scripts/install") + " test"))
+    assertThat(run(clone.resolve("scripts/install") + " quick-test"))
         .contains("mininet")
         .doesNotContain("chromium", "prometheus", "testcontroller");
   }

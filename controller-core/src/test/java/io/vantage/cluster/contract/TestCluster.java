@@ -195,14 +195,10 @@ public abstract class TestCluster implements AutoCloseable {
     return at(replica).partition(partition);
   }
 
-  /** Moves leadership; tries again if an election of its own comes between on a busy machine. */
+  /** Moves the leadership, and fails if the transfer is aborted. */
   public void move(PartitionId partition, ReplicaId target) {
-    Awaitility.await(target + " to lead " + partition)
-        .atMost(Duration.ofSeconds(60))
-        .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> log(target, partition).transfer(target, Duration.ofSeconds(20)).join(),
-            outcome -> !(outcome instanceof TransferOutcome.Aborted));
+    assertThat(log(target, partition).transfer(target, Duration.ofSeconds(20)).join())
+        .isNotInstanceOf(TransferOutcome.Aborted.class);
   }
 
   /** Waits until all running replicas have applied the same and returns it. */

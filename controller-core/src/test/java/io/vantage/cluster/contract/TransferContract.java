@@ -78,8 +78,7 @@ public abstract class TransferContract extends Contract {
         assertThat(load.failed()).isEmpty();
         assertThat(load.problemsIn(applied)).isEmpty();
       }
-      // An election of its own may come between on a busy machine.
-      assertThat(moved).isGreaterThanOrEqualTo(25);
+      assertThat(moved).isEqualTo(30);
     }
   }
 
@@ -96,7 +95,7 @@ public abstract class TransferContract extends Contract {
         outcomes.add(cluster.at(1).partition(id).transfer(target, LIMIT));
       }
       assertThat(outcomes.stream().filter(outcome -> outcome.join() instanceof Moved).count())
-          .isGreaterThanOrEqualTo(7);
+          .isEqualTo(outcomes.size());
       settle(loads);
       for (Load load : loads) {
         assertThat(load.failed()).isEmpty();

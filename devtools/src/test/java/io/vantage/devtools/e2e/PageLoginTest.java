@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** A user logs in to the web UI of one replica with Chromium. {@link PageTest} covers the rest. */
+@Tag("slow")
 class PageLoginTest {
   private static final String NETWORK_IS_SHOWN =
       "!document.getElementById('login')?.open"

@@ -44,7 +44,7 @@ class PagePictures {
             new ClusterProcesses(directory.resolve("cluster"), plan.throughWanEmulator());
         EmulatedNetwork network = new EmulatedNetwork(topology, emulator::controllers)) {
       List<DatapathId> switches = cluster.awaitNetwork(network.size());
-      EmulatedPings pings = new EmulatedPings(network, Duration.ofSeconds(1));
+      var pings = network.startPings(Duration.ofSeconds(1));
       cluster.setStrategy("vantage");
       try (CommandLoad load =
               new CommandLoad(cluster.clients(), switches, REPLICAS, Duration.ofMillis(250));

@@ -97,7 +97,7 @@ class UpgradeTest {
         assertThat(load.lost(TIMEOUT)).isEmpty();
         assertThat(api(0, AlarmApi.class).listAlarms(Optional.empty()))
             .noneMatch(alarm -> alarm.message().startsWith("partition"));
-        ClusterProcesses.await("pings", TIMEOUT, () -> network.pingAll().lossPercent() == 0);
+        assertThat(network.pingAll().unanswered()).isEmpty();
       }
     }
   }

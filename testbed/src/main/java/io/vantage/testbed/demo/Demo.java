@@ -2,7 +2,6 @@ package io.vantage.testbed.demo;
 
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
@@ -24,6 +23,8 @@ import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.CommandLoad;
 import io.vantage.testbed.lab.LabNetwork;
+import io.vantage.testbed.lab.LabNetwork.PingReport;
+import io.vantage.testbed.lab.LabNetwork.RunningPings;
 import io.vantage.testbed.wan.WanEmulator;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -38,7 +39,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the steps of the demo on a running cluster. It pings, adds a network delay at the site of a
- * partition leader, waits until SEER moves that leader, and kills the new leader.
+ * partition leader, waits until SEER moves that leader, and kills the new leader. Hosts keep
+ * pinging each other during the move and the crash.
  *
  * <p>A step that fails throws an {@link IllegalStateException} with the reason. Not thread-safe.
  */
@@ -46,6 +48,7 @@ final class Demo {
   private static final int DELAY_MILLIS = 100;
   private static final Duration MEASUREMENT = Duration.ofSeconds(3);
   private static final Duration CLIENT_PAUSE = Duration.ofMillis(100);
+  private static final Duration PING_INTERVAL = Duration.ofMillis(100);
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration USUAL_REACTION_LIMIT = Duration.ofSeconds(5);
 
@@ -69,15 +72,20 @@ final class Demo {
   /** Runs all steps. Afterwards, one replica is down. */
   DemoReport run() throws InterruptedException {
     transcript.step("Ping between all hosts");
-    LabNetwork.PingReport first = pingAll();
+    PingReport atStart = pingAll();
     region = largestRegion();
     int clients = cluster.replicas().size();
     try (CommandLoad rules =
         new CommandLoad(cluster.clients(), region.switches, clients, CLIENT_PAUSE)) {
+      RunningPings running = network.startPings(PING_INTERVAL);
       DemoReport.Move move = showSeer(rules);
+      // The next pings begin first, because stopping waits for lost pings, and rules could expire.
+      RunningPings next = network.startPings(PING_INTERVAL);
+      PingReport duringMove = report("Meanwhile", running.stop());
       int killed = leader();
       double failoverMillis = kill(killed, rules);
-      LabNetwork.PingReport second = pingAll();
+      PingReport duringCrash = report("Meanwhile", next.stop());
+      PingReport afterCrash = pingAll();
       rules.close();
       List<ApiClient> survivors = new ArrayList<>(cluster.clients());
       survivors.remove(killed);
@@ -85,14 +93,12 @@ final class Demo {
       checkState(lost == 0, "%s acknowledged flow rules are missing on a replica", lost);
       transcript.say("All %d acknowledged flow rules are still there.", rules.acknowledgedCount());
       LabNetwork.Size size = network.size();
-      long pings = first.sent() + second.sent();
       return new DemoReport(
           network instanceof EmulatedNetwork,
           size.switches(),
           size.links(),
           size.hosts(),
-          pings,
-          pings - first.firstTry() - second.firstTry(),
+          new DemoReport.Pings(atStart, duringMove, duringCrash, afterCrash),
           move,
           failoverMillis,
           rules.acknowledgedCount());
@@ -131,19 +137,18 @@ final class Demo {
         .formatted(id(leader()), DELAY_MILLIS, region.partition, region.partition);
   }
 
-  private LabNetwork.PingReport pingAll() {
-    LabNetwork.PingReport report = network.pingAll();
-    checkState(
-        report.received() == report.sent(),
-        "%s of %s pings were not answered, for example %s",
-        report.sent() - report.received(),
-        report.sent(),
-        report.unanswered().stream().limit(3).collect(joining(", ")));
-    long retried = report.sent() - report.firstTry();
-    transcript.say(
-        "All %d pings were answered%s.",
-        report.sent(), retried == 0 ? "" : ", " + retried + " of them at the second attempt");
-    return report;
+  private PingReport pingAll() {
+    return report("Between all pairs of hosts", network.pingAll());
+  }
+
+  /** Prints how many pings were answered, and fails if none was. */
+  private PingReport report(String which, PingReport pings) {
+    checkState(pings.received() > 0, "none of %s pings was answered", pings.sent());
+    transcript.say("%s, %d of %d pings were answered.", which, pings.received(), pings.sent());
+    if (!pings.unanswered().isEmpty()) {
+      transcript.say("Pings were lost, for example %s.", pings.unanswered().get(0));
+    }
+    return pings;
   }
 
   /** Returns the partition with the most hosts. The pings have made the hosts known. */

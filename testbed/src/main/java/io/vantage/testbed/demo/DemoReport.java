@@ -1,12 +1,12 @@
 package io.vantage.testbed.demo;
 
+import io.vantage.testbed.lab.LabNetwork.PingReport;
+
 /**
  * The results of a demo in which every step succeeded. {@code --json} prints these fields.
  *
  * @param emulated whether the switches were emulated instead of Open vSwitch
  * @param links number of links between switches
- * @param pings number of pings before and after the crash, all of which were answered
- * @param retriedPings number of those that needed a second attempt
  * @param failoverMs longest time for which a client waited after the leader was killed
  * @param flowRules number of acknowledged flow rules, all of which survived the crash
  */
@@ -15,8 +15,7 @@ record DemoReport(
     int switches,
     int links,
     int hosts,
-    long pings,
-    long retriedPings,
+    Pings pings,
     Move move,
     double failoverMs,
     int flowRules) {
@@ -40,6 +39,18 @@ record DemoReport(
       double movedMs,
       int requests) {}
 
+  /**
+   * What the hosts saw. No lost ping was repeated.
+   *
+   * @param atStart one ping between each pair of hosts
+   * @param duringMove the pings that ran from before the delay until after SEER's move
+   * @param duringCrash the pings that ran from before the crash until a new leader answered. They
+   *     belong to running flows, which have their rules already.
+   * @param afterCrash one ping between each pair of hosts, while one replica was down
+   */
+  record Pings(
+      PingReport atStart, PingReport duringMove, PingReport duringCrash, PingReport afterCrash) {}
+
   /** Returns the summary as text. */
   String summary() {
     return """
@@ -48,16 +59,22 @@ record DemoReport(
     %s
     %s
     SEER moved the leader by itself, and none of %d packet-ins and REST requests failed.
-    The network survived the crash of a leader, and lost no flow rule. %s\
+    After the leader's crash, requests waited for %.1f s, and none of %d flow rules was lost.
+    Running flows lost %s pings during the move, and %s during the crash.\
     """
         .formatted(
             bar("at the start", move.normalMs),
             bar("with the delay", move.delayedMs),
             bar("after SEER's move", move.movedMs),
             move.requests,
-            retriedPings == 0
-                ? "No ping was lost."
-                : retriedPings + " of " + pings + " pings needed a second attempt.");
+            failoverMs / 1e3,
+            flowRules,
+            lost(pings.duringMove),
+            lost(pings.duringCrash));
+  }
+
+  private static String lost(PingReport pings) {
+    return (pings.sent() - pings.received()) + " of " + pings.sent();
   }
 
   private String bar(String label, double millis) {

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,12 +46,6 @@ public final class EmulatedNetwork implements LabNetwork {
 
   /** The maximum number of frames in flight. Further frames are dropped and counted as a storm. */
   private static final int MAX_IN_FLIGHT = 50_000;
-
-  /**
-   * How long to wait for a ping reply. It equals the timeout of the real {@code ping}. It is long,
-   * so that a slow reply on a busy machine does not count as lost.
-   */
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PING_ALL_TIMEOUT = Duration.ofSeconds(110);
   private static final int PARALLEL_PINGS = 64;
@@ -201,22 +196,12 @@ public final class EmulatedNetwork implements LabNetwork {
     return new Size(topology.switches().size(), topology.links().size(), topology.hosts().size());
   }
 
-  /** Pings from every host to every other, with one echo request each. */
   @Override
   public PingReport pingAll() {
     List<Ping> pings = new ArrayList<>();
     for (EmulatedHost from : hosts) {
       hosts.stream().filter(to -> to != from).forEach(to -> pings.add(new Ping(from, to)));
     }
-    List<Ping> unansweredAtFirstTry = pingAndListUnanswered(pings);
-    List<String> unanswered =
-        pingAndListUnanswered(unansweredAtFirstTry).stream().map(Ping::toString).toList();
-    int sent = pings.size();
-    return new PingReport(
-        sent, sent - unanswered.size(), sent - unansweredAtFirstTry.size(), unanswered);
-  }
-
-  private static List<Ping> pingAndListUnanswered(List<Ping> pings) {
     Queue<Ping> waiting = new ConcurrentLinkedQueue<>(pings);
     Queue<Ping> unanswered = new ConcurrentLinkedQueue<>();
     CompletableFuture<?>[] workers =
@@ -226,10 +211,25 @@ public final class EmulatedNetwork implements LabNetwork {
     CompletableFuture<Void> all = CompletableFuture.allOf(workers);
     ClusterProcesses.await("the pings", PING_ALL_TIMEOUT, all::isDone);
     all.join();
-    return List.copyOf(unanswered);
+    List<String> lost = unanswered.stream().map(Ping::toString).toList();
+    return new PingReport(pings.size(), pings.size() - lost.size(), lost);
   }
 
-  private record Ping(EmulatedHost from, EmulatedHost to) {
+  @Override
+  public RunningPings startPings(Duration interval) {
+    int half = hosts.size() / 2;
+    return new PingStreams(
+        IntStream.range(0, half)
+            .mapToObj(i -> new Ping(hosts.get(i), hosts.get(i + half)))
+            .toList(),
+        interval);
+  }
+
+  record Ping(EmulatedHost from, EmulatedHost to) {
+    CompletableFuture<Void> send() {
+      return from.ping(to.address(), PING_TIMEOUT);
+    }
+
     @Override
     public String toString() {
       return from.address().getHostAddress() + " -> " + to.address().getHostAddress();
@@ -241,8 +241,7 @@ public final class EmulatedNetwork implements LabNetwork {
     Ping next = pings.poll();
     return next == null
         ? CompletableFuture.completedFuture(null)
-        : next.from
-            .ping(next.to.address(), PING_TIMEOUT)
+        : next.send()
             .handle((done, failure) -> failure == null || unanswered.add(next))
             .thenCompose(any -> pingNext(pings, unanswered));
   }

@@ -9,11 +9,22 @@ import java.util.List;
  * emulated. Each method blocks until it is done or times out. Not thread-safe.
  */
 public interface LabNetwork extends AutoCloseable {
+  /** A ping counts as lost after this time, as it does for Mininet's {@code pingall}. */
+  Duration PING_TIMEOUT = Duration.ofSeconds(10);
+
   /** Returns the size of the network that was built. */
   Size size();
 
-  /** Pings between every ordered pair of hosts, with up to two attempts. */
+  /** Sends one ping between every ordered pair of hosts. A lost ping is not repeated. */
   PingReport pingAll();
+
+  /**
+   * Starts to ping in the background. Each host of the first half pings one of the second half, so
+   * with six hosts, h1 pings h4, h2 pings h5, and h3 pings h6.
+   *
+   * @param interval the time between two pings of one host
+   */
+  RunningPings startPings(Duration interval);
 
   /**
    * Sends one ARP request from each of the given hosts, all at once, and waits for the replies.
@@ -34,13 +45,18 @@ public interface LabNetwork extends AutoCloseable {
    */
   record Size(int switches, int links, int hosts) {}
 
+  /** Pings that run in the background. */
+  interface RunningPings {
+    /** Stops sending, and waits until each ping is answered or has timed out. */
+    PingReport stop();
+  }
+
   /**
-   * The result of {@link #pingAll}.
+   * The result of some pings.
    *
-   * @param firstTry number of pairs that were answered at the first attempt
-   * @param unanswered some of the pairs that were never answered, such as {@code h1 -> h2}
+   * @param unanswered some of the pairs that have lost a ping, such as {@code h1 -> h2}
    */
-  record PingReport(long sent, long received, long firstTry, List<String> unanswered) {
+  record PingReport(long sent, long received, List<String> unanswered) {
     public double lossPercent() {
       return sent == 0 ? 0 : 100.0 * (sent - received) / sent;
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -88,17 +89,33 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public PingReport pingAll() {
-    // Use the timeout of Mininet's pingall, so that a slow reply does not count as lost.
-    JsonNode answer = run(Map.of("cmd", "pingall", "timeout", 10, "attempts", 2, "deadline", 110));
-    return pingReport(answer);
+    return pingAll(PING_TIMEOUT);
   }
 
-  /** Parses the script's response to {@code pingall}. */
-  protected static PingReport pingReport(JsonNode answer) {
+  /** Does the same as {@link #pingAll()}, but counts a ping as lost after the given time. */
+  public PingReport pingAll(Duration timeout) {
+    return pingReport(
+        run(Map.of("cmd", "pingall", "timeout", timeout.toMillis() / 1e3, "deadline", 110)));
+  }
+
+  @Override
+  public RunningPings startPings(Duration interval) {
+    List<String> hosts = run(Map.of("cmd", "topology")).path("hosts").findValuesAsText("name");
+    int half = hosts.size() / 2;
+    String name = UUID.randomUUID().toString();
+    ObjectNode command = JSON.createObjectNode().put("cmd", "pingStart").put("name", name);
+    command.put("interval", interval.toMillis() / 1e3).put("timeout", PING_TIMEOUT.toSeconds());
+    for (int i = 0; i < half; i++) {
+      command.withArray("pairs").addArray().add(hosts.get(i)).add(hosts.get(i + half));
+    }
+    run(command);
+    return () -> pingReport(run(Map.of("cmd", "pingStop", "name", name)));
+  }
+
+  private static PingReport pingReport(JsonNode answer) {
     return new PingReport(
         answer.path("sent").asLong(),
         answer.path("received").asLong(),
-        answer.path("firstTryReceived").asLong(),
         answer
             .path("lost")
             .valueStream()

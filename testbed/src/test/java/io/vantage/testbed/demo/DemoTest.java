@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,10 +34,14 @@ class DemoTest {
     assertThat(demo("")).as("%s", err).isZero();
 
     assertThat(err.toString())
-        .contains("'abilene' on Open vSwitch", "11 switches and 14 links", "All 110 pings")
+        .contains("'abilene' on Open vSwitch", "11 switches and 14 links", "110 of 110 pings")
+        .doesNotContain("Pings were lost")
         .containsPattern("Its reason, with the times that it predicts: \"r\\d saves [\\d.]+ ms")
         .contains("took over", "vantage demo --keep");
-    assertThat(out.toString()).containsPattern("after SEER's move +\\d+ ms +#");
+    assertThat(out.toString())
+        .containsPattern("after SEER's move +\\d+ ms +#")
+        .containsPattern(
+            "lost 0 of \\d{3,} pings during the move, and 0 of \\d{2,} during the crash");
   }
 
   @Test
@@ -46,7 +51,11 @@ class DemoTest {
 
     DemoReport report = new ObjectMapper().readValue(out.toString(), DemoReport.class);
     assertThat(report.emulated()).isTrue();
-    assertThat(report.pings()).isEqualTo(2 * 5 * 4);
+    DemoReport.Pings pings = report.pings();
+    assertThat(
+            List.of(pings.atStart(), pings.duringMove(), pings.duringCrash(), pings.afterCrash()))
+        .allSatisfy(
+            each -> assertThat(each.received()).isEqualTo(each.sent()).isGreaterThanOrEqualTo(20));
     assertThat(report.move().to()).isNotEqualTo(report.move().from());
     assertThat(report.move().delayedMs()).isGreaterThan(100);
     assertThat(report.flowRules()).isPositive();

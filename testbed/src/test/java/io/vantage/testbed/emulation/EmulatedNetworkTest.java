@@ -47,7 +47,7 @@ class EmulatedNetworkTest {
     try (EmulatedNetwork network = flooding("linear,3")) {
       PingReport report = network.pingAll();
 
-      assertThat(report).isEqualTo(new PingReport(6, 6, 6, List.of()));
+      assertThat(report).isEqualTo(new PingReport(6, 6, List.of()));
       assertThat(network.stormDrops.sum()).isZero();
     }
   }

@@ -105,14 +105,11 @@ class TcpRelayTest {
     assertThat(receive(callee, 1)).isEqualTo("x");
     assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(199_000_000L);
 
-    long shortest = Long.MAX_VALUE; // of some: this machine may stall
-    for (int i = 0; i < 5; i++) {
-      long back = System.nanoTime();
-      send(callee, "y");
-      assertThat(receive(caller, 1)).isEqualTo("y");
-      shortest = Math.min(shortest, System.nanoTime() - back);
-    }
-    assertThat(shortest).isBetween(9_000_000L, 190_000_000L);
+    wan.delay(B, 2 * TIMEOUT_MILLIS); // The reply would time out if it were delayed too.
+    long back = System.nanoTime();
+    send(callee, "y");
+    assertThat(receive(caller, 1)).isEqualTo("y");
+    assertThat(System.nanoTime() - back).isGreaterThanOrEqualTo(9_000_000L);
   }
 
   @Test

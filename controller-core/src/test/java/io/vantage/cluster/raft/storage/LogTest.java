@@ -3,6 +3,7 @@ package io.vantage.cluster.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.atomix.primitive.operation.OperationId;
 import io.atomix.protocols.raft.ReadConsistency;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
@@ -14,6 +15,7 @@ import io.atomix.protocols.raft.storage.log.entry.OpenSessionEntry;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.serializer.Namespace;
 import io.vantage.cluster.raft.engine.Compactor;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.ReadOnlyBufferException;
 import java.nio.channels.ClosedChannelException;
@@ -35,8 +37,9 @@ class LogTest {
     for (int i = 0; i < 10_000; i++) {
       log.writer().append(new InitializeEntry(1, i));
     }
-    long walking = fastest(() -> log.openReader(1), log);
-    long reopening = fastest(() -> new ReopeningLogReader(log, new DiskGuard(failure -> {})), log);
+    long walking = bytesAllocatedByAJump(() -> log.openReader(1), log);
+    long reopening =
+        bytesAllocatedByAJump(() -> new ReopeningLogReader(log, new DiskGuard(failure -> {})), log);
     log.close();
     assertThat(reopening).isLessThan(walking / 3);
   }
@@ -127,18 +130,17 @@ class LogTest {
     log.close();
   }
 
-  private static long fastest(Supplier<RaftLogReader> readers, RaftLog log) {
-    long fastest = Long.MAX_VALUE;
-    for (int i = 0; i < 7; i++) {
-      RaftLogReader reader = readers.get();
+  /** Measures the work in bytes, because that does not depend on the machine's speed. */
+  private static long bytesAllocatedByAJump(Supplier<RaftLogReader> readers, RaftLog log) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (RaftLogReader reader = readers.get()) {
       reader.reset(2);
-      long begin = System.nanoTime();
+      long before = threads.getCurrentThreadAllocatedBytes();
       reader.reset(log.writer().getLastIndex());
-      fastest = Math.min(fastest, System.nanoTime() - begin);
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
       assertThat(reader.next().index()).isEqualTo(log.writer().getLastIndex());
-      reader.close();
+      return allocated;
     }
-    return fastest;
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package io.vantage.devtools.e2e.lan;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.kit.AppJars;
@@ -22,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InstalledAppTest {
 
   /** For pings that nothing is to answer: longer than any app takes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration NO_REPLY = Duration.ofSeconds(3);
 
   /** Each ping costs a packet-in at every switch, and there and back. */
   private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -48,9 +46,6 @@ class InstalledAppTest {
           .put("from", "h1")
           .put("address", "10.0.0.200")
           .put("timeout", 0.1);
-
-  private static final ObjectNode END_OF_PINGS =
-      JsonNodeFactory.instance.objectNode().put("cmd", "pingStop").put("name", "lab");
 
   @TempDir Path directory;
 
@@ -87,13 +82,13 @@ class InstalledAppTest {
   void shouldObeyTheInstalledAppWhateverOthersDo() throws Exception {
     try (Laboratory lab = new Laboratory(directory, "ring,4", "OpenFlow13")) {
       lab.awaitTopology(TIMEOUT);
-      assertThat(lab.network().pingOnce(PATIENCE).received()).as("without any app").isZero();
+      assertThat(lab.network().pingAll(NO_REPLY).received()).as("without any app").isZero();
 
       Map<String, byte[]> classes = learningSwitch();
       assertThat(install("first.jar", release("1.0", classes))).isZero();
       assertAllAnswered(lab, "with the app");
 
-      lab.network().startPings(Duration.ofMillis(50));
+      LabNetwork.RunningPings pings = lab.network().startPings(Duration.ofMillis(50));
       assertThat(install("second.jar", release("2.0", classes))).isZero();
       lab.cluster().kill(2);
       lab.cluster().restart(2);
@@ -102,15 +97,14 @@ class InstalledAppTest {
           TIMEOUT,
           () ->
               state(lab, "my-switch", "r3").filter(app -> app.version().equals("2.0")).isPresent());
-      Mininet.Pings pings = lab.network().stopPings();
-      System.out.println("during the upgrade and a failure: " + pings);
+      System.out.println("during the upgrade and a failure: " + pings.stop());
       assertAllAnswered(lab, "after the upgrade and a failure");
 
       assertThat(vantage("app", "remove", "my-switch")).isZero();
       ClusterProcesses.await(
           "pings to end with the app",
           TIMEOUT,
-          () -> lab.network().pingOnce(PATIENCE).received() == 0);
+          () -> lab.network().pingAll(NO_REPLY).received() == 0);
 
       assertThat(install("hub.jar", AppJars.app("hub", "1.0", HUB))).isZero();
       assertAllAnswered(lab, "with a hub");
@@ -146,7 +140,7 @@ class InstalledAppTest {
    */
   private void endure(Laboratory lab, String habit, String start, Predicate<AppResponse> shown)
       throws IOException {
-    lab.network().startPings(INTERVAL);
+    LabNetwork.RunningPings pings = lab.network().startPings(INTERVAL);
     assertThat(install("neighbour.jar", AppJars.app("a-neighbour", "1.0", start))).isZero();
     ClusterProcesses.await(
         "an app that " + habit,
@@ -156,13 +150,7 @@ class InstalledAppTest {
           return shown.test(lab.api(AppApi.class).getApp("a-neighbour"));
         });
     assertAllAnswered(lab, "beside an app that " + habit);
-    JsonNode pings = lab.network().run(END_OF_PINGS);
-    int sent = pings.path("sent").asInt();
-    int answered = pings.path("received").asInt();
-    double silenceMillis = pings.path("longestSilenceMs").asDouble();
-    System.out.printf(
-        "beside an app that %s: %d of %d pings answered, at most %.0f ms without an answer%n",
-        habit, answered, sent, silenceMillis);
+    System.out.println("beside an app that " + habit + ": " + pings.stop());
 
     for (int replica = 0; replica < 3; replica++) {
       assertThat(lab.cluster().replicas().get(replica).process()).isPresent();
@@ -179,14 +167,7 @@ class InstalledAppTest {
     return Optional.ofNullable(lab.api(AppApi.class).getApp(app).replicas().get(replica));
   }
 
-  /** A busy machine may lose pings while its replicas find each other again; not for long. */
   private static void assertAllAnswered(Laboratory lab, String when) {
-    Awaitility.await()
-        .pollInterval(Duration.ofMillis(200))
-        .untilAsserted(
-            () -> {
-              LabNetwork.PingReport all = lab.network().pingAll();
-              assertThat(all.received()).as("%s: %s", when, all).isEqualTo(all.sent());
-            });
+    assertThat(lab.network().pingAll().unanswered()).as(when).isEmpty();
   }
 }

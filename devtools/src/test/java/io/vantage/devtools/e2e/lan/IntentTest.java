@@ -71,7 +71,7 @@ class IntentTest {
     JsonNode b = hosts.path(hosts.size() / 2);
     first = a.path("name").asText();
     second = b.path("name").asText();
-    awaitPings(1);
+    assertPings(1);
     introduce(a, b);
     introduce(b, a);
     IntentRequest intent =
@@ -98,7 +98,7 @@ class IntentTest {
                     false,
                     false)
                 .isEmpty());
-    awaitPings(3);
+    assertPings(3);
   }
 
   private static HostKey keyOf(JsonNode mininetHost) {
@@ -125,11 +125,8 @@ class IntentTest {
     assertThat(lab.network().run(command).path("exitCode").asInt()).isZero();
   }
 
-  private void awaitPings(int count) {
-    ClusterProcesses.await(
-        "answers to " + count + " pings in a row",
-        TIMEOUT,
-        () -> lab.network().ping(first, second, count) == count);
+  private void assertPings(int count) {
+    assertThat(lab.network().ping(first, second, count)).as("answered pings").isEqualTo(count);
   }
 
   private void awaitProtected(int replica) {
@@ -158,7 +155,7 @@ class IntentTest {
     String from = name(middle.from());
     String to = name(middle.to());
     lab.network().startPings(first, second, INTERVAL);
-    awaitPings(5);
+    assertPings(5);
 
     if (victim >= 0) {
       lab.cluster().kill(victim);
@@ -166,7 +163,7 @@ class IntentTest {
     lab.network().setLink(from, to, false);
     ClusterProcesses.await(
         "the intent to be installed on another path", TIMEOUT, () -> isAround(middle, witness));
-    awaitPings(5);
+    assertPings(5);
     Mininet.Pings pings = lab.network().stopPings();
     System.out.printf(
         "%s: no answer for %.0f ms (a ping every %d ms), %d of %d answered%n",

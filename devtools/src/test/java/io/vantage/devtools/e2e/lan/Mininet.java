@@ -2,13 +2,11 @@ package io.vantage.devtools.e2e.lan;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.local.LocalReplica;
-import io.vantage.testbed.lab.LabNetwork.PingReport;
 import io.vantage.testbed.lab.MininetNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
 /** A network with the commands of the script that only tests need. */
 final class Mininet extends MininetNetwork {
@@ -23,35 +21,10 @@ final class Mininet extends MininetNetwork {
    */
   record Pings(long sent, long received, double longestGapMillis) {}
 
-  /**
-   * Pings between every ordered pair of hosts once, for a network that should let nothing through.
-   */
-  PingReport pingOnce(Duration timeout) {
-    double seconds = timeout.toNanos() / 1e9;
-    JsonNode answer =
-        run(Map.of("cmd", "pingall", "timeout", seconds, "attempts", 1, "deadline", 110));
-    return pingReport(answer);
-  }
-
-  /** Starts pings between a few pairs of distant hosts, every {@code interval}. */
-  void startPings(Duration interval) {
-    List<String> hosts = topology().path("hosts").findValuesAsText("name");
-    int half = hosts.size() / 2;
-    List<List<String>> pairs =
-        IntStream.range(0, Math.min(4, half))
-            .mapToObj(i -> List.of(hosts.get(i), hosts.get(i + half)))
-            .toList();
-    // On a busy machine, an answer is late, not lost.
-    startPings(pairs, interval, 10);
-  }
-
   /** Starts pings between two hosts, which {@link #stopPings} ends. */
   void startPings(String from, String to, Duration interval) {
-    startPings(List.of(List.of(from, to)), interval, 2);
-  }
-
-  private void startPings(List<List<String>> pairs, Duration interval, int timeoutSeconds) {
-    Map<String, Object> command =
+    List<List<String>> pairs = List.of(List.of(from, to));
+    run(
         Map.of(
             "cmd",
             "pingStart",
@@ -60,10 +33,7 @@ final class Mininet extends MininetNetwork {
             "pairs",
             pairs,
             "interval",
-            interval.toNanos() / 1e9,
-            "timeout",
-            timeoutSeconds);
-    run(command);
+            interval.toNanos() / 1e9));
   }
 
   Pings stopPings() {
@@ -86,7 +56,18 @@ final class Mininet extends MininetNetwork {
 
   /** Pings one host from another {@code count} times; returns the number of answers. */
   int ping(String from, String to, int count) {
-    Map<String, Object> command = Map.of("cmd", "ping", "from", from, "to", to, "count", count);
+    Map<String, Object> command =
+        Map.of(
+            "cmd",
+            "ping",
+            "from",
+            from,
+            "to",
+            to,
+            "count",
+            count,
+            "timeout",
+            PING_TIMEOUT.toSeconds());
     return run(command).path("received").asInt();
   }
 }

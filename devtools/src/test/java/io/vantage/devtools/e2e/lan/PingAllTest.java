@@ -81,7 +81,6 @@ class PingAllTest {
 
     long hosts = network.size().hosts();
     assertThat(report.sent()).isEqualTo(hosts * (hosts - 1));
-    // Not at the first try: that depends on how busy the machine is.
     assertThat(report.received()).as("answered: %s", report).isEqualTo(report.sent());
   }
 

@@ -67,8 +67,7 @@ class PoliciesOnOpenVSwitchTest {
     try (Laboratory started = new Laboratory(directory, "ring,4,2", "OpenFlow13", apps)) {
       lab = started;
       lab.awaitTopology(TIMEOUT);
-      Awaitility.await()
-          .untilAsserted(() -> assertThat(lab.network().pingAll().lossPercent()).isZero());
+      assertThat(lab.network().pingAll().unanswered()).isEmpty();
 
       denyAPort();
       separate();
@@ -193,7 +192,7 @@ class PoliciesOnOpenVSwitchTest {
     assertThat(copies()).as("frames to h2 %s", when).isGreaterThanOrEqualTo(PINGS);
     assertThat(answered("h1", "h5", 20)).as("denied %s", when).isZero();
     assertThat(answered("h5", "h1", 20)).as("denied %s", when).isZero();
-    awaitAnswers("h2", "h5"); // Its rules may have ended, and their next leader be under way.
+    assertThat(answered("h2", "h5", 3, LATE)).as("allowed %s", when).isEqualTo(3);
     // A second's worth may pass at once; TCP does not use all of what a meter leaves it.
     assertThat(megabits("h2", "h5", 3)).as("Mbit/s of h2 %s", when).isBetween(1.0, 8.0);
     assertThat(megabits("h1", "h6", 1)).as("Mbit/s of its neighbour %s", when).isGreaterThan(FAST);
@@ -315,20 +314,13 @@ class PoliciesOnOpenVSwitchTest {
     return lab.cluster().api(witness, api);
   }
 
-  /** A cluster that is between two leaders may refuse, and is asked again. */
   private void configure(String app, String key, String... lines) {
     ObjectNode settings = JSON.createObjectNode();
     ArrayNode array = settings.putArray(key);
     for (String line : lines) {
       array.add(line);
     }
-    ClusterProcesses.await(
-        "settings of " + app,
-        TIMEOUT,
-        () -> {
-          api(AppApi.class).putSettingsOfApp(app, settings);
-          return true;
-        });
+    api(AppApi.class).putSettingsOfApp(app, settings);
   }
 
   private void awaitDenial(String from, String to) {

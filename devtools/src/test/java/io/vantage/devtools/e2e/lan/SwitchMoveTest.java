@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.devtools.e2e.EmulatedPings;
 import io.vantage.model.DatapathId;
 import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.SwitchApi;
@@ -19,7 +18,6 @@ import io.vantage.testbed.topology.Topologies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +44,7 @@ class SwitchMoveTest {
       assertThat(network.pingAll().lossPercent()).isZero();
       List<DatapathId> switches = List.of(new DatapathId(1), new DatapathId(2), new DatapathId(3));
       try (CommandLoad load = new CommandLoad(cluster.clients(), switches, 4, PAUSE)) {
-        EmulatedPings running = new EmulatedPings(network, Duration.ofMillis(20));
+        LabNetwork.RunningPings running = network.startPings(Duration.ofMillis(20));
         for (int round = 1; round <= 3; round++) {
           for (int dpid = 1; dpid <= SWITCHES; dpid++) {
             move(cluster, dpid, PartitionId.data(1 + (dpid + round) % 3));
@@ -66,8 +64,7 @@ class SwitchMoveTest {
 
         assertThat(load.lost(TIMEOUT)).isEmpty();
         cluster.awaitNetwork(network.size());
-        Awaitility.await()
-            .untilAsserted(() -> assertThat(network.pingAll().lossPercent()).isZero());
+        assertThat(network.pingAll().unanswered()).isEmpty();
       }
     }
   }
@@ -79,20 +76,13 @@ class SwitchMoveTest {
   }
 
   /**
-   * At any replica, to which the answer must then be true. A move is refused while one of the two
-   * partitions has no leader: it is asked for again.
+   * Moves a switch through one of the replicas, and waits until that replica shows the new master.
    */
   private static void move(ClusterProcesses cluster, int dpid, PartitionId partition) {
     int replica = dpid % 3;
     DatapathId id = new DatapathId(dpid);
     SwitchApi switches = cluster.api(replica, SwitchApi.class);
-    ClusterProcesses.await(
-        "switch " + dpid + " to move to " + partition,
-        TIMEOUT,
-        () -> {
-          switches.moveSwitch(id, new SwitchMoveRequest(partition, 15_000));
-          return true;
-        });
+    switches.moveSwitch(id, new SwitchMoveRequest(partition, 15_000));
     ClusterProcesses.await(
         "the leader of " + partition + " to be the master of switch " + dpid,
         TIMEOUT,

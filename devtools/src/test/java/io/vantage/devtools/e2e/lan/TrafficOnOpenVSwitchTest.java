@@ -34,10 +34,8 @@ class TrafficOnOpenVSwitchTest {
       lab.awaitTopology(TIMEOUT);
       ObjectNode settings = JsonNodeFactory.instance.objectNode().put("pollSeconds", 1);
       lab.api(AppApi.class).putSettingsOfApp("traffic", settings);
-      ClusterProcesses.await(
-          "paths",
-          TIMEOUT,
-          () -> lab.network().ping("h1", "h3", 2) + lab.network().ping("h2", "h4", 2) == 4);
+      assertThat(lab.network().ping("h1", "h3", 2) + lab.network().ping("h2", "h4", 2))
+          .isEqualTo(4);
       lab.network().startPings("h1", "h3", INTERVAL);
       send("h1", "h3");
       send("h2", "h4");
@@ -52,7 +50,7 @@ class TrafficOnOpenVSwitchTest {
           "each on a link of its own", TIMEOUT, () -> megabits("s4") > 20 && megabits("s2") < 40);
       JsonNode pings = lab.network().run(command("pingStop").put("name", "lab"));
       System.out.println("two flows parted under pings every " + INTERVAL + ": " + pings);
-      ClusterProcesses.await("pings", TIMEOUT, () -> lab.network().ping("h1", "h3", 5) == 5);
+      assertThat(lab.network().ping("h1", "h3", 5)).isEqualTo(5);
     }
   }
 
