@@ -86,6 +86,8 @@
     <!-- The JVMs of tests need these options of scripts/run-java too. -->
     <jvm.opens>--add-opens java.base/java.util=ALL-UNNAMED --add-opens java.base/java.util.concurrent.atomic=ALL-UNNAMED</jvm.opens>
     <jvm.attach>-XX:+StartAttachListener -Djdk.attach.allowAttachSelf=true</jvm.attach>
+    <!-- The profile "coverage" sets this to the agent of JaCoCo. -->
+    <jvm.coverage/>
   </properties>
 
   <dependencyManagement>
@@ -470,7 +472,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- The simulator attaches to its own JVM; without these it needs another one, and at most 10 s. -->
-            <argLine>${jvm.opens} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <forkCount>${test.processes}</forkCount>
             <!-- A fixed order, in which no long test comes last and runs alone. -->
             <runOrder>alphabetical</runOrder>
@@ -557,6 +559,36 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- All modules record into one file, so that the tests of one module also count for the others. -->
+      <id>coverage</id>
+      <properties>
+        <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/test-results/jacoco.exec</jacoco.destFile>
+        <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jvm.coverage</propertyName>
+                  <includes>
+                    <include>io.vantage.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- What only developers need; the launcher builds with -Dmaven.test.skip and goes without. -->
       <id>checks</id>

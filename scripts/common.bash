@@ -8,6 +8,9 @@ stamp=$home/target/built
 
 linters=$home/target/linters
 
+# The kernel and the Debian roots of './vantage test --machines'. They are not in target/, because they must stay root's.
+machines=/var/cache/vantage-machines
+
 say() { echo "vantage: $*" >&2; }
 
 die() {

@@ -1,11 +1,13 @@
 """Prints the last lines of `./vantage test`: what failed, the command that repeats it, and the number of tests.
 
 It reads the JUnit reports of Maven and pytest. The arguments are further problems, such as a failed build.
-$JAVA_TESTS has the names that the user asked for. The exit code is 0 only if a test ran, and nothing failed.
+$JAVA_TESTS has the names that the user asked for, and $TIER the tier.
+The exit code is 0 only if a test ran, and nothing failed.
 """
 
 from __future__ import annotations
 
+import csv
 import fnmatch
 import os
 import re
@@ -16,7 +18,7 @@ from collections import Counter
 from dataclasses import dataclass
 from pathlib import Path
 
-PYTHON_REPORT = Path("target/test-results/python.xml")
+RESULTS = Path("target/test-results")
 SLOWEST = 5
 
 
@@ -74,18 +76,36 @@ def java_results(problems: list[str]) -> list[Result]:
 
 
 def python_results(problems: list[str]) -> list[Result]:
-    """Reads pytest's report, which names a test's class as `folder.file.Class`."""
+    """Reads pytest's reports. They name a class as `folder.file.Class`, and may add `@group` to a test's name."""
     results = []
-    for case in cases(PYTHON_REPORT, problems) if PYTHON_REPORT.exists() else []:
-        file = case.get("file", "")
-        owner = case.get("classname", "").removeprefix(file.removesuffix(".py").replace("/", ".")).strip(".")
-        name = "::".join(filter(None, [file, owner, case.get("name")]))
-        results.append(read(case, Path(file).name, name, PYTHON_REPORT.with_suffix(".log")))
+    for report in sorted(RESULTS.glob("*.xml")):
+        for case in cases(report, problems):
+            file = case.get("file", "")
+            owner = case.get("classname", "").removeprefix(file.removesuffix(".py").replace("/", ".")).strip(".")
+            name = "::".join(filter(None, [file, owner, case.get("name")])).removesuffix(f"@{Path(file).stem}")
+            results.append(read(case, Path(file).name, name, report.with_suffix(".log")))
     return results
+
+
+def print_coverage() -> None:
+    """Prints the share of each module's lines and branches that have run, if JaCoCo has written reports."""
+    reports = sorted(Path().glob("*/target/site/jacoco/jacoco.csv"))
+    if reports:
+        print(f"{'MODULE':20} {'LINES':>6} {'BRANCHES':>9}  REPORT")
+    for report in reports:
+        rows = list(csv.DictReader(report.read_text(encoding="utf-8").splitlines()))
+        lines, branches = covered_share(rows, "LINE"), covered_share(rows, "BRANCH")
+        print(f"{report.parts[0]:20} {lines:6.0%} {branches:9.0%}  {report.with_name('index.html')}")
+
+
+def covered_share(rows: list[dict[str, str]], counter: str) -> float:
+    covered, missed = (sum(int(row[f"{counter}_{kind}"]) for row in rows) for kind in ("COVERED", "MISSED"))
+    return covered / max(1, covered + missed)
 
 
 def main(problems: list[str]) -> int:
     """Prints the summary, and returns the exit code."""
+    print_coverage()
     java, python = java_results(problems), python_results(problems)
     results = java + python
     seconds: Counter[str] = Counter()
@@ -106,7 +126,9 @@ def main(problems: list[str]) -> int:
     for problem in problems:
         print(f"FAILED: {problem}")
     if failed:
-        print("To repeat what failed: ./vantage test", shlex.join(dict.fromkeys(result.name for result in failed)))
+        tier = os.environ.get("TIER", "quick")
+        words = ([] if tier == "quick" else [f"--{tier}"]) + [result.name for result in failed]
+        print("To repeat what failed: sudo ./vantage test", shlex.join(dict.fromkeys(words)))
     skipped = sum(result.skipped for result in results)
     print(f"{len(results) - len(failed) - skipped} passed, {len(failed) + len(problems)} failed, {skipped} skipped")
     return 1 if failed or problems else 0

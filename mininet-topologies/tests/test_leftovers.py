@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import subprocess
 import sys
@@ -24,13 +25,15 @@ class LedgerTest(unittest.TestCase):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         self.directory = Path(directory.name)
+        self.cleanup = contextlib.ExitStack()
+        self.addCleanup(self.cleanup.close)
         self.removed: list[list[dict[str, object]]] = []
-        self.enterContext(mock.patch.object(leftovers, "remove", self.removed.append))
-        self.enterContext(mock.patch.object(leftovers, "_refuse_foreign_switches"))
-        self.enterContext(mock.patch.object(leftovers, "_remove_dead_mininet"))
-        self.enterContext(mock.patch.object(leftovers, "ensure_open_vswitch"))
-        self.marked = self.enterContext(mock.patch.object(leftovers, "marked_bridges", return_value=[]))
-        self.enterContext(mock.patch.dict(os.environ))
+        self.cleanup.enter_context(mock.patch.object(leftovers, "remove", self.removed.append))
+        self.cleanup.enter_context(mock.patch.object(leftovers, "_refuse_foreign_switches"))
+        self.cleanup.enter_context(mock.patch.object(leftovers, "_remove_dead_mininet"))
+        self.cleanup.enter_context(mock.patch.object(leftovers, "ensure_open_vswitch"))
+        self.marked = self.cleanup.enter_context(mock.patch.object(leftovers, "marked_bridges", return_value=[]))
+        self.cleanup.enter_context(mock.patch.dict(os.environ))
 
     def ledger(self) -> Ledger:
         ledger = Ledger(self.directory)

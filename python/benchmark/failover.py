@@ -7,9 +7,7 @@ Three replicas, Open vSwitch, a ping every 10 ms. Every other round, that replic
 from __future__ import annotations
 
 import argparse
-import os
 import re
-import signal
 import sys
 import threading
 from pathlib import Path
@@ -17,7 +15,7 @@ from pathlib import Path
 PYTHON = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(PYTHON / "src"), str(PYTHON.parent / "mininet-topologies/tests/live")]
 
-from harness import LAUNCHER, Program, ScenarioProgram, controllers, eventually, openvswitch, replica_process
+from harness import LAUNCHER, Program, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
 from vantage_sdn import Client, VantageError
 
 HUB = "from vantage_sdn import App; app = App('hub'); app.on_packet_in(lambda packet: packet.flood()); app.run()"
@@ -37,10 +35,11 @@ def longest_pause(leader: str) -> tuple[float, int]:
         app = Program([sys.executable, "-c", HUB], PYTHONPATH=str(PYTHON / "src"))
         try:
             app.expect("at replica r1")
-            network.do("pingall", attempts=10)
+            network.await_discovery()
+            network.do("pingall")
             for partition in ("system", "p1", "p2", "p3"):
                 eventually(lambda name=partition: leads(leader, name), f"{leader} leads {partition}")
-            threading.Timer(4, os.kill, [replica_process("r1"), signal.SIGKILL]).start()
+            threading.Timer(4, kill_replica, ["r1"]).start()
             said = network.do("exec", host="h1", args=["ping", "-D", "-i", "0.01", "-w", "9", "10.0.0.3"])["out"]
             app.expect("lost replica r1")
         finally:

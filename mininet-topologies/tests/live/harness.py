@@ -22,6 +22,7 @@ from typing import Any
 MODULE = Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(MODULE))
 
+import cluster
 import leftovers
 import openvswitch
 
@@ -85,10 +86,15 @@ def run_mark() -> dict[str, str]:
     return {openvswitch.RUN_MARKER: json.loads(first)["run"]}
 
 
-def replica_process(name: str) -> int:
-    """Returns the process ID of a replica of `controllers`."""
-    (file,) = Path(tempfile.gettempdir()).glob(f"controllers-*/{name}/pid")
-    return int(file.read_text(encoding="utf-8").split()[0])
+def kill_replica(name: str) -> None:
+    """Kills a replica of `controllers`. The launcher does that, because under QEMU the replicas run outside."""
+    subprocess.run([LAUNCHER, "cluster", "kill", name], check=True, timeout=DEADLINE_SECONDS)
+
+
+def await_discovery(addresses: list[str], switches: int, links: int) -> None:
+    """Waits until these replicas know the network, as mn does before its prompt. From then on, no ping may be lost."""
+    for address in addresses:
+        eventually(lambda at=address: not cluster.await_network(at, switches, links), "all switches and links")
 
 
 def host_process(name: str) -> str:
@@ -215,6 +221,16 @@ class ScenarioProgram(Program):
         super().__init__(["/usr/bin/python3", SCENARIO, "--topo", topo, "--replicas-at", addresses, *options])
         self.first = json.loads(self.line() or "{}")
 
+    def await_discovery(self) -> None:
+        """Waits until all three replicas know this network."""
+        await_discovery(REPLICAS, self.first["switches"], self.first["links"])
+
+    def await_table_miss_rules(self, table: int = 0) -> None:
+        """Waits until a controller other than Vantage has asked every switch for its packets."""
+        for switch in self.do("topology")["switches"]:
+            dump = ["dump-flows", switch["name"], f"table={table}"]
+            eventually(lambda args=dump: "CONTROLLER" in self.do("ofctl", args=args)["out"], "the table-miss rule")
+
     def do(self, cmd: str, **fields: Any) -> dict[str, Any]:
         """Sends a command; returns its answer."""
         self.write(json.dumps({"cmd": cmd, **fields}))
@@ -228,6 +244,8 @@ class LiveTest(unittest.TestCase):
         openvswitch.ensure_open_vswitch()
         self.nothing_remains("the test needs an empty machine")
         self.addCleanup(self.nothing_remains)
+        self.cleanup = contextlib.ExitStack()
+        self.addCleanup(self.cleanup.close)
 
     def nothing_remains(self, why: str = "left behind") -> None:
         """Fails if anything remains after a while: processes and interfaces take a moment to disappear."""

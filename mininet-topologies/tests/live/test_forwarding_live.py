@@ -11,7 +11,6 @@ import json
 import os
 import random
 import re
-import signal
 import socket
 import subprocess
 import time
@@ -22,7 +21,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, LiveTest, controllers, eventually, replica_process
+from harness import LAUNCHER, LiveTest, await_discovery, controllers, eventually, kill_replica
 
 # isort: split
 import cluster
@@ -57,9 +56,7 @@ def network(topo: Topo, replicas: int) -> Iterator[Any]:
     try:
         emulation.start()
         switches = emulation.net.switches
-        links = links_between(switches)
-        for address in addresses[:replicas]:
-            eventually(lambda at=address: not cluster.await_network(at, len(switches), links), "links")
+        await_discovery(addresses[:replicas], len(switches), links_between(switches))
         yield emulation.net
     finally:
         emulation.close()
@@ -178,6 +175,7 @@ def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict
 class DifferentialTest(LiveTest):
     """The same frames reach the same hosts with plain learning switches and with Vantage."""
 
+    @pytest.mark.kernel
     def test_should_match_learning_switches_with_three_replicas(self) -> None:
         self.compare(SEEDS[:1], 3)
 
@@ -240,9 +238,11 @@ class LoopTest(LiveTest):
 
     def setUp(self) -> None:
         super().setUp()
-        self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
-        self.net = self.enterContext(network(topology("torus,3,3"), 3))
-        self.frames = self.enterContext(contextlib.closing(Frames(self.net)))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
+        # The tests move the leaders themselves. A move by SEER could collide with theirs, and removes flood rules.
+        vantage("seer/strategy", "PUT", {"strategy": "off"})
+        self.net = self.cleanup.enter_context(network(topology("torus,3,3"), 3))
+        self.frames = self.cleanup.enter_context(contextlib.closing(Frames(self.net)))
         self.everybody = {host.name for host in self.net.hosts}
         self.sender = self.net.hosts[-1]
         await_broadcasts(self.net, self.frames, [self.everybody])
@@ -277,7 +277,7 @@ class LoopTest(LiveTest):
         self.broadcast_during("a link's failure", lambda: self.net.configLinkStatus("s1x1", "s1x3", "down"))
         self.broadcast_during("a link's return", lambda: self.net.configLinkStatus("s1x1", "s1x3", "up"))
         victim = next(p["leader"] for p in vantage("partitions")["partitions"] if p["switches"])
-        self.broadcast_during("a leader's crash", lambda: os.kill(replica_process(victim), signal.SIGKILL))
+        self.broadcast_during("a leader's crash", lambda: kill_replica(victim))
 
     def test_should_lose_and_double_no_first_packet_while_leaders_move(self) -> None:
         # Above the rules of apps, this rule makes every frame a first packet at every switch.
@@ -309,33 +309,41 @@ class LoopTest(LiveTest):
             dumps = [ofctl("dump-flows", switch.name, match) for switch in switches]
             return sum(int(count) for dump in dumps for count in re.findall(r"n_packets=(\d+)", dump))
 
+        def packet_ins() -> int:
+            subprocess.run(["ovs-appctl", "revalidator/wait"], check=True)  # Counters lag behind the datapath.
+            return packets(counter.replace(",priority=1", ""), self.net.switches)
+
+        def carried(switch: Any) -> int:
+            return packets(f"dl_dst={MULTICAST[0]}", [switch])
+
+        def has_rules() -> bool:
+            return all(carried(switch) > 200 for switch in self.net.switches)
+
         def packet_ins_during(datagrams: int) -> int:
-            missed, far = counter.replace(",priority=1", ""), self.net.switches[:1]
-            before, start = packets(missed, self.net.switches), packets(f"dl_dst={MULTICAST[0]}", far)
-            eventually(lambda: packets(f"dl_dst={MULTICAST[0]}", far) > start + datagrams, "rules carry the stream")
-            return packets(missed, self.net.switches) - before
+            far = self.net.switches[0]
+            before, start = packet_ins(), carried(far)
+            eventually(lambda: carried(far) > start + datagrams, "rules carry the stream")
+            return packet_ins() - before
 
         self.sender.cmd(f"ip route add 224.0.0.0/4 dev {self.sender.defaultIntf()}")
-        stream = self.sender.popen(["iperf", "-u", "-c", MULTICAST[1], "-b", "50M", "-t", "600"])
+        stream = self.sender.popen(["iperf", "-u", "-c", MULTICAST[1], "-b", "2M", "-t", "600"])
         self.addCleanup(stream.communicate)
         self.addCleanup(stream.kill)
-        eventually(lambda: packet_ins_during(1_000) == 0, "the stream runs")
-        # Each period is longer than the rules' idle timeout. A move of a leader or a change of the spanning tree
-        # replaces the rules, and a busy machine can cause both. So a disturbed period is repeated.
-        self.assertIn(0, (packet_ins_during(50_000) for _ in range(3)))
+        eventually(has_rules, "every switch has a rule for the stream")
+        self.assertEqual(packet_ins_during(2_200), 0)  # They take 12 s, which is longer than the idle timeout.
+
+        # Flood rules are ephemeral, so a new master removes them, and installs them again at the next packet-ins.
+        before = packet_ins()
+        move_every_leader()
+        eventually(lambda: packet_ins() > before, "packet-ins after the move")
+        eventually(has_rules, "new rules for the stream")
 
 
 def move_every_leader() -> None:
-    """Moves the leader of each partition to the next replica. A transfer is refused while its target lags."""
-
-    def move(partition: dict[str, Any]) -> bool:
+    """Moves the leader of each partition to the next replica."""
+    for partition in vantage("partitions")["partitions"]:
         target = f"r{int(partition['leader'][1:]) % 3 + 1}"
-        with contextlib.suppress(OSError):
-            return bool(vantage(f"partitions/{partition['id']}/leader", "POST", {"replica": target}))
-        return False
-
-    for each in vantage("partitions")["partitions"]:
-        eventually(lambda partition=each: move(partition), "a transfer")
+        vantage(f"partitions/{partition['id']}/leader", "POST", {"replica": target})
         time.sleep(0.3)
 
 
@@ -349,23 +357,19 @@ class DelayedLink(Topo):
 
 
 @pytest.mark.slow
+@pytest.mark.kernel
 class EverydayTest(LiveTest):
     """What students do in their first exercises."""
 
     def setUp(self) -> None:
         super().setUp()
-        self.enterContext(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240"))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240"))
 
     def test_should_delay_even_the_first_ping(self) -> None:
         with network(DelayedLink(), 1) as net:
             net.staticArp()
-            times: list[str] = []
-
-            def is_answered() -> bool:
-                times.extend(re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2")))
-                return bool(times)
-
-            eventually(is_answered, "a ping")
+            times = re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2"))
+            self.assertTrue(times, "the first ping is answered")
             self.assertGreaterEqual(int(times[0]), 400)
             self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
 
@@ -373,7 +377,7 @@ class EverydayTest(LiveTest):
         with network(topology("linear,3"), 1) as net:
             net.staticArp()
             net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1)
-            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.3"), "a ping")
+            self.assertIn(" 1 received", net["h1"].cmd("ping -c 1 10.0.0.3"))
             server = net["h3"].popen("iperf3 --server --one-off")
             self.addCleanup(server.kill)
             eventually(lambda: ":5201" in net["h3"].cmd("ss -ltn"), "iperf3")
@@ -388,7 +392,7 @@ class EverydayTest(LiveTest):
     def test_should_reach_the_address_of_a_switch(self) -> None:
         with network(topology("linear,2"), 1) as net:
             net["s2"].cmd("ip address add 10.0.0.101/8 dev s2; ip link set s2 up")
-            eventually(lambda: " 1 received" in net["h1"].cmd("ping -c 1 -W 1 10.0.0.101"), "a ping")
+            self.assertIn(" 1 received", net["h1"].cmd("ping -c 1 10.0.0.101"))
 
     def test_should_rewrite_the_port_of_a_fragmented_datagram(self) -> None:
         with network(topology("single,2"), 1) as net:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import os
 import random
-import signal
 import struct
 import subprocess
 import sys
@@ -15,13 +14,15 @@ from pathlib import Path
 
 import pytest
 from dummy_switches import dummy_switches
-from harness import DEADLINE_SECONDS, LAUNCHER, MODULE, Program, controllers, eventually, replica_process
+from harness import DEADLINE_SECONDS, LAUNCHER, MODULE, Program, controllers, eventually, kill_replica
 from scripted_controller import DATAPATH as DP
 from scripted_controller import ScriptedController, messages, ofp
 
 sys.path.insert(0, str(MODULE.parent / "python" / "src"))
 
 from vantage_sdn import Client
+
+pytestmark = pytest.mark.slow
 
 SEED = int(os.environ.get("VANTAGE_SEED", "1"))
 FRAME = bytes.fromhex("000000000002 000000000001 88b5").ljust(60, b"\0")
@@ -230,11 +231,10 @@ def test_should_keep_the_rules_of_a_dead_controller_from_another_one(cluster):
         assert [rule.priority for rule in first_again.rules()] == [5]
 
 
-@pytest.mark.slow
 def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
     directory, count, pauses = next(Path("/tmp").glob("controllers-*")), 0, []
     for victim in ("r1", "r2", "r3"):
-        os.kill(replica_process(victim), signal.SIGKILL)
+        kill_replica(victim)
         pauses.append(0.0)
         for _ in range(200):
             start, count = time.monotonic(), count + 1

@@ -14,7 +14,7 @@ class HostsTest(LiveTest):
 
     def setUp(self) -> None:
         super().setUp()
-        self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
 
     def shell(self, host: str, command: str) -> None:
         self.assertEqual(self.net.do("exec", host=host, args=["sh", "-ec", command])["exitCode"], 0, command)
@@ -23,7 +23,8 @@ class HostsTest(LiveTest):
         self.net = ScenarioProgram("linear,3")
         self.addCleanup(self.net.end)
         self.assertTrue(self.net.do("connected", wait=20)["allConnected"])
-        self.net.do("pingall", attempts=10)  # Wait until links and hosts are known.
+        self.net.await_discovery()
+        self.assertEqual(self.net.do("pingall")["lost"], [])
         with self.subTest("other network cards, and two addresses exchanged"):
             self.check_hosts_that_change()
         with self.subTest("the switch in the middle has no controller any more"):
@@ -53,16 +54,11 @@ class HostsTest(LiveTest):
         for asker, address in ((2, 2), (1, 1), (3, 2), (3, 1), (1, 3), (2, 3)):
             self.shell(f"h{asker}", f"ping -c 1 -W 1 10.0.0.{address}")
 
-    @staticmethod
-    def is_led_by_second(partition: str) -> bool:
-        """Asks for it. A leadership may stay for a moment, as while its next leader lags."""
-        transfer = [LAUNCHER, "leader", "transfer", partition, "r2"]
-        return subprocess.run(transfer, capture_output=True, timeout=60, check=False).returncode == 0
-
     def check_one_address(self) -> None:
         """Mininet's own controller option has room for one address."""
+        subprocess.run([LAUNCHER, "seer", "strategy", "off"], check=True)
         for partition in ("p1", "p2", "p3"):
-            eventually(lambda p=partition: self.is_led_by_second(p), f"r2 leads {partition}")
+            subprocess.run([LAUNCHER, "leader", "transfer", partition, "r2"], check=True)
         switches = ["--topo", "linear,3", "--switch", "ovs,datapath=user"]
         command = ["mn", *switches, "--controller", "remote,ip=127.0.0.1", "--test", "pingall"]
         run = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)

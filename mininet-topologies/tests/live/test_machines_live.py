@@ -26,17 +26,19 @@ class SeveralMachinesTest(unittest.TestCase):
     """Three machines, each with its address, its disk and its cable."""
 
     def setUp(self) -> None:
-        self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.cleanup = contextlib.ExitStack()
+        self.addCleanup(self.cleanup.close)
+        self.directory = Path(self.cleanup.enter_context(tempfile.TemporaryDirectory()))
 
     def start_machines(self) -> list[Machine]:
         """Writes the configuration, copies each file to its machine, and starts all replicas."""
-        self.enterContext(own_network())
+        self.cleanup.enter_context(own_network())
         run("ip link add bridge type bridge")
         run("ip addr add 10.77.0.254/24 dev bridge")
         run("ip link set bridge up")
         addresses = {f"r{number}": f"10.77.0.{number}" for number in (1, 2, 3)}
         members = " ".join(f"{name}={address}" for name, address in addresses.items())
-        self.enterContext(unittest.mock.patch.dict(os.environ, HOME=str(self.directory)))
+        self.cleanup.enter_context(unittest.mock.patch.dict(os.environ, HOME=str(self.directory)))
         run(f"{LAUNCHER} init {members} --dir {self.directory} --data data --remote-api")
         machines = []
         for name, address in addresses.items():

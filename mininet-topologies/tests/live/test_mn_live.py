@@ -1,4 +1,4 @@
-"""vantage.py under the real mn, with a launcher that starts learning switches instead of replicas. Needs root."""
+"""Runs vantage.py under the real mn. Needs root."""
 
 from __future__ import annotations
 
@@ -8,11 +8,34 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import FAKE_LAUNCHER, REPLICAS, VANTAGE, LiveTest, Program, controllers, eventually, listening, remains
+import pytest
+from harness import (
+    FAKE_LAUNCHER,
+    REPLICAS,
+    VANTAGE,
+    LiveTest,
+    Program,
+    controllers,
+    eventually,
+    listening,
+    remains,
+)
 
 
+@pytest.mark.kernel
+class QuickStartTest(LiveTest):
+    def test_should_answer_the_first_pings_and_carry_tcp(self) -> None:
+        run = Program(["mn", "--custom", VANTAGE, "--topo", "ring,3", "--controller", "vantage,1"])
+        run.write("pingall")
+        run.write("py net.iperf(seconds=1)")
+        self.assertEqual(run.end(), 0, run.said)
+        self.assertIn("0% dropped (6/6 received)", run.said)
+        self.assertIn("bits/sec", run.said)
+
+
+@pytest.mark.slow
 class MnTest(LiveTest):
-    """Command lines of users, and the ways in which they may end."""
+    """Command lines of users, and the ways in which they may end. Learning switches stand in for the replicas."""
 
     def mn(self, *arguments: str, **environment: str) -> Program:
         environment.setdefault("VANTAGE_LAUNCHER", FAKE_LAUNCHER)
@@ -100,7 +123,8 @@ class MnTest(LiveTest):
         run.interrupt()
         run.expect("Interrupt")
         self.assertTrue(all(map(listening, REPLICAS)))
-        run.write("h1 until ping -c 1 -W 5 h2 ; do sleep 0.1 ; done")  # Switches may not have connected yet.
+        run.write("py net.waitConnected()")
+        run.write("h1 ping -c 1 h2")
         run.expect(" 0% packet loss")
         self.assertEqual(run.end(), 0)
         self.nothing_remains()

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import json
-import os
-import signal
 import subprocess
 import urllib.parse
 import urllib.request
 
 import pytest
-from harness import LAUNCHER, MODULE, REPLICAS, ScenarioProgram, controllers, eventually, openvswitch, replica_process
+from harness import LAUNCHER, MODULE, REPLICAS, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
 
 MONITORING = MODULE.parent / "packaging" / "monitoring"
 
@@ -44,7 +42,8 @@ def test_should_fill_the_dashboard_and_alert_when_the_majority_is_lost(tmp_path)
         eventually(lambda: len(query("vantage_ready == 1")) == 3, "all replicas are scraped", 120)
         net = ScenarioProgram("linear,3")
         cleanup.callback(net.end)
-        assert net.do("pingall", attempts=10)["received"] == 6
+        net.await_discovery()
+        assert net.do("pingall")["received"] == 6
 
         for panel in json.loads((MONITORING / "dashboard.json").read_text())["panels"]:
             for target in panel["targets"]:
@@ -57,7 +56,7 @@ def test_should_fill_the_dashboard_and_alert_when_the_majority_is_lost(tmp_path)
             subprocess.run(["promtool", "check", "metrics"], input=metrics.read(), check=True)
         eventually(lambda: not alerts(), "no alert", 60)
 
-        os.kill(replica_process("r1"), signal.SIGKILL)
+        kill_replica("r1")
         eventually(lambda: alerts() == {"VantageReplicaDown"}, "only a warning for one replica", 60)
-        os.kill(replica_process("r2"), signal.SIGKILL)
+        kill_replica("r2")
         eventually(lambda: "VantageNoMajority" in alerts("firing"), "the alert about the majority", 60)

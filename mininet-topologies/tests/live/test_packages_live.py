@@ -2,64 +2,27 @@
 
 from __future__ import annotations
 
-import os
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
-import threading
 import unittest
 from pathlib import Path
 
 import pytest
+from container import Container
 from harness import LAUNCHER, MODULE
 
 HOME = MODULE.parent
 PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
-MARK = "--- exit code"
 STUDENT = "runuser -u student --"
 
 
 def until(command: str) -> str:
     """Returns a command that repeats this one until it succeeds."""
     return "timeout 120 sh -c " + shlex.quote(f"until {command}; do sleep 0.2; done")
-
-
-class CleanMachine:
-    """A shell in packaging/clean-machine, where the packages are in the current directory."""
-
-    def __init__(self, packages: Path) -> None:
-        self.process = subprocess.Popen(
-            [HOME / "packaging" / "clean-machine", packages],
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            errors="replace",
-            start_new_session=True,
-        )
-
-    def run(self, script: str, code: int = 0) -> str:
-        """Runs commands until one fails, and returns their output; fails unless they end with this exit code."""
-        assert self.process.stdin and self.process.stdout
-        self.process.stdin.write(f"bash -ec {shlex.quote(script)} </dev/null; printf '\\n{MARK} %s\\n' $?\n")
-        self.process.stdin.flush()
-        watchdog = threading.Timer(DEADLINE_SECONDS, lambda: os.killpg(self.process.pid, signal.SIGTERM))
-        watchdog.start()
-        said = ""
-        while (line := self.process.stdout.readline()) and not line.startswith(MARK):
-            said += line
-        watchdog.cancel()
-        if line != f"{MARK} {code}\n":
-            raise AssertionError(f"{script}\n{said}{line or 'the container has ended'}")
-        return said.strip()
-
-    def close(self) -> None:
-        """Ends the container with all its processes and files."""
-        self.process.communicate(timeout=60)
 
 
 @pytest.mark.slow
@@ -70,14 +33,15 @@ class PackagesTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.packages = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.packages = Path(tempfile.mkdtemp())
+        cls.addClassCleanup(shutil.rmtree, cls.packages)
         cls.packages.chmod(0o755)
         subprocess.run([LAUNCHER, "package", cls.packages], check=True, timeout=DEADLINE_SECONDS)
         (cls.packages / "scripts").mkdir()
         shutil.copy(HOME / "scripts" / "run_pages.py", cls.packages / "scripts")
 
     def setUp(self) -> None:
-        machine = CleanMachine(self.packages)
+        machine = Container([HOME / "packaging" / "clean-machine", self.packages], DEADLINE_SECONDS)
         self.addCleanup(machine.close)
         self.sh = machine.run
         self.sh(f"! command -v mvn && ! test -e {shlex.quote(LAUNCHER)} && useradd --create-home student")

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import json
-import os
-import signal
 import sys
 
 import pytest
-from harness import LAUNCHER, MODULE, LiveTest, Program, ScenarioProgram, controllers, eventually, replica_process
+from harness import LAUNCHER, MODULE, LiveTest, Program, ScenarioProgram, controllers, eventually, kill_replica
 
 PYTHON = MODULE.parent / "python"
 sys.path.insert(0, str(PYTHON / "src"))
@@ -37,8 +35,12 @@ class ExamplesTest(LiveTest):
         return [rule for rule in rules if "dl_dst" in rule]
 
     def ping_all(self) -> None:
+        # The examples flood, and after a change of links the spanning tree blocks that for a second (ADR 7).
+        request = {"from": "h1", "address": "10.0.0.99", "timeout": 0.5}
+        eventually(lambda: len(self.net.do("arp", **request)["heardBy"]) == 3, "the spanning tree is open")
+
         def leaves_rules() -> bool:
-            answer = self.net.do("pingall", attempts=10)
+            answer = self.net.do("pingall")
             self.assertEqual(answer["received"], 12, json.dumps(answer))
             return bool(self.forwarding_rules())
 
@@ -50,7 +52,7 @@ class ExamplesTest(LiveTest):
         eventually(lambda: len(self.vantage.links()) == (8 if up else 6), "the link has changed")
 
     def test_should_forward_with_each_example(self) -> None:
-        self.enterContext(controllers(LAUNCHER, "--timeout", "240", "--apps", ""))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240", "--apps", ""))
         self.net = ScenarioProgram("ring,4")
         self.addCleanup(self.net.end)
         self.vantage = Client()
@@ -70,7 +72,7 @@ class ExamplesTest(LiveTest):
             app = self.start("learning_switch.py")
             app.expect("at replica r1")
             self.ping_all()
-            os.kill(replica_process("r1"), signal.SIGKILL)
+            kill_replica("r1")
             eventually(lambda: app.said.count("ready") == 2, "the app has moved")
             self.net.do("ofctl", args=["del-flows", "s1", "table=5,dl_dst=00:00:00:00:00:03"])
             self.ping_all()

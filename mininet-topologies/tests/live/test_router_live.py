@@ -7,7 +7,6 @@ import difflib
 import itertools
 import os
 import re
-import signal
 import subprocess
 import sys
 import time
@@ -16,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, MODULE, controllers, eventually, openvswitch, replica_process
+from harness import LAUNCHER, MODULE, controllers, eventually, kill_replica, openvswitch
 from test_forwarding_live import network, ofctl
 
 # isort: split
@@ -130,7 +129,7 @@ def await_rules(count: int, *selection: str) -> None:
 
 
 def kill_leader(partition: str) -> None:
-    os.kill(replica_process(Client().request("GET", f"partitions/{partition}")["leader"]), signal.SIGKILL)
+    kill_replica(Client().request("GET", f"partitions/{partition}")["leader"])
 
 
 def command(*words: str) -> str:
@@ -164,18 +163,18 @@ def seen_with_linux() -> str:
         return observe(net)
 
 
+@pytest.mark.kernel
 def test_should_look_like_a_linux_router_also_after_failures(linux, net):
     assert "ttl=63" in linux
     assert not (found := differences(observe(net), linux)), found
     assert all_ping(net)
 
     before = sent_to_controller(net)
-    server = net["h2"].popen("iperf3 -s")
+    server = net["h2"].popen("iperf3 -s --forceflush")
     try:
         for address in "10.0.2.2", "fd00:2::2":
-            eventually(
-                lambda a=address: "receiver" in net["h1"].cmd(f"iperf3 -c {a} -P 16 -t 1 -b 1M"), "iperf3", SECONDS
-            )
+            eventually(lambda: b"listening" in server.stdout.readline(), "the server is ready")
+            assert "receiver" in net["h1"].cmd(f"iperf3 -c {address} -P 16 -t 1 -b 1M")
     finally:
         server.kill()
         server.communicate()
@@ -307,6 +306,7 @@ def test_should_let_only_the_inside_open_connections_also_during_a_failover(net)
             server.communicate()
 
 
+@pytest.mark.kernel
 def test_should_work_with_segments_limits_and_dhcp(net):
     configure("segments", segments=["red vlan=10 ports=1/1", "blue vlan=20 ports=3/1", "alone vlan=30 ports=1/2"])
     configure("router", subnets=["10.0.1.254/24 vlan=10", "10.0.2.254/24 vlan=20", "10.0.3.254/24"], routes=[])

@@ -6,7 +6,10 @@ import json
 import urllib.request
 from pathlib import Path
 
+import pytest
 from harness import LAUNCHER, LiveTest, Program, ScenarioProgram, controllers, eventually, openvswitch
+
+pytestmark = pytest.mark.slow
 
 APP = str(Path(__file__).with_name("ryu_app.py"))
 
@@ -20,7 +23,7 @@ class RyuTest(LiveTest):
         self.addCleanup(net.end)
 
         eventually(lambda: json.load(urllib.request.urlopen("http://127.0.0.1:8090/links/2")) == [1, 3], "links")
-        self.assertEqual(net.do("pingall", attempts=5)["received"], 6)
+        self.assertEqual(net.do("pingall")["received"], 6)
         self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=6"])["out"])
 
         second = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
@@ -36,14 +39,15 @@ class RyuTest(LiveTest):
         self.assertNotIn("Traceback", ryu.said)
 
     def test_should_join_a_running_vantage_and_forget_the_rules_of_an_earlier_network(self) -> None:
-        self.enterContext(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240", "--apps", ""))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240", "--apps", ""))
         ryu = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
         self.addCleanup(ryu.process.kill)
         ryu.expect("ready: app ryu")
         for topo in "single,2", "linear,2":
             net = ScenarioProgram(topo, "--replicas-at", "127.0.0.1:6653")
             self.addCleanup(net.end)
-            eventually(lambda n=net: n.do("pingall", attempts=2)["received"] == 2, f"pings in {topo}", 30)
+            net.await_table_miss_rules(table=6)
+            self.assertEqual(net.do("pingall")["lost"], [], topo)
             net.end()
         ryu.expect("switch 1 has only new ports")
 

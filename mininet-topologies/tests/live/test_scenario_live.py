@@ -1,7 +1,4 @@
-"""Every command of scenario.py on a real network with a real learning switch. Needs root.
-
-/usr/bin/python3 -m unittest discover -s mininet-topologies/tests/live
-"""
+"""Every command of scenario.py on a real network with a real learning switch. Needs root."""
 
 from __future__ import annotations
 
@@ -27,13 +24,15 @@ from harness import (
     state_lines,
 )
 
+pytestmark = pytest.mark.slow
+
 
 class CommandsTest(LiveTest):
     """The effect and the answer of each command."""
 
     def setUp(self) -> None:
         super().setUp()
-        self.enterContext(controllers())
+        self.cleanup.enter_context(controllers())
 
     def start(self, topo: str, *options: str) -> ScenarioProgram:
         scenario = ScenarioProgram(topo, *options)
@@ -41,6 +40,8 @@ class CommandsTest(LiveTest):
         self.assertTrue(scenario.first.get("ready"), scenario.first)
         state = scenario.do("connected", wait=50)
         self.assertTrue(state["allConnected"], state)
+        if "OpenFlow10" not in options:
+            scenario.await_table_miss_rules()
         return scenario
 
     def test_should_carry_out_every_command_on_linear_3(self) -> None:
@@ -78,7 +79,7 @@ class CommandsTest(LiveTest):
         self.assertEqual((first["ip"], first["mac"]), ("10.0.0.1", "00:00:00:00:00:01"))
 
     def check_pings(self, net: ScenarioProgram) -> None:
-        swept = net.do("pingall", attempts=10, timeout=5)
+        swept = net.do("pingall")
         self.assertEqual((swept["sent"], swept["received"], swept["lossPercent"]), (6, 6, 0.0), swept)
         ping = net.do("ping", **{"from": "h1", "to": "h3", "count": 10, "interval": 0.05, "timeout": 10})
         self.assertEqual((ping["sent"], ping["received"]), (10, 10), ping)
@@ -108,7 +109,7 @@ class CommandsTest(LiveTest):
         net.do("exec", host="h1", args=["sleep", "0.3"])
         began = time.monotonic()
         self.assertEqual(net.do("link", a="s1", b="s2", up=False), {"links": 1})
-        self.assertEqual(net.do("pingall", timeout=2, attempts=3)["received"], 2)
+        self.assertEqual(net.do("pingall", timeout=2)["received"], 2)
         self.assertFalse(next(k for k in net.do("topology")["links"] if "s1" in (k["a"], k["b"]))["up"])
         self.assertEqual(net.do("link", a="s2", b="s1", up=True), {"links": 1})
         eventually(lambda: net.do("ping", **{"from": "h1", "to": "h3", "count": 1})["received"] == 1, "h1 reaches h3")
@@ -137,7 +138,8 @@ class CommandsTest(LiveTest):
         self.assertEqual(net.do("switch", name="s2", action="start"), {"name": "s2", "running": True})
         self.assertIn("runs already", net.do("switch", name="s2", action="start")["error"])
         self.assertTrue(net.do("connected", wait=50)["allConnected"])
-        self.assertEqual(net.do("pingall", attempts=10)["lossPercent"], 0.0)
+        net.await_table_miss_rules()
+        self.assertEqual(net.do("pingall")["lossPercent"], 0.0)
 
     def check_flows(self, net: ScenarioProgram) -> None:
         self.assertIn("actions=CONTROLLER", net.do("ofctl", args=["dump-flows", "s1"])["out"])
@@ -162,16 +164,15 @@ class CommandsTest(LiveTest):
 
     def test_should_ping_all_pairs_of_a_tree(self) -> None:
         net = self.start("tree,depth=2,fanout=3")
-        swept = net.do("pingall", attempts=10, parallel=8, timeout=3)
+        swept = net.do("pingall", parallel=8)
         self.assertEqual((swept["sent"], swept["lossPercent"]), (72, 0.0), swept)
 
     def test_should_speak_openflow_10_when_asked(self) -> None:
         net = self.start("linear,3", "--protocols", "OpenFlow10")
         self.assertIn("OFPT_FEATURES_REPLY (xid", net.do("ofctl", args=["show", "s1"])["out"])
-        self.assertEqual(net.do("pingall", attempts=10, timeout=5)["lossPercent"], 0.0)
+        self.assertEqual(net.do("pingall")["lossPercent"], 0.0)
 
 
-@pytest.mark.slow
 class BringUpTest(LiveTest):
     """A network starts even without a controller."""
 
@@ -213,7 +214,6 @@ def roles_of(net: ScenarioProgram) -> list[list[str | None]]:
     return [[c["role"] for c in s["controllers"]] for s in net.do("connected")["switches"].values()]
 
 
-@pytest.mark.slow
 class CleanUpTest(LiveTest):
     """However a run ends, nothing of it remains, or what remains is harmless."""
 

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import os
-import signal
 import sys
 
 import pytest
-from harness import LAUNCHER, MODULE, LiveTest, ScenarioProgram, controllers, eventually, openvswitch, replica_process
+from harness import LAUNCHER, MODULE, LiveTest, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
 
 sys.path.insert(0, str(MODULE.parent / "python" / "src"))
 
@@ -17,7 +15,7 @@ from vantage_sdn import Client
 @pytest.mark.slow
 class MixedVersionsTest(LiveTest):
     def test_should_forward_before_and_after_a_failover(self) -> None:
-        self.enterContext(controllers(LAUNCHER, "--timeout", "240"))
+        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
         net, vantage = ScenarioProgram("ring,4"), Client()
         self.addCleanup(net.end)
         eventually(lambda: len(vantage.links()) == 8, "all switches have spoken OpenFlow 1.3")
@@ -25,11 +23,16 @@ class MixedVersionsTest(LiveTest):
         for dpid, protocols in offers.items():
             openvswitch.vsctl("set", "bridge", f"s{dpid}", f"protocols={protocols}")
         eventually(lambda: [each.openflow for each in vantage.switches()] == ["1.0", "1.3", "1.4", "1.3"], "versions")
-        eventually(lambda: len(vantage.links()) == 8, "all links are known")
-        self.assertEqual(net.do("pingall", attempts=10)["received"], 12)
+        net.await_discovery()
+        self.assertEqual(net.do("pingall")["received"], 12)
         eventually(lambda: "refused" not in str(vantage.request("GET", "alarms")), "no rule for 1.3 is left on s1", 60)
 
-        os.kill(replica_process(vantage.request("GET", "switches/3")["master"]), signal.SIGKILL)
+        def masters() -> list[str | None]:
+            return [switch.get("master") for switch in vantage.request("GET", "switches")["switches"]]
+
+        kill_replica(victim := masters()[2])
         net.do("link", a="s1", b="s4", up=False)  # The traffic needs new rules now.
-        eventually(lambda: net.do("pingall", attempts=10)["received"] == 12, "all hosts reach each other")
+        eventually(lambda: len(vantage.links()) == 6, "the link is gone")
+        eventually(lambda: not {None, victim} & set(masters()), "every switch has a living master")
+        self.assertEqual(net.do("pingall")["lost"], [])
         self.assertTrue(all(port.tx_packets for port in vantage.counters(3) if port.port <= 3))

@@ -1,0 +1,11 @@
+"""Runs the linters for Python, shell scripts and JavaScript."""
+
+import subprocess
+
+import pytest
+from harness import MODULE
+
+
+@pytest.mark.slow
+def test_should_satisfy_the_linters() -> None:
+    subprocess.run([MODULE.parent / "scripts" / "lint"], check=True)
