@@ -14,6 +14,10 @@ pytestmark = pytest.mark.slow
 APP = str(Path(__file__).with_name("ryu_app.py"))
 
 
+def has_learned(net: ScenarioProgram) -> bool:
+    return "dl_dst" in net.do("ofctl", args=["dump-flows", "s1", "table=6"])["out"]
+
+
 class RyuTest(LiveTest):
     def test_should_start_vantage_and_run_the_app(self) -> None:
         ryu = Program([LAUNCHER, "ryu", "--observe-links", "--wsapi-port", "8090", APP])
@@ -23,6 +27,7 @@ class RyuTest(LiveTest):
         self.addCleanup(net.end)
 
         eventually(lambda: json.load(urllib.request.urlopen("http://127.0.0.1:8090/links/2")) == [1, 3], "links")
+        net.await_table_miss_rules(table=6)
         self.assertEqual(net.do("pingall")["received"], 6)
         self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=6"])["out"])
 
@@ -43,13 +48,20 @@ class RyuTest(LiveTest):
         ryu = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
         self.addCleanup(ryu.process.kill)
         ryu.expect("ready: app ryu")
-        for topo in "single,2", "linear,2":
-            net = ScenarioProgram(topo, "--replicas-at", "127.0.0.1:6653")
-            self.addCleanup(net.end)
-            net.await_table_miss_rules(table=6)
-            self.assertEqual(net.do("pingall")["lost"], [], topo)
-            net.end()
+        first = ScenarioProgram("single,2", "--replicas-at", "127.0.0.1:6653")
+        self.addCleanup(first.end)
+        first.await_table_miss_rules(table=6)
+        self.assertEqual(first.do("pingall")["lost"], [])
+        eventually(lambda: has_learned(first), "the app's rules")
+        first.end()
+
+        second = ScenarioProgram("linear,2", "--replicas-at", "127.0.0.1:6653")
+        self.addCleanup(second.end)
         ryu.expect("switch 1 has only new ports")
+        eventually(lambda: not has_learned(second), "the old rules are gone")
+        second.await_table_miss_rules(table=6)
+        self.assertEqual(second.do("pingall")["lost"], [])
+        second.end()
 
         ryu.interrupt()
         self.assertEqual(ryu.wait(), 0, ryu.said)

@@ -71,6 +71,7 @@ class Gateway(App):
         super()._event(event)
         if event["type"] == "port-changed" and (session := self._sessions.get(int(event["port"]["dpid"], 16))):
             session.check_ports()
+            self._spawn(self._reconnect_if_replaced(session))
 
     def _receive(self, message: Json) -> None:
         if message["type"] == "openflow-event":
@@ -106,16 +107,33 @@ class Gateway(App):
             reported = problem
             await asyncio.sleep(next(delays))
 
-    def _clear_if_replaced(self, switch: Switch) -> None:
-        """Removes the rules of a switch whose ports are all new, as in each run of Mininet. They may not fit."""
-        macs = sorted(port.mac for port in self.ports(switch) if port.number < _FIRST_RESERVED_PORT)[:_KNOWN_PORTS]
+    async def _reconnect_if_replaced(self, session: Session) -> None:
+        """Starts a new session for a switch that was replaced so quickly that it never counted as disconnected."""
+        with contextlib.suppress(VantageError):  # Each new connection checks this too.
+            is_replaced = await asyncio.to_thread(self._is_replaced, session.switch)
+            if is_replaced and self._sessions.get(session.switch.id) is session:
+                del self._sessions[session.switch.id]
+                self._switch_changed(session.switch)
+
+    def _port_macs(self, switch: Switch) -> list[str]:
+        return sorted(port.mac for port in self.ports(switch) if port.number < _FIRST_RESERVED_PORT)[:_KNOWN_PORTS]
+
+    def _is_replaced(self, switch: Switch) -> bool:
+        """Returns whether all ports of a switch are new, as in each run of Mininet. If not, it remembers them."""
         known = self.map("ports")
-        before = known.get(str(switch.id))
-        if before and macs and set(before).isdisjoint(macs):
-            log.warning("switch %x has only new ports, so it starts without the rules of its predecessor", switch.id)
+        before, now = known.get(str(switch.id)), self._port_macs(switch)
+        if before and now and set(before).isdisjoint(now):
+            return True
+        if now and now != before:
+            known[str(switch.id)] = now
+        return False
+
+    def _clear_if_replaced(self, switch: Switch) -> None:
+        """Removes the rules of a replaced switch, because they may not fit the new network."""
+        if self._is_replaced(switch):
             self._clear_entries_of(self.name, switch)
-        if macs and macs != before:
-            known[str(switch.id)] = macs
+            self.map("ports")[str(switch.id)] = self._port_macs(switch)
+            log.warning("switch %x has only new ports, so it starts without the rules of its predecessor", switch.id)
 
     async def _run(self, session: Session) -> None:
         self._sessions[session.switch.id] = session
