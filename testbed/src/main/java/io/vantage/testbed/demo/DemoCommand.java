@@ -100,6 +100,10 @@ public final class DemoCommand extends LocalCommand {
       if (keep) {
         keepRunning(demo, cluster);
       }
+      if (!report.pings().allAnswered()) {
+        err().println("The demo has lost pings" + ClusterProcesses.overload() + ".");
+        return ExitCode.FAILED;
+      }
       err().println(asTyped(NEXT));
       return ExitCode.OK;
     } catch (IOException | RuntimeException e) {

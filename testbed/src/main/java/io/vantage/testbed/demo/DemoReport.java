@@ -1,9 +1,10 @@
 package io.vantage.testbed.demo;
 
 import io.vantage.testbed.lab.LabNetwork.PingReport;
+import java.util.stream.Stream;
 
 /**
- * The results of a demo in which every step succeeded. {@code --json} prints these fields.
+ * The results of a demo that has run to its end. {@code --json} prints these fields.
  *
  * @param emulated whether the switches were emulated instead of Open vSwitch
  * @param links number of links between switches
@@ -49,7 +50,12 @@ record DemoReport(
    * @param afterCrash one ping between each pair of hosts, while one replica was down
    */
   record Pings(
-      PingReport atStart, PingReport duringMove, PingReport duringCrash, PingReport afterCrash) {}
+      PingReport atStart, PingReport duringMove, PingReport duringCrash, PingReport afterCrash) {
+    boolean allAnswered() {
+      return Stream.of(atStart, duringMove, duringCrash, afterCrash)
+          .allMatch(each -> each.received() == each.sent());
+    }
+  }
 
   /** Returns the summary as text. */
   String summary() {
@@ -60,7 +66,8 @@ record DemoReport(
     %s
     SEER moved the leader by itself, and none of %d packet-ins and REST requests failed.
     After the leader's crash, requests waited for %.1f s, and none of %d flow rules was lost.
-    Running flows lost %s pings during the move, and %s during the crash.\
+    Running flows lost %s pings during the move, and %s during the crash.
+    Between all pairs of hosts, %s pings were lost at the start, and %s after the crash.\
     """
         .formatted(
             bar("at the start", move.normalMs),
@@ -70,7 +77,9 @@ record DemoReport(
             failoverMs / 1e3,
             flowRules,
             lost(pings.duringMove),
-            lost(pings.duringCrash));
+            lost(pings.duringCrash),
+            lost(pings.atStart),
+            lost(pings.afterCrash));
   }
 
   private static String lost(PingReport pings) {
