@@ -98,7 +98,9 @@ switches() {
   command -v ovs-vsctl >/dev/null || return
   local version ours='--custom mininet-topologies/vantage.py'
   [ -d /usr/share/vantage ] && ours='--controller vantage' # the Debian package
-  if ! pgrep -x ovs-vswitchd >/dev/null; then
+  if ! [ -d /proc/1 ]; then # /proc hides the processes of other users.
+    finding ovs-vswitchd limited 'cannot be checked without root' 'sudo vantage doctor'
+  elif ! pgrep -x ovs-vswitchd >/dev/null; then
     finding ovs-vswitchd limited 'not running' "${sudo}mn $ours starts it, and so does the demo"
   elif version=$(ovs-vsctl --timeout=2 get Open_vSwitch . ovs_version 2>/dev/null); then
     finding ovs-vswitchd good "running, ${version//\"/}"

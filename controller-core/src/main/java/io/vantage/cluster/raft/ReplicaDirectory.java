@@ -112,7 +112,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
       checkState(
           String.valueOf(Cluster.DATA_FORMAT).equals(numbers.group(1)),
           "another version of Vantage wrote it, in a format that this one cannot read. Nothing in it was changed."
-              + " Start with an empty data directory. To keep the data, run 'vantage export' with the other version, and 'vantage import' with this one");
+              + " Start with an empty data directory. To keep your rules and settings, run 'vantage export' with the other version, and 'vantage import' with this one");
       return Optional.of(
           new PartitionCount(
               Integer.parseInt(numbers.group(2)), Integer.parseInt(numbers.group(3))));
