@@ -36,8 +36,10 @@ class DummySwitches:
         return done.stdout
 
     def ofctl(self, command: str, bridge: str, *arguments: str, text: str = "") -> str:
-        """Runs ovs-ofctl in the bridge's version of OpenFlow."""
-        return self.run("ovs-ofctl", "-O", self._protocols[bridge], command, bridge, *arguments, text=text)
+        """Runs ovs-ofctl in the bridge's version of OpenFlow. Looking up names would triple its time."""
+        return self.run(
+            "ovs-ofctl", "--no-names", "-O", self._protocols[bridge], command, bridge, *arguments, text=text
+        )
 
     def add(self, dpid: int, protocol: str, controlled: bool) -> str:
         """Adds a bridge with four ports, and returns its name. If it is `controlled`, it connects to this machine."""

@@ -45,7 +45,7 @@ def vantage(path: str, method: str = "GET", body: Any = None, at: str = API) -> 
 
 def ofctl(*words: str) -> str:
     """Runs ovs-ofctl."""
-    return subprocess.check_output(["ovs-ofctl", "-O", "OpenFlow13", *words], text=True)
+    return subprocess.check_output(["ovs-ofctl", "--no-names", "-O", "OpenFlow13", *words], text=True)
 
 
 @contextlib.contextmanager
@@ -376,7 +376,9 @@ class EverydayTest(LiveTest):
     def test_should_keep_an_overloaded_link(self) -> None:
         with network(topology("linear,3"), 1) as net:
             net.staticArp()
-            net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1)
+            # The kernel's default queue is so long that it would block the sender instead of dropping packets.
+            queue = 40 if net["s1"].datapath == "kernel" else None
+            net["s1"].connectionsTo(net["s2"])[0][0].config(bw=1, max_queue_size=queue)
             self.assertIn(" 1 received", net["h1"].cmd("ping -c 1 10.0.0.3"))
             server = net["h3"].popen("iperf3 --server --one-off")
             self.addCleanup(server.kill)

@@ -42,9 +42,9 @@ PROBES = [
     "ping -c1 -W5 -s 101 fd00:1::fe",
     "ping -c1 -W5 10.8.0.1",
     "ping -c1 -W5 fd00:8::1",
+    "ping -c1 -W5 192.0.2.1",  # Linux 6.1 suppresses this error for a second after any other, so it comes first.
     "ping -c1 -W5 -t1 10.0.2.2",
     "ping -c1 -W5 -t1 fd00:2::2",
-    "ping -c1 -W5 192.0.2.1",
     "ping -c1 -W5 2001:db8::1",
     "ping -c1 -W5 10.0.2.77",
     "ping -c1 -W5 fd00:2::77",
@@ -103,15 +103,21 @@ def all_ping(net: Any) -> bool:
     )
 
 
-def sent_to_controller(net: Any) -> int:
-    """Counts the packets that the router's rules have sent to the controller."""
-    subprocess.run(["ovs-appctl", "revalidator/wait"], check=True)
-    lines = [line for switch in net.switches for line in ofctl("dump-flows", switch.name).splitlines()]
-    return sum(
-        int(re.findall(r"n_packets=(\d+)", line)[0])
-        for line in lines
-        if "actions=CONTROLLER" in line and re.search("table=[67]|dl_src=02:56:4e:52", line)
-    )
+@contextlib.contextmanager
+def packet_ins(net: Any, log: Path) -> Iterator[None]:
+    """Records the packet-ins of all switches. The controller's link probes show when a recording has caught up."""
+
+    def await_probes() -> None:
+        start = log.stat().st_size
+        eventually(lambda: log.read_text()[start:].count("PACKET_IN") > 2 * len(net.switches), "link probes", SECONDS)
+
+    with log.open("a") as file, contextlib.ExitStack() as cleanup:
+        for switch in net.switches:
+            command = ["ovs-ofctl", "-O", "OpenFlow13", "monitor", switch.name, "65534"]
+            cleanup.callback(cleanup.enter_context(subprocess.Popen(command, stdout=file, stderr=file)).terminate)
+        await_probes()
+        yield
+        await_probes()
 
 
 def configure(app: str, **settings: Any) -> None:
@@ -164,21 +170,24 @@ def seen_with_linux() -> str:
 
 
 @pytest.mark.kernel
-def test_should_look_like_a_linux_router_also_after_failures(linux, net):
+def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_path):
     assert "ttl=63" in linux
     assert not (found := differences(observe(net), linux)), found
     assert all_ping(net)
 
-    before = sent_to_controller(net)
     server = net["h2"].popen("iperf3 -s --forceflush")
     try:
-        for address in "10.0.2.2", "fd00:2::2":
-            eventually(lambda: b"listening" in server.stdout.readline(), "the server is ready")
-            assert "receiver" in net["h1"].cmd(f"iperf3 -c {address} -P 16 -t 1 -b 1M")
+        with packet_ins(net, tmp_path / "packet-ins"):
+            for address in "10.0.2.2", "fd00:2::2":
+                eventually(lambda: b"listening" in server.stdout.readline(), "the server is ready")
+                assert "receiver" in net["h1"].cmd(f"iperf3 -c {address} -P 16 -t 1 -b 1M")
+            assert pings(net["h1"], "10.0.1.254")
     finally:
         server.kill()
         server.communicate()
-    assert sent_to_controller(net) == before
+    # Neighbour discovery may reach the controller at any time, and the ping to the gateway must.
+    protocols = set(re.findall(r"^(\w+),", (tmp_path / "packet-ins").read_text(), re.MULTILINE))
+    assert "icmp" in protocols and not protocols & {"tcp", "tcp6"}
     towards_s3 = [port.tx_bytes for port in Client().counters(1) if port.port in (3, 4)]
     assert min(towards_s3) > 200_000, "the connections use both paths"
 
@@ -320,7 +329,7 @@ def test_should_work_with_segments_limits_and_dhcp(net):
     net["h3"].cmd("ip -4 addr flush dev h3-eth0")
     assert "10.0.3.50" in net["h3"].cmd("udhcpc -n -q -t 10 -T 1 -s /bin/true -i h3-eth0")
     net["h3"].cmd("ip addr add 10.0.3.50/24 dev h3-eth0; ip route add default via 10.0.3.254")
-    eventually(lambda: pings(net["h3"], "10.0.1.1"), "the leased address is routed", SECONDS)
+    assert " 1 received" in net["h3"].cmd("ping -c1 10.0.1.1"), "the leased address is routed"
 
     def received() -> int:
         return int(

@@ -112,7 +112,10 @@ class CommandsTest(LiveTest):
         self.assertEqual(net.do("pingall", timeout=2)["received"], 2)
         self.assertFalse(next(k for k in net.do("topology")["links"] if "s1" in (k["a"], k["b"]))["up"])
         self.assertEqual(net.do("link", a="s2", b="s1", up=True), {"links": 1})
-        eventually(lambda: net.do("ping", **{"from": "h1", "to": "h3", "count": 1})["received"] == 1, "h1 reaches h3")
+        for switch in "s1", "s2":
+            show = ["show", switch]
+            eventually(lambda args=show: "DOWN" not in net.do("ofctl", args=args)["out"].split("-eth2")[1][:90], "up")
+        self.assertEqual(net.do("pingall")["lost"], [])
         down = (time.monotonic() - began) * 1000
         net.do("exec", host="h1", args=["sleep", "0.3"])
         stopped = net.do("pingStop", name="a")

@@ -207,18 +207,9 @@ final class SeerCluster implements AutoCloseable {
   }
 
   void lead(PartitionId partition, ReplicaId replica) {
-    await("leadership of " + replica)
-        .atMost(PATIENCE)
-        .until(
-            () -> {
-              at(replica)
-                  .cluster()
-                  .partition(partition)
-                  .transfer(replica, Duration.ofSeconds(3))
-                  .orTimeout(10, TimeUnit.SECONDS)
-                  .join();
-              return at(replica).cluster().partition(partition).isUpToDateLeader();
-            });
+    var log = at(replica).cluster().partition(partition);
+    var outcome = log.transfer(replica, Duration.ofSeconds(3)).join();
+    await("leadership after " + outcome).atMost(PATIENCE).until(log::isUpToDateLeader);
   }
 
   @Override

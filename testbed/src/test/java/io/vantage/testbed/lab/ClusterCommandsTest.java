@@ -139,7 +139,7 @@ class ClusterCommandsTest {
     return new ProcessBuilder(command).start().waitFor() == 0;
   }
 
-  /** Writes 20 kB at r2, again if the request fails while the leader is being replaced. */
+  /** Writes 20 kB at r2. As guarantees.md asks of clients, it resends what a dying leader loses. */
   private static void write(int key) {
     ApiClient api = new ApiClient(List.of("http://127.0.0.2:8181"), TIMEOUT);
     var entry = new MapEntryRequest("k" + key, "x".repeat(20_000), Optional.empty());
@@ -147,10 +147,11 @@ class ClusterCommandsTest {
         "a write", TIMEOUT, () -> api.of(AppMapApi.class).putEntry(APP, MAP, entry) != null);
   }
 
-  /** A transfer is refused while its target lags, so this tries until one succeeds. */
-  private void makeFirstReplicaLead() {
-    ClusterProcesses.await(
-        "r1 to lead p1", TIMEOUT, () -> type("ann", "leader", "transfer", "p1", "r1").code() == 0);
+  /** SEER is turned off, because a partition has only one transfer at a time. */
+  private void makeFirstReplicaLead() throws IOException, InterruptedException {
+    assertThat(type("ann", "seer", "strategy", "off").code()).isZero();
+    var transfer = type("ann", "leader", "transfer", "p1", "r1");
+    assertThat(transfer.code()).as("%s", transfer).isZero();
   }
 
   private static void awaitOutput(LocalReplica replica, String text) {
