@@ -16,6 +16,7 @@ pytestmark = [pytest.mark.machines, pytest.mark.timeout(SECONDS)]
 
 HOME = MODULE.parent
 PACKAGES = "dpkg-query --show | wc -l"
+SHOW_FAILURES = "grep -rhs -A 60 -e '<<< ' -e '= FAILURES' */target/surefire-reports/*.txt target/test-results"
 SERVICES = r"find /etc/systemd /etc/rc?.d -type l \( -path '*.wants/*' -o -name 'S*' \) -printf '%f\n'"
 
 
@@ -28,7 +29,7 @@ def debian() -> Iterator[Container]:
         machine.run(f"{SERVICES} >~/services-before")
         for command in commands:
             packages, start = int(machine.run(PACKAGES)), time.monotonic()
-            output = machine.run(command)
+            output = machine.run(f"{command} || {{ {SHOW_FAILURES}; false; }}")
             added = int(machine.run(PACKAGES)) - packages
             print(f"{output}\n'{command}' took {time.monotonic() - start:.0f} s, and added {added} packages.")
             assert "The switches are emulated" not in output

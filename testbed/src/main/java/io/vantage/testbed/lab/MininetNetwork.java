@@ -32,6 +32,7 @@ public class MininetNetwork implements LabNetwork {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
   private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(120);
+  private static final int MAX_PARALLEL_PINGS = 64;
 
   private final Path log;
   private final Process process;
@@ -89,13 +90,23 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public PingReport pingAll() {
-    return pingAll(PING_TIMEOUT);
+    // Each first ARP request visits the controller at every switch, and Linux waits only three
+    // seconds for
+    // its reply. On a busy machine, new replicas miss that time if all hosts ask for several
+    // addresses at once.
+    return pingAll(PING_TIMEOUT, Math.max(1, Math.min(MAX_PARALLEL_PINGS, size.hosts() / 2)));
   }
 
-  /** Does the same as {@link #pingAll()}, but counts a ping as lost after the given time. */
-  public PingReport pingAll(Duration timeout) {
+  /**
+   * Sends one ping between every ordered pair of hosts.
+   *
+   * @param timeout the time after which a ping counts as lost
+   * @param parallel the most pings that may wait for their replies at once
+   */
+  public PingReport pingAll(Duration timeout, int parallel) {
+    ObjectNode command = JSON.createObjectNode().put("cmd", "pingall").put("deadline", 110);
     return pingReport(
-        run(Map.of("cmd", "pingall", "timeout", timeout.toMillis() / 1e3, "deadline", 110)));
+        run(command.put("timeout", timeout.toMillis() / 1e3).put("parallel", parallel)));
   }
 
   @Override

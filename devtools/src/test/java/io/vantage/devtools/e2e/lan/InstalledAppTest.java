@@ -82,7 +82,9 @@ class InstalledAppTest {
   void shouldObeyTheInstalledAppWhateverOthersDo() throws Exception {
     try (Laboratory lab = new Laboratory(directory, "ring,4", "OpenFlow13")) {
       lab.awaitTopology(TIMEOUT);
-      assertThat(lab.network().pingAll(NO_REPLY).received()).as("without any app").isZero();
+      assertThat(lab.network().pingAll(NO_REPLY, /* parallel= */ 12).received())
+          .as("without any app")
+          .isZero();
 
       Map<String, byte[]> classes = learningSwitch();
       assertThat(install("first.jar", release("1.0", classes))).isZero();
@@ -104,7 +106,7 @@ class InstalledAppTest {
       ClusterProcesses.await(
           "pings to end with the app",
           TIMEOUT,
-          () -> lab.network().pingAll(NO_REPLY).received() == 0);
+          () -> lab.network().pingAll(NO_REPLY, /* parallel= */ 12).received() == 0);
 
       assertThat(install("hub.jar", AppJars.app("hub", "1.0", HUB))).isZero();
       assertAllAnswered(lab, "with a hub");
