@@ -565,6 +565,8 @@
       <properties>
         <jacoco.destFile>${maven.multiModuleProjectDirectory}/target/test-results/jacoco.exec</jacoco.destFile>
         <jacoco.dataFile>${jacoco.destFile}</jacoco.dataFile>
+        <!-- This test swaps classes in a running JVM, which fails because JaCoCo has added a method to them. -->
+        <surefire.excludes>**/MutationTest.java,**/*$*</surefire.excludes>
       </properties>
       <build>
         <plugins>
