@@ -57,7 +57,7 @@ class OpenVSwitchTest {
   @BeforeAll
   static void startOpenVSwitch() throws Exception {
     Process start =
-        new ProcessBuilder("python3", "../mininet-topologies/openvswitch.py")
+        new ProcessBuilder("python3", "-B", "../mininet-topologies/openvswitch.py")
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
