@@ -166,7 +166,8 @@ class CommandsTest(LiveTest):
         self.assertIn("not JSON", net.line())
 
     def test_should_ping_all_pairs_of_a_tree(self) -> None:
-        net = self.start("tree,depth=2,fanout=3")
+        # Three controllers would each flood on every switch, and the copies would overflow the switches' queues.
+        net = self.start("tree,depth=2,fanout=3", "--replicas-at", "127.0.0.1:6653")
         swept = net.do("pingall", parallel=8)
         self.assertEqual((swept["sent"], swept["lossPercent"]), (72, 0.0), swept)
 
