@@ -31,7 +31,7 @@ class Benchmark:
     measure: Callable[..., emulated.Figures]
     vantage: Callable[[str, Path], Vantage] = Vantage
     peers: list[Program] = field(default_factory=list)
-    variants: list[tuple[int, ...]] = field(default_factory=lambda: [()])
+    variants: list[tuple[object, ...]] = field(default_factory=lambda: [()])
     """Further arguments of `measure`. The programs start anew for each variant."""
 
 
@@ -45,7 +45,10 @@ BENCHMARKS = {
         ),
         Benchmark(emulated.python_apps, functools.partial(PythonApp, replicas=1, apps=""), [OsKen()]),
         Benchmark(real.rules, peers=[real.Ofctl(), real.Ofctl("--bundle")]),
-        Benchmark(real.pingall, peers=[TestController()]),
+        Benchmark(
+            real.forwarding, peers=[real.FixedRules(), TestController()], variants=[("tree,2,8",), ("fattree,4",)]
+        ),
+        Benchmark(real.repair),
         Benchmark(emulated.hosts),
         Benchmark(emulated.overload),
         Benchmark(emulated.growth, variants=[(size,) for size in SIZES]),

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import itertools
 import json
 import os
+import re
 import statistics
 import subprocess
 import sys
@@ -13,6 +15,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
 
 from on_emulated_switches import Figures
 from programs import CHECKOUT, BenchmarkError, Program, TestController, Vantage, until
@@ -20,7 +23,6 @@ from programs import CHECKOUT, BenchmarkError, Program, TestController, Vantage,
 sys.path.append(str(CHECKOUT / "mininet-topologies"))
 
 from cluster import replicas_at
-from echoes import EchoEngine, sweep
 from emulation import Emulation
 from topologies import topology
 
@@ -39,6 +41,35 @@ class Ofctl(Program):
 
     def start(self) -> None:
         """Does nothing, because the program runs once for each switch."""
+
+
+class FixedRules(Ofctl):
+    """The limit of forwarding: one fixed rule for each host and one for floods, on a spanning tree."""
+
+    def __init__(self) -> None:
+        self.name = "fixed rules"
+
+    @staticmethod
+    def install(net: Any) -> None:
+        neighbours: dict[str, list[str]] = {}
+        for a, b in net.topo.links():
+            neighbours.setdefault(a, []).append(b)
+            neighbours.setdefault(b, []).append(a)
+
+        def next_hops(root: str) -> dict[str, str]:
+            towards, queue = {root: root}, [root]
+            for node in queue:
+                queue += [other for other in neighbours[node] if towards.setdefault(other, node) == node]
+            return towards
+
+        tree = next_hops(net.switches[0].name)
+        paths = {host.MAC(): next_hops(host.name) for host in net.hosts}
+        for name in net.topo.switches():
+            ports = {other: str(net.topo.port(name, other)[0]) for other in neighbours[name]}
+            flood = ",".join(port for other, port in ports.items() if tree[other] == name or tree[name] == other)
+            lines = [f"dl_dst={mac},actions={ports[towards[name]]}" for mac, towards in paths.items()]
+            text = "\n".join([*lines, f"priority=0,actions={flood}"])
+            subprocess.run(["ovs-ofctl", "-O", "OpenFlow13", "add-flows", name, "-"], input=text, text=True, check=True)
 
 
 def ofctl(*arguments: str) -> str:
@@ -97,14 +128,63 @@ def rules(writer: Vantage | Ofctl, _: float) -> Figures:
     yield "rules per second on Open vSwitch, last five rounds", statistics.median(rates[-5:])
 
 
-def pingall(controller: Vantage | TestController, _: float) -> Figures:
-    """pings between all hosts of tree,2,5, beside ovs-testcontroller"""
-    with network("tree,2,5", controller) as emulation:
-        hosts = emulation.net.hosts
-        pairs = [(a.name, b.name, b.IP()) for a, b in itertools.permutations(hosts, 2)]
-        with contextlib.closing(EchoEngine({host.name: host.pid for host in hosts})) as engine:
-            for name in "first", "second":
-                began = time.monotonic()
-                done = sweep(engine, pairs, timeout=3, parallel=1, deadline=began + 300)
-                yield f"{name} pingall in tree,2,5, s", time.monotonic() - began
-                yield f"pings lost in the {name} pingall", len(pairs) - done.received
+def all_at_once(net: Any, when: str) -> Figures:
+    """Every host pings every other one once, 20 of them a second, and waits for two seconds."""
+    fping = ["fping", "-q", "-C1", "-t2000", "-i50"]
+    runs = [a.popen([*fping, *(b.IP() for b in net.hosts if b is not a)], text=True) for a in net.hosts]
+    times = [float(ms) for run in runs for ms in re.findall(r" : ([\d.]+)$", run.communicate()[1], re.MULTILINE)]
+    yield f"{when}: lost, %", 100 - 100 * len(times) / (len(runs) * (len(runs) - 1))
+    if times:
+        yield f"{when}: median round trip, ms", statistics.median(times)
+
+
+def forwarding(controller: Vantage | TestController | FixedRules, _: float, name: str) -> Figures:
+    """pings between all hosts, with and without the controller, beside fixed rules and ovs-testcontroller"""
+    if isinstance(controller, TestController) and not name.startswith("tree"):
+        return  # Its floods would circle.
+    with network(name, controller) as emulation:
+        net = emulation.net
+        if isinstance(controller, FixedRules):
+            controller.install(net)
+        began = time.monotonic()
+        yield f"{name}, first pingall: lost, %", net.pingAll(timeout="2")
+        yield f"{name}, first pingall, s", time.monotonic() - began
+        time.sleep(15)
+        yield from all_at_once(net, f"{name}, all at once")
+        controller.kill()
+        time.sleep(15)
+        for host in net.hosts:
+            host.cmd("ip neigh flush all")
+        yield from all_at_once(net, f"{name}, without a controller")
+
+
+def longest_gap(source: Any, target: Any, change: Callable[[], object]) -> float:
+    """Returns the longest time without a reply to a ping every 2 ms, in milliseconds."""
+    with tempfile.TemporaryFile("w+") as output:
+        ping = source.popen(["ping", "-D", "-n", "-i0.002", "-w5", target.IP()], stdout=output)
+        time.sleep(1)
+        change()
+        ping.communicate()
+        output.seek(0)
+        times = [float(at) for at in re.findall(r"^\[(\S+)\] \d+ bytes", output.read(), re.MULTILINE)]
+    return 1000 * max((b - a for a, b in itertools.pairwise([*times, time.time()])), default=5)
+
+
+def repair(vantage: Vantage, _: float) -> Figures:
+    """the time without service in ring,5 when a link fails or returns, or a silent host moves"""
+    with network("ring,5", vantage) as emulation:
+        net = emulation.net
+        net.pingAll(timeout="2")
+        link, cable = net["s1"].connectionsTo(net["s2"])[0][0], net["s3"].connectionsTo(net["h3"])[0][0]
+        gaps: dict[str, list[float]] = {}
+        for attempt in range(3):
+            time.sleep(11)  # Older builds keep a detour until its rules have been idle for ten seconds.
+            for what, target, command in [
+                ("a link fails", "h2", f"ip link set {link} down"),
+                ("a link returns", "h2", f"ip link set {link} up"),
+                ("a host moves", "h3", f"ovs-vsctl del-port {cable}; ovs-vsctl add-port s{4 - attempt % 2} {cable}"),
+            ]:
+                change = functools.partial(subprocess.run, command, shell=True, check=True)
+                gaps.setdefault(what, []).append(longest_gap(net["h1"], net[target], change))
+        for what, millis in gaps.items():
+            yield f"longest gap when {what}, ms", statistics.median(millis)

@@ -66,11 +66,14 @@ class Program:
             raise
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def kill(self) -> None:
         for process in self._processes:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
+
+    def __exit__(self, *_: object) -> None:
+        self.kill()
         until("the ports to be free", lambda: not any(listens(host, port) for host in HOSTS for port in self.ports))
         self._scratch.cleanup()
 

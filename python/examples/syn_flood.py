@@ -13,7 +13,7 @@ def copy_syns(switch):
     if switch.connected:
         app.add_flow(switch, "tcp,tcp_flags=+syn-ack", "controller", table=4, goto_table=5)
 
-@app.on_packet_in("tcp,tcp_flags=+syn-ack")
+@app.on_packet_in
 def count(packet):
     if packet.table != 4:
         return

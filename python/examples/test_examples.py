@@ -31,3 +31,10 @@ def test_firewall_blocks_one_pair():
         assert net.reaches("h1", "h2", "tcp/80", timeout=10)
         assert net.reaches("h3", "h1", "tcp/80", timeout=10)
         assert not net.reaches("h1", "h3", "tcp/80")
+
+
+def test_traffic_avoids_a_link_with_little_capacity():
+    with Network("ring,3", HERE / "traffic.py", built_in=["forwarding"]) as net:
+        port = net.path(1, 2)[0].out_port
+        net.request("PUT", f"configuration/link.{1:016x}.{port}.capacity-mbps", {"value": "1"})
+        net.until(lambda: net.ping("h1", "h2") and any(flow.owner == "traffic" for flow in net.flows(3)))

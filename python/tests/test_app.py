@@ -28,7 +28,7 @@ def frame(payload=PAYLOAD, tag=b""):
 def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
     app, seen = App("observer_13"), []
     app.on_packet_in(seen.append)
-    with Network("single,2", app, built_in=["forwarding"]) as net:
+    with Network("single,2", app, built_in=["reactive"]) as net:
         assert net.reaches("h1", "h2", "tcp/80", timeout=120)
         net.send("h1", SYN_TO_UNKNOWN_MAC)  # The rules between h1 and h2 may have been faster than their first SYN.
         net.send("h1", frame(tag=struct.pack("!HH", 0x8100, 7)))
@@ -39,6 +39,18 @@ def test_decodes_packets_and_passes_on_those_that_it_does_not_claim():
     assert arp.is_multicast and arp.ip_src is None and arp.vlan_vid is None and arp.reason == "no-match"
     assert (tcp.eth_type, tcp.ip_src, tcp.ip_proto, tcp.tcp_dst, tcp.udp_dst) == (0x0800, "10.0.0.1", 6, 80, None)
     assert (tcp.ipv4_dst, tcp.ipv6_dst, tagged.vlan_vid) == ("10.0.0.2", None, 7)
+
+
+def test_gets_the_packets_that_it_asks_for_once_although_rules_exist():
+    app, seen = App("asker", deadline=60), []
+    app.on_packet_in("icmp")(lambda packet: seen.append((packet.switch, packet.ip_src)))
+    with Network("linear,3", built_in=["forwarding"]) as net:
+        assert net.ping("h1", "h3", timeout=120)
+        stop = net.start(app)
+        assert net.ping("h1", "h3", timeout=120)
+        assert seen == [(1, "10.0.0.1"), (3, "10.0.0.3")]
+        stop()
+        net.until(lambda: not any(flow.owner == "requests" for flow in net.flows()))
 
 
 def test_tries_the_handlers_whose_filters_match_until_one_claims():

@@ -14,19 +14,30 @@ from namespaces import socket_in
 
 BROADCAST = ("ff:ff:ff:ff:ff:ff", "10.255.255.255")
 MULTICAST = ("01:00:5e:01:02:03", "239.1.2.3")
+KINDS = ("IPv4", "IPv6", "VLAN 7")
 MARK = b"test frame "
 ETH_P_ALL = 3
 SO_RCVBUFFORCE = 33
 
 
-def udp_frame(source: tuple[str, str], destination: tuple[str, str], port: int, payload: bytes) -> bytes:
-    """Returns a UDP datagram between two pairs of a MAC address and an IPv4 address."""
+def ipv6(address: str) -> bytes:
+    """Returns the IPv6 address that stands for an IPv4 address in the tests."""
+    return b"\xfd" + bytes(11) + socket.inet_aton(address)
+
+
+def udp_frame(source: tuple[str, str], destination: tuple[str, str], port: int, payload: bytes, kind: str) -> bytes:
+    """Returns a UDP datagram between two pairs of a MAC address and an IPv4 address. The kind is one of `KINDS`."""
     udp = struct.pack("!HHHH", 4000, port, 8 + len(payload), 0) + payload
+    target = "33:33:00:01:02:03" if kind == "IPv6" and destination == MULTICAST else destination[0]
+    macs = bytes.fromhex((target + source[0]).replace(":", ""))
+    if kind == "IPv6":
+        ip = struct.pack("!IHBB", 6 << 28, len(udp), socket.IPPROTO_UDP, 64) + ipv6(source[1]) + ipv6(destination[1])
+        return macs + b"\x86\xdd" + ip + udp
     ip = struct.pack("!BBHIBBH", 0x45, 0, 20 + len(udp), 0, 64, socket.IPPROTO_UDP, 0)
     ip += socket.inet_aton(source[1]) + socket.inet_aton(destination[1])
     total = sum(struct.unpack("!10H", ip))
     ip = ip[:10] + struct.pack("!H", 0xFFFF - total % 0xFFFF) + ip[12:]
-    return bytes.fromhex((destination[0] + source[0]).replace(":", "")) + b"\x08\x00" + ip + udp
+    return macs + (b"\x81\x00\x00\x07" if kind == "VLAN 7" else b"") + b"\x08\x00" + ip + udp
 
 
 class Frames:
@@ -46,11 +57,15 @@ class Frames:
         self._receiver = threading.Thread(target=self._receive, daemon=True)
         self._receiver.start()
 
-    def send(self, host: Any, destination: tuple[str, str], port: int, source_mac: str | None = None) -> int:
+    def send(
+        self, host: Any, destination: tuple[str, str], port: int, source_mac: str | None = None, kind: str = "IPv4"
+    ) -> int:
         """Sends a frame, and returns its number."""
         number = next(self._numbers)
         payload = MARK + struct.pack("!Q", number)
-        self._sockets[host.name].send(udp_frame((source_mac or host.MAC(), host.IP()), destination, port, payload))
+        self._sockets[host.name].send(
+            udp_frame((source_mac or host.MAC(), host.IP()), destination, port, payload, kind)
+        )
         return number
 
     def announce(self, host: Any) -> None:
@@ -94,6 +109,7 @@ class Frames:
                     frame, origin = key.fileobj.recvfrom(2048)
                 except OSError:  # The test has taken this link down.
                     continue
-                if origin[2] != socket.PACKET_OUTGOING and frame[42:].startswith(MARK):
+                start = 62 if frame[12:14] == b"\x86\xdd" else 42  # The kernel has removed any VLAN tag.
+                if origin[2] != socket.PACKET_OUTGOING and frame[start:].startswith(MARK):
                     with self._lock:
-                        self._seen[struct.unpack_from("!Q", frame, 42 + len(MARK))[0]][key.data] += 1
+                        self._seen[struct.unpack_from("!Q", frame, start + len(MARK))[0]][key.data] += 1

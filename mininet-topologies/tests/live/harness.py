@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -95,6 +96,13 @@ def await_discovery(addresses: list[str], switches: int, links: int) -> None:
     """Waits until these replicas know the network, as mn does before its prompt. From then on, no ping may be lost."""
     for address in addresses:
         eventually(lambda at=address: not cluster.await_network(at, switches, links), "all switches and links")
+
+
+def await_paths(addresses: list[str], at: str = REPLICAS[0]) -> None:
+    """Waits until the rules on the switches lead from each of these hosts to each other, as after a link has failed."""
+    for source, target in itertools.permutations(addresses, 2):
+        query = f"trace?from={source}&to={target}"
+        eventually(lambda q=query: cluster.request(at, q, timeout=30)["onSwitches"]["packet"]["arrives"], query, 60)
 
 
 def host_process(name: str) -> str:

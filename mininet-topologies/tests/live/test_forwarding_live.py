@@ -21,12 +21,12 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, LiveTest, await_discovery, controllers, eventually, kill_replica
+from harness import LAUNCHER, LiveTest, await_discovery, await_paths, controllers, eventually, kill_replica, openvswitch
 
 # isort: split
 import cluster
 from emulation import Emulation
-from frames import BROADCAST, MULTICAST, Frames
+from frames import BROADCAST, KINDS, MULTICAST, Frames
 from mininet.topo import Topo
 from namespaces import socket_in
 from network import links_between
@@ -96,6 +96,42 @@ def await_addresses(net: Any, frames: Frames) -> None:
     eventually(all_known, "the addresses of all hosts")
 
 
+def await_rules_for_hosts(net: Any) -> None:
+    """Waits until every switch has a rule towards every host, and all of them lead there."""
+    for switch, host in itertools.product(net.switches, net.hosts):
+        dump = ("--no-stats", "dump-flows", switch.name, f"table=7,dl_dst={host.MAC()}")
+        eventually(lambda words=dump: bool(ofctl(*words)), f"a rule towards {host} on {switch}", 60)
+    await_paths([host.IP() for host in net.hosts[1:]])
+
+
+def move_hosts(net: Any, frames: Frames, forest: Forest) -> None:
+    """Plugs the cables of some hosts into other switches. Each then sends a broadcast, with and without a VLAN tag."""
+    for number, (name, switch) in enumerate(forest.moves.items(), 100):
+        port = net[name].intf().link.intf2.name
+        openvswitch.vsctl("del-port", port)
+        openvswitch.vsctl("add-port", switch, port, "--", "set", "interface", port, f"ofport_request={number}")
+    forest.switch_of |= forest.moves
+    await_broadcasts(net, frames, forest.parts())
+    for name, kind in itertools.product(forest.moves, KINDS):
+        frames.send(net[name], BROADCAST, NEVER_DROPPED, kind=kind)
+    await_broadcasts(net, frames, forest.parts())
+    subprocess.run(["ovs-appctl", "fdb/flush"], check=True, capture_output=True)
+
+
+def await_moves(net: Any, forest: Forest) -> None:
+    """Waits until each switch sends the frames for the moved hosts towards their new switches."""
+
+    def has_followed(switch: str, host: str) -> bool:
+        path = forest.switches_between(switch, forest.switch_of[host])
+        port = forest.port(switch, path[1])[0] if path[1:] else 100 + list(forest.moves).index(host)
+        rules = ofctl("--no-stats", "dump-flows", switch, f"table=7,dl_dst={net[host].MAC()}")
+        return re.findall(r"output:(\d+)", rules) == [str(port)] * 2
+
+    for host, switch in itertools.product(forest.moves, forest.switches()):
+        if forest.upwards[switch][-1] == forest.upwards[forest.switch_of[host]][-1]:
+            eventually(lambda s=switch, h=host: has_followed(s, h), f"{switch} follows {host}", 60)
+
+
 class Forest(Topo):
     """A random network without loops, in one to three parts, with random drop rules."""
 
@@ -121,17 +157,23 @@ class Forest(Topo):
             lambda: f"in_port={chance.randint(1, 2)},udp_dst={chance.choice(PORTS)}",
         ]
         self.drops = [(chance.choice(names), f"udp,{match()}") for match in matches + chance.sample(matches, 2)]
+        self.drops += [(chance.choice(names), f"{kind},udp_dst={PORTS[0]}") for kind in ("udp6", "udp,dl_vlan=7")]
+        self.moves = {host: chance.choice(names) for host in chance.sample(list(self.switch_of), 2)}
 
     def parts(self) -> list[set[str]]:
         """Returns the hosts of each part."""
         root_of = {host: self.upwards[switch][-1] for host, switch in self.switch_of.items()}
         return [{host for host in root_of if root_of[host] == root} for root in set(root_of.values())]
 
+    def switches_between(self, first: str, last: str) -> list[str]:
+        """Returns the path between two switches of one part."""
+        up, down = self.upwards[first], self.upwards[last]
+        meeting = next(switch for switch in up if switch in down)
+        return up[: up.index(meeting) + 1] + down[: down.index(meeting)][::-1]
+
     def path(self, source: str, target: str) -> set[str]:
         """Returns the links between two hosts of one part, such as 's1>s2'."""
-        up, down = (self.upwards[self.switch_of[host]] for host in (source, target))
-        meeting = next(switch for switch in up if switch in down)
-        switches = up[: up.index(meeting) + 1] + down[: down.index(meeting)][::-1]
+        switches = self.switches_between(self.switch_of[source], self.switch_of[target])
         return {f"{a}>{b}" for a, b in itertools.pairwise(switches)}
 
 
@@ -139,19 +181,19 @@ class Forest(Topo):
 class Probe:
     """One frame of the comparison. The target is a host, 'broadcast' or 'multicast'."""
 
-    round: int
     source: str
     target: str
     port: int
+    kind: str
 
 
 def probes_of(forest: Forest, seed: int) -> list[Probe]:
-    """The first round meets unknown hosts and no rules. The later ones use the rules that it has caused."""
+    """Returns frames of all kinds between all hosts. The first ones meet unknown hosts, and the later ones rules."""
     hosts = forest.hosts()
-    kinds = [(a, b, port) for a in hosts for b in [*hosts, "broadcast", "multicast"] if a != b for port in PORTS]
-    random.Random(seed).shuffle(kinds)
-    repeated = [kind for kind in kinds for _ in range(1 if kind[1] in hosts else 3)]
-    return [Probe(0, *kind) for kind in kinds] + [Probe(i + 1, *kind) for i, kind in enumerate(repeated)]
+    every = itertools.product(hosts, [*hosts, "broadcast", "multicast"], PORTS, KINDS)
+    probes = [Probe(*fields) for fields in every if fields[0] != fields[1]]
+    random.Random(seed).shuffle(probes)
+    return probes
 
 
 def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict[Probe, tuple[Counter[str], set[str]]]]:
@@ -160,7 +202,7 @@ def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict
     addresses |= {"broadcast": BROADCAST, "multicast": MULTICAST}
     numbers = {}
     for probe in probes:
-        numbers[probe] = frames.send(net[probe.source], addresses[probe.target], probe.port)
+        numbers[probe] = frames.send(net[probe.source], addresses[probe.target], probe.port, kind=probe.kind)
         time.sleep(0.004)  # Open vSwitch drops frames that come faster than it reads them.
 
     def outcome(probe: Probe) -> tuple[Counter[str], set[str]]:
@@ -179,6 +221,7 @@ class DifferentialTest(LiveTest):
     def test_should_match_learning_switches_with_three_replicas(self) -> None:
         self.compare(SEEDS[:1], 3)
 
+    @pytest.mark.kernel
     @pytest.mark.slow
     def test_should_match_learning_switches_in_more_networks(self) -> None:
         self.compare(SEEDS[1:], 3)
@@ -195,7 +238,8 @@ class DifferentialTest(LiveTest):
                 self.check_vantage(seed, replicas, expected[seed])
                 forget_network()
 
-    def with_learning_switches(self, seed: int) -> dict[Probe, Counter[str]]:
+    def with_learning_switches(self, seed: int) -> list[dict[Probe, Counter[str]]]:
+        """Returns who receives each probe, before and after hosts have moved."""
         forest = Forest(seed)
         with network(forest, 0) as net, contextlib.closing(Frames(net)) as frames:
             for switch in net.switches:
@@ -203,33 +247,44 @@ class DifferentialTest(LiveTest):
             for name, match in forest.drops:
                 ofctl("add-flow", name, f"priority=200,{match},actions=drop")
             await_broadcasts(net, frames, forest.parts())
-            outcomes = send_all(net, frames, probes_of(forest, seed))
-            await_broadcasts(net, frames, forest.parts())  # These follow the probes through every queue.
-            expected = {probe: received for probe, (received, _) in outcomes().items()}
-        self.assertTrue(any(expected.values()) and not all(expected.values()), "some frames arrive, and some do not")
-        return expected
 
-    def check_vantage(self, seed: int, replicas: int, expected: dict[Probe, Counter[str]]) -> None:
+            def observe() -> dict[Probe, Counter[str]]:
+                outcomes = send_all(net, frames, probes_of(forest, seed))
+                await_broadcasts(net, frames, forest.parts())  # These follow the probes through every queue.
+                return {probe: received for probe, (received, _) in outcomes().items()}
+
+            before = observe()
+            self.assertTrue(any(before.values()) and not all(before.values()), "some frames arrive, and some do not")
+            move_hosts(net, frames, forest)
+            return [before, observe()]
+
+    def check_vantage(self, seed: int, replicas: int, expected: list[dict[Probe, Counter[str]]]) -> None:
         forest = Forest(seed)
         with network(forest, replicas) as net, contextlib.closing(Frames(net)) as frames:
             for name, match in forest.drops:
                 rule = {"priority": 200, "match": match, "actions": "drop"}
                 vantage(f"switches/{name[1:]}/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
             await_broadcasts(net, frames, forest.parts())
-            outcomes = send_all(net, frames, list(expected))
-            with contextlib.suppress(AssertionError):  # The comparison below names what is missing.
-                eventually(lambda: all(got >= expected[p] for p, (got, _) in outcomes().items()), "", seconds=60)
-            await_broadcasts(net, frames, forest.parts())
-            for probe, (received, crossed) in outcomes().items():
-                self.assertEqual(received, expected[probe], f"seed {seed}: {probe}")
-                for host in received:
-                    self.assertLessEqual(forest.path(probe.source, host), crossed, f"seed {seed}: {probe} to {host}")
+            self.check_frames(net, frames, forest, expected[0])
             await_addresses(net, frames)
-            for probe, received in expected.items():
-                if probe.round == 0 and probe.target in net:
+            for probe, received in expected[0].items():
+                if probe.kind == "IPv4" and probe.target in net:
                     ends = f"from={net[probe.source].IP()}&to={net[probe.target].IP()}"
                     way = vantage(f"trace?{ends}&traffic=udp/{probe.port}")["desired"]["packet"]
-                    self.assertEqual(way["arrives"], bool(received), f"seed {seed}: {probe}: {way['reason']}")
+                    self.assertEqual(way["arrives"], bool(received), f"{probe}: {way['reason']}")
+            move_hosts(net, frames, forest)
+            await_moves(net, forest)
+            self.check_frames(net, frames, forest, expected[1])
+
+    def check_frames(self, net: Any, frames: Frames, forest: Forest, expected: dict[Probe, Counter[str]]) -> None:
+        outcomes = send_all(net, frames, list(expected))
+        with contextlib.suppress(AssertionError):  # The comparison below names what is missing.
+            eventually(lambda: all(got >= expected[p] for p, (got, _) in outcomes().items()), "", seconds=60)
+        await_broadcasts(net, frames, forest.parts())
+        for probe, (received, crossed) in outcomes().items():
+            self.assertEqual(received, expected[probe], probe)
+            for host in received:
+                self.assertLessEqual(forest.path(probe.source, host), crossed, f"{probe} to {host}")
 
 
 @pytest.mark.slow
@@ -239,7 +294,7 @@ class LoopTest(LiveTest):
     def setUp(self) -> None:
         super().setUp()
         self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
-        # The tests move the leaders themselves. A move by SEER could collide with theirs, and removes flood rules.
+        # The tests move the leaders themselves. A move by SEER could collide with theirs.
         vantage("seer/strategy", "PUT", {"strategy": "off"})
         self.net = self.cleanup.enter_context(network(topology("torus,3,3"), 3))
         self.frames = self.cleanup.enter_context(contextlib.closing(Frames(self.net)))
@@ -253,10 +308,8 @@ class LoopTest(LiveTest):
         sent: list[tuple[float, int]] = []
 
         def send() -> bool:
-            # Rules carry the first frame, which is part of a stream. The second is new, so the controller floods it.
             sent.append((time.monotonic(), self.frames.send(self.sender, BROADCAST, NEVER_DROPPED)))
-            sent.append((time.monotonic(), self.frames.send(self.sender, BROADCAST, 10_000 + len(sent) % 50_000)))
-            return changed.done() and len(sent) > 100 and all(self.frames.hosts(n) >= once for _, n in sent[-80:-20])
+            return changed.done() and len(sent) > 50 and all(self.frames.hosts(n) >= once for _, n in sent[-40:-10])
 
         with ThreadPoolExecutor() as thread:
             changed = thread.submit(lambda: (time.sleep(0.5), change(), time.sleep(2)))
@@ -277,9 +330,10 @@ class LoopTest(LiveTest):
         self.broadcast_during("a link's failure", lambda: self.net.configLinkStatus("s1x1", "s1x3", "down"))
         self.broadcast_during("a link's return", lambda: self.net.configLinkStatus("s1x1", "s1x3", "up"))
         victim = next(p["leader"] for p in vantage("partitions")["partitions"] if p["switches"])
-        self.broadcast_during("a leader's crash", lambda: kill_replica(victim))
+        self.assertEqual(self.broadcast_during("a leader's crash", lambda: kill_replica(victim)), 0)
 
     def test_should_lose_and_double_no_first_packet_while_leaders_move(self) -> None:
+        await_addresses(self.net, self.frames)
         # Above the rules of apps, this rule makes every frame a first packet at every switch.
         for switch in self.net.switches:
             ofctl("add-flow", switch.name, f"table=5,priority=20,udp,udp_dst={PORTS[0]},actions=controller")
@@ -300,43 +354,26 @@ class LoopTest(LiveTest):
         print(f"{len(sent)} first packets arrived once each")
 
     def test_should_keep_a_multicast_stream_away_from_the_controller(self) -> None:
-        # Below the rules of apps, this rule counts the datagrams that would miss them.
-        counter = f"table=5,priority=1,udp,ip_dst={MULTICAST[1]}"
-        for switch in self.net.switches:
-            ofctl("add-flow", switch.name, f"{counter},actions=controller")
-
-        def packets(match: str, switches: list[Any]) -> int:
-            dumps = [ofctl("dump-flows", switch.name, match) for switch in switches]
-            return sum(int(count) for dump in dumps for count in re.findall(r"n_packets=(\d+)", dump))
+        def packets(switch: Any, selection: str, action: str = "") -> int:
+            rules = ofctl("dump-flows", switch.name, selection)
+            return sum(int(count) for count in re.findall(rf"n_packets=(\d+).*{action}", rules))
 
         def packet_ins() -> int:
+            """Counts the copies of frames from unknown senders, and the frames that have missed all rules."""
             subprocess.run(["ovs-appctl", "revalidator/wait"], check=True)  # Counters lag behind the datapath.
-            return packets(counter.replace(",priority=1", ""), self.net.switches)
+            rules = [("table=6", "priority=2 actions=CONTROLLER"), ("table=6,ip", "CONTROLLER"), ("table=7", "CONTROL")]
+            return sum(packets(switch, *rule) for switch in self.net.switches for rule in rules)
 
-        def carried(switch: Any) -> int:
-            return packets(f"dl_dst={MULTICAST[0]}", [switch])
-
-        def has_rules() -> bool:
-            return all(carried(switch) > 200 for switch in self.net.switches)
-
-        def packet_ins_during(datagrams: int) -> int:
-            far = self.net.switches[0]
-            before, start = packet_ins(), carried(far)
-            eventually(lambda: carried(far) > start + datagrams, "rules carry the stream")
-            return packet_ins() - before
-
+        await_addresses(self.net, self.frames)
+        await_rules_for_hosts(self.net)
         self.sender.cmd(f"ip route add 224.0.0.0/4 dev {self.sender.defaultIntf()}")
-        stream = self.sender.popen(["iperf", "-u", "-c", MULTICAST[1], "-b", "2M", "-t", "600"])
+        before = packet_ins()
+        stream = self.sender.popen(["iperf", "-u", "-c", MULTICAST[1], "-b", "50M", "-t", "600"])
         self.addCleanup(stream.communicate)
         self.addCleanup(stream.kill)
-        eventually(has_rules, "every switch has a rule for the stream")
-        self.assertEqual(packet_ins_during(2_200), 0)  # They take 12 s, which is longer than the idle timeout.
-
-        # Flood rules are ephemeral, so a new master removes them, and installs them again at the next packet-ins.
-        before = packet_ins()
         move_every_leader()
-        eventually(lambda: packet_ins() > before, "packet-ins after the move")
-        eventually(has_rules, "new rules for the stream")
+        eventually(lambda: all(packets(each, "table=8") > 10_000 for each in self.net.switches), "the stream arrives")
+        self.assertEqual(packet_ins(), before)
 
 
 def move_every_leader() -> None:

@@ -148,7 +148,7 @@ def routed_ring() -> Iterator[Any]:
     with controllers(LAUNCHER, "--timeout", "240"), network(Ring(), 3) as net:
         configure("router", subnets=SUBNETS, routes=ROUTES)
         configure_hosts(net)
-        await_rules(15, "table=6")
+        await_rules(15, "table=9")
         yield net
 
 
@@ -249,12 +249,12 @@ def test_should_follow_a_bgp_peer_and_take_many_routes(net, tmp_path):
     start = time.monotonic()
     Client().change_routes(many)
     stored = time.monotonic()
-    await_rules(15 + len(many), "table=6")
+    await_rules(15 + len(many), "table=9")
     print(f"10,000 routes: stored after {stored - start:.1f} s, in 4 switches after {time.monotonic() - start:.1f} s")
     net["h3"].cmd("ip addr add 20.39.15.1 dev lo")
     assert pings(net["h1"], "20.39.15.1")
     Client().change_routes(withdraw=many)
-    await_rules(15, "table=6")
+    await_rules(15, "table=9")
 
 
 ECHO_SERVER = """

@@ -5,7 +5,17 @@ from __future__ import annotations
 import sys
 
 import pytest
-from harness import LAUNCHER, MODULE, LiveTest, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
+from harness import (
+    LAUNCHER,
+    MODULE,
+    LiveTest,
+    ScenarioProgram,
+    await_paths,
+    controllers,
+    eventually,
+    kill_replica,
+    openvswitch,
+)
 
 sys.path.insert(0, str(MODULE.parent / "python" / "src"))
 
@@ -34,5 +44,6 @@ class MixedVersionsTest(LiveTest):
         net.do("link", a="s1", b="s4", up=False)  # The traffic needs new rules now.
         eventually(lambda: len(vantage.links()) == 6, "the link is gone")
         eventually(lambda: not {None, victim} & set(masters()), "every switch has a living master")
+        await_paths([f"10.0.0.{n}" for n in offers], "127.0.0.2" if victim == "r1" else "127.0.0.1")
         self.assertEqual(net.do("pingall")["lost"], [])
         self.assertTrue(all(port.tx_packets for port in vantage.counters(3) if port.port <= 3))

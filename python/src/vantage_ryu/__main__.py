@@ -165,15 +165,13 @@ class RyuGateway(Gateway):
     def _warn_about_running_vantage(self) -> None:
         if self._settings.ofp_tcp_listen_port or self._settings.ofp_listen_host:
             log.warning("Vantage is running already, so the switches connect to its address and port")
+        running = set()
         with contextlib.suppress(VantageError):
-            for app in self._list("apps"):
-                if (
-                    app["name"] in ("forwarding", "learning-switch", "router")
-                    and app["desiredState"].lower() == "running"
-                ):
-                    log.warning(
-                        "the rules of %s win over yours. Run: vantage app stop %s --clear", app["name"], app["name"]
-                    )
+            running = {app["name"] for app in self._list("apps") if app["desiredState"].lower() == "running"}
+        if "router" in running:
+            raise Refused("your app would take all packets from the app router. Run: vantage app stop router --clear")
+        for name in running & {"forwarding", "learning-switch", "reactive"}:
+            log.warning("the built-in app %s competes with yours. Run: vantage app stop %s", name, name)
 
     async def _start_vantage(self) -> None:
         port = self._settings.ofp_tcp_listen_port or OPENFLOW_PORT

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import collections
+import contextlib
 import functools
 import inspect
 import itertools
@@ -105,9 +106,13 @@ class App(Client):
     def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
 
     def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
-        """Calls a function with each `Packet` that reaches the controller because no rule forwards it.
+        """Calls a function with each `Packet` that it asks for.
 
-        `@app.on_packet_in("arp", switches=[1])` gets only some. Handlers are tried in order until one claims it.
+        `@app.on_packet_in("icmp", switches=[1])` gets such packets although the built-in apps have rules for them,
+        once, where they enter the network. A packet that no handler claims continues on its way. Without a match, the
+        function gets only the packets that no rule forwards, which are very few while the app `forwarding` runs.
+
+        Handlers are tried in order until one claims the packet.
         LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
         """
 
@@ -305,6 +310,8 @@ class App(Client):
         if is_first:
             for seconds, task in self._timers:
                 self._spawn(self._repeat(seconds, task))
+            if self._filters and all(each.get("match") == "" for each in self._filters):
+                self._spawn(self._warn_about_forwarding())
         log.info("ready: app %s runs at replica %s, %s", self.name, connection.replica, connection.url)
         self._ready.set()
         try:
@@ -379,6 +386,14 @@ class App(Client):
                 return
         if not packet.settled:
             packet.pass_on()
+
+    async def _warn_about_forwarding(self) -> None:
+        with contextlib.suppress(VantageError):
+            if (await self.aio.request("GET", "apps/forwarding"))["desiredState"].lower() == "running":
+                log.warning(
+                    "your handler gets few packets, because the rules of the app forwarding carry them. Ask for some,"
+                    ' as in on_packet_in("icmp"), or run: vantage app stop forwarding'
+                )
 
     async def _repeat(self, seconds: float, task: Callable[[], Any]) -> None:
         due = time.monotonic()

@@ -172,10 +172,11 @@ class Client:
         installs it again whenever the switch has lost it.
 
         Args:
-            priority: the highest matching priority wins. The rules of the built-in app `forwarding` have 10.
+            priority: the highest matching priority wins. Above 90, a rule wins over all built-in forwarding, and over
+                the request of an `on_packet_in` handler.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
             table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
-                For a pipeline of your own, use tables 10 and up.
+                For a pipeline of your own, use tables 11 and up.
             cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it is lost when the switch reconnects or gets another master.

@@ -60,7 +60,9 @@ class Gateway(App):
     def _read_topology(self, again: bool = False) -> None:
         if self._clear:
             self._clear = False
-            entrances = [each for each in self._list("flows", table=5) if each.get("gotoTable") == 6]
+            entrances = [
+                each for each in self._list("flows", table=5) if each["priority"] == 1 and each.get("gotoTable")
+            ]
             for owner in {self.name, *(each["owner"] for each in entrances if each["priority"] == 1)}:
                 self._clear_entries_of(owner)
         super()._read_topology(again)

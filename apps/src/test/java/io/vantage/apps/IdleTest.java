@@ -12,7 +12,6 @@ import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.proxyarp.ProxyArp;
 import io.vantage.apps.segments.Segments;
 import io.vantage.apps.statistics.Statistics;
-import io.vantage.apps.traffic.Traffic;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.FlowRule;
@@ -38,7 +37,6 @@ class IdleTest {
             new DhcpServer(),
             new ProxyArp(),
             new Statistics(),
-            new Traffic(),
             new Forwarding())) {
       fabric.refuse(2, true);
       List<FakeHost> hosts = fabric.ring(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.learningswitch.LearningSwitch;
+import io.vantage.apps.reactive.Reactive;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.ConnectPoint;
@@ -12,12 +13,11 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
-import io.vantage.network.NetworkCommands;
 import io.vantage.northbound.App;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class SpoofedAddressesTest {
   private static final ConnectPoint FLOODED = Fabric.at(1, 5);
 
   static Stream<Named<App>> apps() {
-    return Stream.of(new Forwarding(), new LearningSwitch()).map(app -> Named.of(app.name(), app));
+    return Stream.of(new Reactive(), new LearningSwitch()).map(app -> Named.of(app.name(), app));
   }
 
   @ParameterizedTest
@@ -46,7 +46,7 @@ class SpoofedAddressesTest {
       }
       earlier.tell(hosts.get(0), "earlier");
       later.tell(hosts.get(1), "later");
-      fabric.rest();
+      fabric.advance(Duration.ofSeconds(1));
 
       assertThat(hosts.get(0).heard("earlier")).isEqualTo(1);
       assertThat(hosts.get(1).heard("later")).isEqualTo(1);
@@ -60,7 +60,7 @@ class SpoofedAddressesTest {
 
   @Test
   void shouldStopAHostThatAnnouncesEverNewAddresses() {
-    try (Fabric fabric = new Fabric(new Forwarding())) {
+    try (Fabric fabric = new Fabric(new Reactive())) {
       List<FakeHost> hosts = fabric.linear(2);
 
       for (int i = 1; i <= 2 * BURST; i++) {
@@ -74,7 +74,7 @@ class SpoofedAddressesTest {
 
   @Test
   void shouldLearnAndServeHundredsOfHostsAtOnePortWithFewRulesAtFirst() {
-    try (Fabric fabric = new Fabric(new Forwarding())) {
+    try (Fabric fabric = new Fabric(new Reactive())) {
       List<FakeHost> hosts = fabric.linear(2);
       fabric.introduce(hosts.get(1), hosts.get(0));
 
@@ -92,32 +92,19 @@ class SpoofedAddressesTest {
   }
 
   @Test
-  void shouldMakeNoMoreRulesForAPortThatKeepsThousandsInUse() {
+  void shouldKeepSpoofedHostsOutOfTheTablesOfForwarding() {
     try (Fabric fabric = new Fabric(new Forwarding())) {
       List<FakeHost> hosts = fabric.linear(2);
-      FakeHost near = fabric.addHost(3, Fabric.at(1, 6));
-      fabric.introduce(near, hosts.get(1));
-      List<FlowRule> inUse =
-          IntStream.range(0, 4_096)
-              .mapToObj(
-                  i ->
-                      FlowRule.on(FLOODED.dpid())
-                          .match(Field.IN_PORT.is(Fabric.HOST_PORT), Field.ETH_SRC.is(madeUp(i)))
-                          .owner("forwarding")
-                          .build())
-              .toList();
-      fabric.confirm(false);
-      NetworkCommands.addFlows(inUse).forEach(fabric.network()::apply);
-      fabric.advance(Duration.ofSeconds(10));
+      fabric.introduce(hosts.get(0), hosts.get(1));
+      Collection<FlowRule> before = fabric.rules(2);
 
-      hosts.get(0).tell(near, "first");
-      fabric.rest();
+      for (int i = 0; i < 2 * BURST; i++) {
+        fabric.inject(FLOODED, frame(hosts.get(1).mac(), i, "spoofed"));
+      }
+      fabric.advance(Duration.ofSeconds(3));
 
-      assertThat(near.heard("first")).isEqualTo(1);
-      assertThat(fabric.network().view().flows(FLOODED.dpid()))
-          .noneMatch(
-              entry ->
-                  entry.rule().match().fields().contains(Field.ETH_SRC.is(hosts.get(0).mac())));
+      assertThat(fabric.network().view().topology().hostsAt(FLOODED)).hasSize(BURST);
+      assertThat(fabric.rules(2)).isEqualTo(before);
     }
   }
 

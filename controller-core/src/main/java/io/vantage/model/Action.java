@@ -204,6 +204,24 @@ public sealed interface Action {
     }
   }
 
+  /**
+   * Sends the packet out of one of several ports (ECMP). A hash of its IP addresses, its protocol
+   * and its TCP or UDP ports chooses among the ports that are up. A select group cannot replace
+   * this action: its hash ignores UDP ports on the userspace datapath, and can change within a
+   * connection on the kernel's.
+   *
+   * @param basis the seed of the hash, from 0 to 65535
+   */
+  record Bundle(int basis, List<Integer> members) implements Action {
+    public Bundle {
+      members = List.copyOf(members);
+      checkArgument(basis >>> 16 == 0, "the basis ends at 65535");
+      checkArgument(
+          members.stream().allMatch(PortNumbers::isOrdinary),
+          "a bundle can have only ordinary ports");
+    }
+  }
+
   record ClearConntrack() implements Action {}
 
   record PopQueue() implements Action {}

@@ -19,4 +19,9 @@ public interface DesiredEntry {
    * revision.
    */
   long revision();
+
+  /** Returns whether the switch has not answered the entry's latest change yet. */
+  default boolean isPending() {
+    return state() == FlowState.PENDING_ADD || state() == FlowState.PENDING_REMOVE;
+  }
 }

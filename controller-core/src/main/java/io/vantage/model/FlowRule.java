@@ -78,6 +78,13 @@ public record FlowRule(
     return idleTimeoutSeconds > 0 || hardTimeoutSeconds > 0;
   }
 
+  /**
+   * Returns whether this is the rule for packets that match no other (OpenFlow 1.3, section 5.4).
+   */
+  public boolean isTableMiss() {
+    return priority == 0 && match.equals(Match.ANY);
+  }
+
   public FlowRule withCookie(long value) {
     return toBuilder().cookie(value).build();
   }

@@ -45,6 +45,10 @@ public record PacketIn(
     return new PacketIn(dpid, inPort, NO_BUFFER, reason, table, cookie, context, frame);
   }
 
+  public PacketIn withCookie(long value) {
+    return new PacketIn(dpid, inPort, bufferId, reason, table, value, context, data);
+  }
+
   public ConnectPoint receivedAt() {
     return new ConnectPoint(dpid, inPort);
   }

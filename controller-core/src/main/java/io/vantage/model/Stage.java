@@ -1,29 +1,74 @@
 package io.vantage.model;
 
+import java.util.Optional;
+
 /**
- * The purpose of a flow table. Packets pass the stages in this order.
+ * Declares the pipeline: each flow table with its name, its owner and its successor. The position
+ * of a constant is the number of its table.
  *
- * <p>Each stage has its own table, because a packet matches only one rule per table, so policies
- * that shared a table would hide each other. {@link SwitchInfo#table} returns the table number of a
- * stage.
+ * <p>Each policy has its own table, because a packet matches only one rule per table, so policies
+ * that shared a table would hide each other. Switches with few tables merge some stages, so ask
+ * {@link SwitchInfo#table} for the number on a given switch.
  */
 public enum Stage {
   /** Decides which packets may pass. It also holds the rules that capture discovery probes. */
-  ACCESS,
+  ACCESS("acl"),
   /** Limits how much traffic may pass. */
-  LIMITS,
+  LIMITS("limits"),
   /** Copies traffic to mirror ports. */
-  MIRRORS,
+  MIRRORS("mirror"),
   /**
-   * Decides which segment (an isolated group of hosts, see the app "segments") a packet belongs to.
-   * At an edge port, this table tags the packet with the segment's VLAN.
+   * Decides which segment (an isolated group of hosts) a packet belongs to. At an edge port, this
+   * table tags the packet with the segment's VLAN.
    */
-  SEGMENTS,
+  SEGMENTS("segments"),
   /**
    * Decides which host serves a virtual address of the load balancer. This table comes after {@link
    * #SEGMENTS}, because it sends packets directly to that host.
    */
-  SERVICES,
-  /** Decides where the packet goes. */
-  FORWARDING
+  SERVICES("balancer"),
+  /** Holds the rules with which users and their apps forward packets, and those of intents. */
+  FORWARDING("users"),
+  /** Sends the controller a copy of a frame whose sender is new, has moved or has a new address. */
+  SOURCES("forwarding"),
+  /**
+   * Forwards by the destination's MAC address. A packet that matches nothing goes to the
+   * controller.
+   */
+  DESTINATIONS("forwarding"),
+  /** Floods the broadcasts and multicasts that {@link #DESTINATIONS} sends here. */
+  FLOOD("forwarding"),
+  /** Chooses the next hop of the packets to the router, which {@link #DESTINATIONS} sends here. */
+  ROUTES("router"),
+  /**
+   * Readdresses a frame from {@link #ROUTES} to its next hop, and returns it to {@link
+   * #FORWARDING}.
+   */
+  NEIGHBOURS("router"),
+  /**
+   * The first of the tables for an external controller, or for a user's own pipeline. They end
+   * before the last table of the switch, which is the egress table of the segments.
+   */
+  EXTERNAL("users");
+
+  private final String owner;
+
+  Stage(String owner) {
+    this.owner = owner;
+  }
+
+  /** Returns the name of the built-in app that the table is for, or "users". */
+  public String owner() {
+    return owner;
+  }
+
+  /** Returns where a packet continues if it matches no rule, or empty if its way ends here. */
+  public Optional<Stage> successor() {
+    return compareTo(DESTINATIONS) < 0 ? Optional.of(values()[ordinal() + 1]) : Optional.empty();
+  }
+
+  /** Returns whether users must keep their rules out of this table while its owner runs. */
+  public boolean isReserved() {
+    return compareTo(FORWARDING) > 0 && this != EXTERNAL;
+  }
 }

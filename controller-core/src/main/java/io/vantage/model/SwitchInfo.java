@@ -23,11 +23,19 @@ public record SwitchInfo(
   }
 
   /**
-   * Returns whether the switch has a table for each {@link Stage}. A switch that speaks OpenFlow
-   * 1.0 or has fewer tables keeps all rules in table 0.
+   * Returns whether the switch has a table for each {@link Stage} up to {@link Stage#FORWARDING}. A
+   * switch that speaks OpenFlow 1.0 or has fewer tables keeps all rules in table 0.
    */
   public boolean supportsPolicyTables() {
-    return version != OpenFlowVersion.OF_1_0 && tables >= Stage.values().length;
+    return version != OpenFlowVersion.OF_1_0 && tables > Stage.FORWARDING.ordinal();
+  }
+
+  /**
+   * Returns whether the switch has a table for each {@link Stage}, and an egress table. Otherwise,
+   * the later stages share the table of {@link Stage#FORWARDING}.
+   */
+  public boolean hasAllTables() {
+    return supportsPolicyTables() && tables > Stage.EXTERNAL.ordinal() + 1;
   }
 
   /**
@@ -36,9 +44,7 @@ public record SwitchInfo(
    * it.
    */
   public boolean canResubmit() {
-    return supportsPolicyTables()
-        && tables > Stage.values().length
-        && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
+    return hasAllTables() && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
   }
 
   /** Returns whether the switch has the connection tracking of Open vSwitch. */
@@ -48,17 +54,22 @@ public record SwitchInfo(
 
   /** Returns the number of the flow table for a {@link Stage}. */
   public int table(Stage stage) {
-    return supportsPolicyTables() ? stage.ordinal() : 0;
+    if (hasAllTables()) {
+      return stage.ordinal();
+    }
+    return supportsPolicyTables() ? Math.min(stage.ordinal(), Stage.FORWARDING.ordinal()) : 0;
   }
 
   /**
-   * Returns the table that follows a stage, which must not be the last stage.
+   * Returns the table that follows a stage, which must have a successor.
    *
    * <p>For a switch without {@linkplain #supportsPolicyTables policy tables}, this method returns a
    * table that does not exist. The switch then rejects the rule, so the rule's state shows the user
    * that it is not in force.
    */
   public int tableAfter(Stage stage) {
-    return supportsPolicyTables() ? stage.ordinal() + 1 : Stage.FORWARDING.ordinal();
+    return supportsPolicyTables()
+        ? table(stage.successor().orElseThrow())
+        : Stage.FORWARDING.ordinal();
   }
 }

@@ -21,16 +21,19 @@ public final class TableLayout {
    */
   public static final int GATEWAY_PRIORITY = 1;
 
-  /** The priority of reactive forwarding, the learning switch and flood rules. */
-  public static final int FORWARDING_PRIORITY = 10;
+  /** The first of eight priorities of the app "forwarding". */
+  public static final int DESTINATION_PRIORITY = 2;
 
-  /** The priority for pairs of hosts that the app "traffic" has rerouted. */
-  public static final int REROUTED_PRIORITY = 30;
+  /** The priority of the apps "reactive" and "learning-switch". */
+  public static final int FORWARDING_PRIORITY = 10;
 
   public static final int INTENT_PRIORITY = 50;
 
   /** The first of four priorities for the frames to and from the router. */
   public static final int ROUTER_PRIORITY = 60;
+
+  /** The priority of the rules that send apps the packets that they have requested. */
+  public static final int REQUEST_PRIORITY = 90;
 
   /**
    * The priority for the virtual addresses of the load balancer, in the table of {@link
@@ -96,14 +99,17 @@ public final class TableLayout {
   /** Marks a frame on its way to the egress table. Its output port is in bits 0 to 31. */
   public static final long EGRESS_BIT = 1L << 42;
 
+  /** Marks a requested packet that no app has claimed, and that continues through the tables. */
+  public static final long RESUMED_BIT = 1L << 43;
+
   /** The bits that the rules of users must not set. */
-  public static final long RESERVED_METADATA = FRAGMENT_BIT | SECOND_PASS_BIT | EGRESS_BIT;
+  public static final long RESERVED_METADATA =
+      FRAGMENT_BIT | SECOND_PASS_BIT | EGRESS_BIT | RESUMED_BIT;
 
   // The first ID of each range of groups and meters.
 
-  public static final int MULTIPATH_GROUPS = 0x1000_0000;
   public static final int EGRESS_GROUPS = 0x2000_0000;
-  public static final int ROUTER_GROUPS = 0x3000_0000;
+
   public static final int SERVICE_GROUPS = 0x4000_0000;
   public static final int INTENT_GROUPS = 0x8000_0000;
   public static final int LIMIT_METERS = 60_001;
@@ -123,7 +129,7 @@ public final class TableLayout {
       }
       checkArgument(
           (metadataSetBy(action) & RESERVED_METADATA) == 0,
-          "Vantage reserves the bits 40 to 42 of metadata. Use other bits, or a register such as reg0");
+          "Vantage reserves the bits 40 to 43 of metadata. Use other bits, or a register such as reg0");
     }
   }
 

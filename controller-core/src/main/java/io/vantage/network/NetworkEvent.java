@@ -10,10 +10,20 @@ import io.vantage.model.Link;
 import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import java.util.List;
 import java.util.Optional;
 
 /** A change of the network's state, published after the local view shows it. */
 public sealed interface NetworkEvent {
+
+  /** Returns the switches at which this event changes a port, or the link of a port. */
+  default List<DatapathId> switchesWithChangedPorts() {
+    if (this instanceof LinkChanged changed) {
+      return List.of(changed.link.from().dpid(), changed.link.to().dpid());
+    }
+    return this instanceof PortChanged changed ? List.of(changed.port.dpid()) : List.of();
+  }
+
   /** Whether the value was put (added or changed) or removed. */
   enum Change {
     PUT,

@@ -44,7 +44,12 @@ public record Topology(
 
   /** Returns the host with this MAC address on this VLAN (0 for untagged), if known. */
   public Optional<Host> host(MacAddress mac, int vlan) {
-    return Optional.ofNullable(((HostTable) hosts).byKey.get(new HostKey(mac, vlan)));
+    return host(new HostKey(mac, vlan));
+  }
+
+  /** Returns the host with this key, if known. */
+  public Optional<Host> host(HostKey key) {
+    return Optional.ofNullable(((HostTable) hosts).byKey.get(key));
   }
 
   /** Returns a host that has this address, if one is known. A host without a VLAN is preferred. */

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,10 +31,16 @@ public interface App {
   /**
    * Returns whether the app handles every packet-in that is offered to it, as a forwarding app
    * does. Such an app would leave no packets for the apps after it. So if it is built in or remote,
-   * it is offered packets after the other apps.
+   * it is offered packets after the other apps. Only one such built-in app can run at a time, and
+   * its rules are removed when it is stopped.
    */
   default boolean isFallbackPacketHandler() {
     return false;
+  }
+
+  /** Returns the built-in apps without which this built-in app cannot work. */
+  default List<String> requires() {
+    return List.of();
   }
 
   /**

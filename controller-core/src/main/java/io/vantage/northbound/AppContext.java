@@ -4,6 +4,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
@@ -11,9 +12,12 @@ import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
+import io.vantage.model.LinkMedium;
+import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.PortCounters;
 import io.vantage.model.TableCounters;
+import io.vantage.model.packet.PacketFields;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
@@ -22,16 +26,21 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Gives a running app access to the network and the cluster. All methods are thread-safe and
  * non-blocking.
  */
 public interface AppContext {
+  /** Returns the name of the app, which is the owner of its rules. */
+  String name();
+
   /** Returns the replica on which this instance of the app runs. */
   ReplicaId replica();
 
@@ -60,6 +69,43 @@ public interface AppContext {
    * expired.
    */
   void onPacketIn(PacketKind kind, PacketHandler handler);
+
+  /**
+   * Asks for the packets that meet a match, even if a built-in app has rules that would forward
+   * them. The handler gets each packet once, at the port where it enters the network. If no handler
+   * claims the packet, it continues on its way. For example:
+   *
+   * <pre>{@code
+   * context.onPacketIn(Match.of(MatchField.IPV4, MatchField.ICMP), (packet, from) -> {
+   *   pings.increment();
+   *   return false;
+   * });
+   * }</pre>
+   */
+  default void onPacketIn(Match match, PacketHandler handler) {
+    var unused = requestPackets(match, dpid -> true);
+    onPacketIn(
+        (packet, from) ->
+            paths().isEntry(packet.receivedAt())
+                && new PacketFields(packet).meets(match)
+                && handler.handle(packet, from));
+  }
+
+  /**
+   * Makes some switches send the packets that meet a match to the handlers of {@link
+   * #onPacketIn(PacketHandler)}, from the port where they enter the network. The request takes
+   * effect a moment later, and ends when it is closed or the app stops.
+   *
+   * <p>The policies come first, and so do rules above {@link
+   * io.vantage.model.TableLayout#REQUEST_PRIORITY}. So an app can take over a flow with a rule of
+   * the default priority. Requested packets are lost while no replica runs.
+   */
+  NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> switches);
+
+  /**
+   * Registers a listener that runs on the app's thread when this replica becomes a switch's master.
+   */
+  void onMastered(Consumer<DatapathId> listener);
 
   /**
    * Registers a listener for the rules that expire or are deleted on the switches that this replica
@@ -105,12 +151,14 @@ public interface AppContext {
    */
   boolean isEdge(ConnectPoint port);
 
+  /** Returns what a port's links cross. Only the master of the port's switch knows that. */
+  LinkMedium medium(ConnectPoint port);
+
   /**
-   * Returns whether the port reaches other switches through an unmanaged switch, which is an
-   * ordinary Ethernet switch without OpenFlow. Always false for switches that this replica does not
-   * lead.
+   * Returns whether link discovery has decided what is attached to a port, which takes a second.
+   * Always false for switches that this replica does not lead.
    */
-  boolean isShared(ConnectPoint port);
+  boolean isSettled(ConnectPoint port);
 
   /**
    * Returns whether this replica leads the switch's partition. Only the leader should act on a
@@ -128,11 +176,17 @@ public interface AppContext {
    *
    * <ul>
    *   <li>The replica has not caught up after its start.
-   *   <li>The app's stored settings cannot be read.
+   *   <li>The app's stored settings cannot be read, or have changed and not been delivered yet.
    *   <li>The app has been stopped in the cluster's configuration.
    * </ul>
    */
   boolean leadsCluster();
+
+  /**
+   * Returns whether this replica leads a switch and is its master. The result is also false in the
+   * three cases of {@link #leadsCluster}.
+   */
+  boolean isMasterOf(DatapathId dpid);
 
   /**
    * Returns whether this replica has applied everything that was committed before its start. Until
@@ -163,9 +217,9 @@ public interface AppContext {
 
   /**
    * Adds flow rules to any switches. A rule without an owner gets this app as its owner. The future
-   * completes when all rules are committed, and only then are they sent to the switches. There is
-   * one commit and one receipt per switch, or several for a switch with many rules. A failure is
-   * logged, and some of the rules may have been added anyway.
+   * completes when all rules are committed, and {@link #network} shows them. There is one commit
+   * and one receipt per switch, or several for a switch with many rules. A failure is logged, and
+   * some of the rules may have been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 
@@ -189,6 +243,21 @@ public interface AppContext {
 
   /** Removes a meter. The future behaves like that of {@link #addFlows}. */
   CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id);
+
+  /**
+   * Waits until the switches have answered the latest changes of some rules, groups and meters.
+   * Call it when the future of the change has completed, for example that of {@link #addFlows}.
+   *
+   * @return the entries that the switches have refused. After the timeout, the future fails with a
+   *     {@link java.util.concurrent.TimeoutException}
+   */
+  CompletableFuture<List<DesiredEntry>> whenAnswered(DesiredRules entries, Duration timeout);
+
+  /**
+   * Waits until rules are on their switches, even if they have not been requested yet, or until one
+   * is refused. The future behaves like that of {@link #whenAnswered}.
+   */
+  CompletableFuture<List<DesiredEntry>> whenInstalled(Collection<FlowKey> keys, Duration timeout);
 
   /**
    * Returns the persistent map with this name, which all instances of the app share.

@@ -44,6 +44,13 @@ public final class ExpiringSet<K> {
     return expiries.size() < capacity && expiries.putIfAbsent(element, now + lifetimeNanos) == null;
   }
 
+  /** Adds an element, or restarts its lifetime if it is present. */
+  public void renew(K element) {
+    if (!add(element)) {
+      expiries.replace(element, nanoTime.getAsLong() + lifetimeNanos);
+    }
+  }
+
   public boolean contains(K element) {
     Long expiry = expiries.get(element);
     return expiry != null && expiry - nanoTime.getAsLong() > 0;

@@ -10,12 +10,27 @@ public enum PacketKind {
   /** A packet whose time to live has expired at {@code dec_ttl}. It must not be forwarded. */
   EXPIRED_TTL,
   /** An LLDP frame that is not one of Vantage's own probes. */
-  LLDP;
+  LLDP,
+  /**
+   * A copy of a frame that the switch has already forwarded. It only shows who has sent the frame.
+   */
+  COPY;
+
+  /** The cookie of the rules that send a {@link #COPY}. */
+  public static final long COPY_COOKIE = 0x636f_7079L;
+
+  /**
+   * The cookie of the rules for {@link AppContext#requestPackets}, whose packets are {@link
+   * #ORDINARY}.
+   */
+  public static final long REQUEST_COOKIE = 0x7265_7175L;
 
   /** Returns the kind of a packet-in, which must have a complete Ethernet header. */
   public static PacketKind of(PacketIn packet) {
     return packet.reason() == PacketIn.INVALID_TTL
         ? EXPIRED_TTL
-        : EthernetHeader.isDiscovery(packet.data()) ? LLDP : ORDINARY;
+        : EthernetHeader.isDiscovery(packet.data())
+            ? LLDP
+            : packet.cookie() == COPY_COOKIE ? COPY : ORDINARY;
   }
 }

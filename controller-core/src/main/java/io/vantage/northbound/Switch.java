@@ -35,30 +35,16 @@ public interface Switch {
    * because it is a copy. A port that has just come up gets the packet once link discovery knows
    * whether the port has a link.
    *
-   * @return false if the packet is lost, as for {@link #packetOut(PacketIn, List)}
+   * @return false if this replica has not sent the packet. If the switch has a new master, that one
+   *     gets the packet
    */
   boolean flood(PacketIn packet);
 
   /**
-   * Floods a broadcast or multicast packet like {@link #flood}. If more such packets follow within
-   * a second, the switch gets a rule that floods them by itself, so the apps no longer see them.
-   * ARP, neighbour solicitations and DHCP requests get no rule.
+   * Returns whether a rule may flood out of an edge port. It must not while the controller has to
+   * filter the port's frames, because the switch cannot keep segments apart there.
    */
-  void floodMulticast(PacketIn packet);
-
-  /**
-   * Starts to flood a unicast packet whose destination is unknown. An app that forwards along
-   * shortest paths must use this method and {@link #continueFlood}. Otherwise the destination could
-   * receive the packet several times, if it becomes known while copies are in transit.
-   */
-  void floodUnicast(PacketIn packet);
-
-  /**
-   * Floods a packet further if it is a copy that {@link #floodUnicast} has sent from any switch.
-   *
-   * @return false if the packet is not such a copy. The caller must then handle the packet
-   */
-  boolean continueFlood(PacketIn packet);
+  boolean mayFloodByRule(int port);
 
   /**
    * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: the rule is neither

@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.Topology;
 import java.util.Collections;
 import java.util.Comparator;
@@ -77,23 +78,6 @@ public final class Paths {
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
-  /**
-   * Returns whether packets from the host at {@code location} may be sent out of {@code port}. If
-   * the port leads to an unmanaged switch, this is allowed only for the LAN's port that is nearest
-   * to the host. The unmanaged switch learns that the host is behind the port that sends its
-   * packets. If packets to the host then came from that same port, the unmanaged switch would drop
-   * them.
-   */
-  public boolean mayEnter(ConnectPoint location, ConnectPoint port) {
-    return portsOnSameLan(port).size() <= 2
-        || portsOnSameLan(location).stream()
-                .flatMap(from -> shortest(from, port).stream())
-                .mapToInt(path -> path.links().size())
-                .min()
-                .orElse(0)
-            <= betweenHosts(location, port).map(path -> path.links().size()).orElse(0);
-  }
-
   /** Returns the path that a flooded frame takes between two ports, if it gets there. */
   public Optional<Path> flooded(ConnectPoint from, ConnectPoint to) {
     return routes().floodMesh.get().shortest(from, to);
@@ -102,6 +86,11 @@ public final class Paths {
   /** Returns the link ports that carry floods, as the same instance until the topology changes. */
   public SpanningTree spanningTree() {
     return routes().spanningTree.get();
+  }
+
+  /** Returns the spanning tree of a snapshot of the topology. */
+  public SpanningTree spanningTree(Topology snapshot) {
+    return routes(snapshot).spanningTree.get();
   }
 
   /**
@@ -119,8 +108,20 @@ public final class Paths {
     return !current.hasLinkFrom(port) && !current.hasLinkTo(port);
   }
 
+  /**
+   * Returns whether packets of hosts enter the network at a port: it has no link, or hosts are
+   * known there, on an unmanaged switch.
+   */
+  public boolean isEntry(ConnectPoint port) {
+    return PortNumbers.mayHaveHost(port.port())
+        && (isEdge(port) || !topology.get().hostsAt(port).isEmpty());
+  }
+
   Routes routes() {
-    Topology current = topology.get();
+    return routes(topology.get());
+  }
+
+  private Routes routes(Topology current) {
     Routes known = newest;
     if (known != null && known.isValidFor(current)) {
       return known;

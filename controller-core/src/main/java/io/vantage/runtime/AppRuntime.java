@@ -37,7 +37,7 @@ final class AppRuntime implements AutoCloseable {
   final AppThread thread;
   final RuntimeContext context;
   final TimeSource time;
-  private final Apps apps;
+  final Apps apps;
 
   final LongAdder packets = new LongAdder();
 
@@ -87,7 +87,7 @@ final class AppRuntime implements AutoCloseable {
 
   /** Returns whether the app is enabled in the cluster's configuration. */
   boolean isEnabled() {
-    return apps.isEnabled.test(name);
+    return name.equals(PacketRequests.OWNER) || apps.isEnabled.test(name);
   }
 
   boolean runs(App instance) {

@@ -18,7 +18,7 @@ final class AppSettings<C extends Record> implements NetworkListener {
   private final NetworkView view;
   private final AppSettingsReader reader;
   private final Consumer<C> onChange;
-  private final AtomicBoolean changed = new AtomicBoolean();
+  final AtomicBoolean changed = new AtomicBoolean();
   private C current;
 
   /**

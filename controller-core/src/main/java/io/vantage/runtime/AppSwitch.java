@@ -82,17 +82,7 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports) implements Switch {
   }
 
   @Override
-  public void floodMulticast(PacketIn packet) {
-    handle.floodMulticast(packet);
-  }
-
-  @Override
-  public void floodUnicast(PacketIn packet) {
-    handle.floodUnicast(packet);
-  }
-
-  @Override
-  public boolean continueFlood(PacketIn packet) {
-    return handle.continueFlood(packet);
+  public boolean mayFloodByRule(int port) {
+    return handle.mayFloodByRule(port);
   }
 }

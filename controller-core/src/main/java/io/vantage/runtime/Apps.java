@@ -5,6 +5,7 @@ import static com.google.common.collect.ImmutableMap.toImmutableMap;
 import com.google.common.collect.Lists;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
+import io.vantage.model.Stage;
 import io.vantage.northbound.App;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,9 +47,12 @@ public final class Apps implements AutoCloseable {
    */
   private static final double ALLOCATION_DECAY = 0.99;
 
+  /** The packets that the apps have requested. */
+  public final PacketRequests requests;
+
   private final MasteredSwitches switches;
   private final PacketRouter router;
-  private final FloodRules floodRules;
+
   private final TimeSource time;
   private final Function<AppRuntime, RuntimeContext> contextFactory;
   private Map<AppRuntime, Allocation> allocations = Map.of();
@@ -83,14 +87,17 @@ public final class Apps implements AutoCloseable {
   Apps(
       MasteredSwitches switches,
       PacketRouter router,
-      FloodRules floodRules,
       TimeSource time,
       Function<AppRuntime, RuntimeContext> contextFactory) {
     this.switches = switches;
     this.router = router;
-    this.floodRules = floodRules;
+
     this.time = time;
     this.contextFactory = contextFactory;
+    this.requests =
+        new PacketRequests(
+            app -> new AppRuntime(app, Isolation.NONE, this, time, contextFactory),
+            () -> running.stream().anyMatch(Apps::forwards));
   }
 
   /** Returns the key of an app's settings in the configuration that the cluster shares. */
@@ -123,6 +130,7 @@ public final class Apps implements AutoCloseable {
     all.sort(ORDER);
     running = List.copyOf(all);
     before.ifPresent(AppRuntime::close);
+    requests.update();
   }
 
   /** Stops an app if it is running. */
@@ -132,7 +140,7 @@ public final class Apps implements AutoCloseable {
             app -> {
               app.close();
               running = running.stream().filter(each -> each != app).toList();
-              floodRules.removeAll();
+              requests.update();
             });
   }
 
@@ -256,11 +264,31 @@ public final class Apps implements AutoCloseable {
 
   /** Offers a packet to one app after the other. Must be called on the switch's event loop. */
   void offer(PacketIn packet, SwitchHandle from) {
+    offer(packet, from, app -> app.isolation == Isolation.NONE || !isInTransit(packet, app));
+  }
+
+  private void offer(PacketIn packet, SwitchHandle from, Predicate<AppRuntime> isDue) {
     for (AppRuntime app : running) {
-      if (app.offer(packet, from)) {
+      if (isDue.test(app)
+          && ((forwards(app) && requests.resume(packet, from)) || app.offer(packet, from))) {
         return;
       }
     }
+  }
+
+  private static boolean forwards(AppRuntime app) {
+    return app.isolation == Isolation.NONE && app.isFallbackPacketHandler;
+  }
+
+  /**
+   * Returns whether a built-in app is already forwarding the packet, and only lacks a rule for it.
+   * The apps of users have had their turn where the packet entered the network.
+   */
+  private boolean isInTransit(PacketIn packet, AppRuntime app) {
+    return PacketRequests.isResumed(packet)
+        || (packet.reason() == PacketIn.NO_MATCH
+            && runtime(Stage.DESTINATIONS.owner()).isPresent()
+            && !app.context.paths().isEntry(packet.receivedAt()));
   }
 
   /** Offers a packet to the apps that now come after the given one. May be called on any thread. */
@@ -271,11 +299,7 @@ public final class Apps implements AutoCloseable {
             redeliver(packet);
             return;
           }
-          for (AppRuntime app : running) {
-            if (ORDER.compare(app, before) > 0 && app.offer(packet, from)) {
-              return;
-            }
-          }
+          offer(packet, from, app -> ORDER.compare(app, before) > 0);
         });
   }
 
@@ -295,6 +319,7 @@ public final class Apps implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    requests.close();
     List<AppRuntime> all = running;
     running = List.of();
     Lists.reverse(all).forEach(AppRuntime::close);

@@ -1,6 +1,7 @@
 package io.vantage.runtime;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.LinkMedium;
 
 /**
  * Reports what link discovery knows about the ports of the switches that this replica leads.
@@ -19,5 +20,13 @@ public interface DiscoveredPorts {
   /** Returns a number that changes whenever the result of another method changes. */
   default long version() {
     return 0;
+  }
+
+  /**
+   * Returns what a port's links cross. Unlike {@link #isShared}, it does not guess before probes
+   * have arrived.
+   */
+  default LinkMedium medium(ConnectPoint port) {
+    return isShared(port) ? LinkMedium.UNMANAGED_SWITCH : LinkMedium.CABLE;
   }
 }

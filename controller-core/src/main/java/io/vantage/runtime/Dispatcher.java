@@ -14,6 +14,8 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.network.Confirmations;
 import io.vantage.network.DelayHistogram;
 import io.vantage.network.Egress;
 import io.vantage.network.Network;
@@ -55,9 +57,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   private static final int SWITCHES_PER_TICK = 500;
 
-  /**
-   * The rules of the old tree must be gone well before {@link FloodTree#FORWARD_DELAY} has passed.
-   */
+  /** A change must be noticed well before {@link FloodTree#FORWARD_DELAY} has passed. */
   private static final int MAX_TICKS_PER_TREE = 3;
 
   @VisibleForTesting final MasteredSwitches switches;
@@ -70,7 +70,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final Edges edges;
   private final FloodTree floodTree;
   private final PacketRouter router;
-  private final Flooder flooder;
+  private final Confirmations confirmations;
   private final HostProbes probes;
   private final HostAging aging;
   private final RemovedRules removedRules;
@@ -103,9 +103,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.floodTree = new FloodTree(paths::spanningTree, this::areAllPartitionsLed, nanoTime);
     ConflictDetection conflicts = new ConflictDetection(nanoTime);
     this.router = new PacketRouter(cluster, switches, edges, floodTree, conflicts, nanoTime);
-    this.flooder =
-        new Flooder(
-            edges, router, new FloodRules(view, nanoTime), new UnicastFloods(cluster, nanoTime));
+    this.confirmations = new Confirmations(view);
     this.probes =
         new HostProbes(
             cluster.messaging(),
@@ -123,7 +121,6 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         new Apps(
             switches,
             router,
-            flooder.rules(),
             time,
             app ->
                 new RuntimeContext(
@@ -136,7 +133,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
                     interceptors,
                     hosts,
                     probes,
-                    settings));
+                    settings,
+                    confirmations,
+                    timer));
   }
 
   private void onProbeResult(Host host, boolean answered) {
@@ -151,6 +150,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    * out. Call this once, before switches connect.
    */
   public void start(List<App> inOrder) {
+    apps.requests.start();
     for (App app : inOrder) {
       try {
         apps.start(app, Apps.Isolation.NONE);
@@ -161,7 +161,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     view.subscribe((partition, index, event) -> onEvent(event));
     router.start();
     probes.start();
-    flooder.unicastFloods().start();
+
     timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
@@ -190,10 +190,12 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
 
   private void updateSpanningTree() {
     var unused = floodTree.openPorts();
-    flooder.rules().removeOutdated();
   }
 
   private void onEvent(NetworkEvent event) {
+    if (event instanceof NetworkEvent.PortChanged port && cluster.isOperational()) {
+      Async.tryExecute(timer, () -> aging.portChanged(port));
+    }
     if (event instanceof NetworkEvent.FlowChanged flow
         && flow.entry().state() == FlowState.PENDING_REMOVE
         && apps.wantRemovals()) {
@@ -281,6 +283,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     }
     handle.egressChanged();
     router.retry();
+    switches.notifyMastered(channel.dpid());
   }
 
   private SwitchHandle newHandle(SwitchChannel channel, Leadership confirmed) {
@@ -291,7 +294,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         view,
         new PortLists(channel.dpid(), edges, floodTree::openPorts),
         new SenderFilter(edges, nanoTime, this::offer),
-        flooder,
+        router,
         interceptors,
         nanoTime);
   }
@@ -324,6 +327,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   public void close() {
     timer.shutdownNow();
     apps.close();
+    confirmations.close();
     switches.handles.values().forEach(SwitchHandle::retire);
   }
 
@@ -347,15 +351,18 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   /**
    * Passes a packet that the {@link SenderFilter} has admitted to the interceptors and the apps.
    */
-  private void offer(PacketIn packet, SwitchHandle from) {
-    if (PacketKind.of(packet) != PacketKind.ORDINARY) {
+  private void offer(PacketIn received, SwitchHandle from) {
+    PacketIn packet = from.version() == OpenFlowVersion.OF_1_0 ? withCookie(received) : received;
+    PacketKind kind = PacketKind.of(packet);
+    if (kind == PacketKind.EXPIRED_TTL || kind == PacketKind.LLDP) {
       apps.offer(packet, from);
       return;
     }
     if (probes.consume(packet)) {
       return;
     }
-    if (EthernetHeader.isMulticast(EthernetHeader.dst(packet.data()))
+    if (kind == PacketKind.ORDINARY
+        && EthernetHeader.isMulticast(EthernetHeader.dst(packet.data()))
         && edges.isUndecided(packet.receivedAt())) {
       router.routeWhenDecided(packet);
       return;
@@ -363,6 +370,28 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     if (!interceptors.onPacketIn(packet, from) && packet.cookie() != PacketInterceptor.COOKIE) {
       apps.offer(packet, from);
     }
+  }
+
+  /**
+   * OpenFlow 1.0 does not say which rule has sent a packet, so this method finds the rule itself.
+   */
+  private PacketIn withCookie(PacketIn packet) {
+    if (packet.reason() != PacketIn.ACTION) {
+      return packet;
+    }
+    PacketFields fields = new PacketFields(packet);
+    return view
+        .flows(
+            packet.dpid(),
+            entry ->
+                entry.rule().actions().contains(new Action.Output(PortNumbers.CONTROLLER))
+                    && fields.meets(entry.rule().match()))
+        .stream()
+        .findFirst()
+        .map(entry -> entry.rule().cookie())
+        .filter(cookie -> cookie == PacketKind.COPY_COOKIE || cookie == PacketKind.REQUEST_COOKIE)
+        .map(packet::withCookie)
+        .orElse(packet);
   }
 
   private void checkMemory() {

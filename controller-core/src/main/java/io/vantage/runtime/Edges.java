@@ -1,6 +1,7 @@
 package io.vantage.runtime;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.Topology;
 import io.vantage.path.Paths;
@@ -36,9 +37,19 @@ record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery
         : Optional.of(port).filter(this::isEdge);
   }
 
+  /**
+   * Returns whether a host may be recorded at a port that discovery has not decided on yet. That is
+   * so if the host's old port is down, because there is nothing to lose then.
+   */
+  boolean isNewPortOf(MacAddress mac, int vlan, ConnectPoint port) {
+    return isUndecided(port)
+        && paths.isEdge(port)
+        && topology.get().host(mac, vlan).filter(host -> !isUp(host.location())).isPresent();
+  }
+
   /** Returns whether the port has links that cross an unmanaged switch. */
   boolean isShared(ConnectPoint port) {
-    return !paths.isEdge(port) && discovery.isShared(port);
+    return discovery.isShared(port) && !paths.isEdge(port);
   }
 
   /**

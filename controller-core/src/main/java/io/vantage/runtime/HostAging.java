@@ -1,19 +1,28 @@
 package io.vantage.runtime;
 
+import com.google.common.collect.EvictingQueue;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
-import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowCounters;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
+import io.vantage.network.HostKey;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.RemoveHost;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
@@ -27,6 +36,7 @@ final class HostAging {
   static final Duration ROUND = Duration.ofSeconds(10);
 
   private static final int MAX_PROBES_PER_TICK = 100;
+  private static final int MAX_UNPLUGGED = 16;
 
   /** An address is removed after this many consecutive rounds without a reply. */
   private static final int SILENT_ROUNDS = 3;
@@ -46,6 +56,16 @@ final class HostAging {
 
   /** The number of consecutive rounds without a reply. */
   private final ConcurrentMap<Key, Integer> missedRounds = new ConcurrentHashMap<>();
+
+  /** The latest hosts whose ports have gone down. */
+  private final Queue<HostKey> unplugged = EvictingQueue.create(MAX_UNPLUGGED);
+
+  /** The packets that a silent host had sent at the last check. */
+  private final Map<HostKey, Long> packetsSent = new ConcurrentHashMap<>();
+
+  /** The counters of the rules, which are read from a switch at most once per round. */
+  private final Map<DatapathId, CompletableFuture<List<FlowCounters>>> counters =
+      new ConcurrentHashMap<>();
 
   private List<Host> hostsOfRound = List.of();
   private int nextIndex;
@@ -82,6 +102,31 @@ final class HostAging {
     }
   }
 
+  /**
+   * Looks for recently unplugged hosts at a port that has come up, because a migrated virtual
+   * machine may not notice that it has moved. Must be called on the thread of {@link #tick}.
+   */
+  void portChanged(NetworkEvent.PortChanged changed) {
+    Topology topology = network.view().topology();
+    ConnectPoint port = changed.port().connectPoint();
+    if (!topology.isUp(port)) {
+      topology.hostsAt(port).forEach(host -> unplugged.add(HostKey.of(host)));
+      return;
+    }
+    unplugged.removeIf(
+        key -> topology.host(key).filter(host -> !topology.isUp(host.location())).isEmpty());
+    if (switches.active(port.dpid()).isPresent()) {
+      for (HostKey key : unplugged) {
+        topology
+            .host(key)
+            .flatMap(host -> host.addresses().stream().findAny())
+            .ifPresent(
+                address ->
+                    probes.confirm(new Host(key.mac(), key.vlan(), Set.of(), port, 0), address));
+      }
+    }
+  }
+
   /** Probes the next hosts of the round. Must be called once a second. */
   void tick() {
     if (nextIndex == hostsOfRound.size() && !beginRound()) {
@@ -103,6 +148,8 @@ final class HostAging {
     }
     Topology topology = network.view().topology();
     hostsOfRound = topology.hosts();
+    counters.clear();
+    packetsSent.keySet().removeIf(key -> topology.host(key).isEmpty());
     nextIndex = 0;
     nextRoundNanos = now + ROUND.toNanos();
     missedRounds
@@ -153,22 +200,32 @@ final class HostAging {
     }
   }
 
-  /**
-   * Removes a host, unless it still has a rule with an idle timeout. Such a rule would have expired
-   * if the host had stopped sending.
-   */
+  /** Removes a host, unless the rules for its frames have counted packets since the last round. */
   private void removeIfIdle(Host host) {
-    MatchField source = Field.ETH_SRC.is(host.mac());
-    MatchField port = Field.IN_PORT.is(host.location().port());
-    boolean isStillSending =
-        network
-            .view()
-            .flows(host.location().dpid(), entry -> entry.rule().idleTimeoutSeconds() > 0)
-            .stream()
-            .map(FlowEntry::rule)
-            .anyMatch(rule -> rule.match().fields().containsAll(List.of(source, port)));
-    if (!isStillSending) {
-      network.submit(new RemoveHost(host));
-    }
+    DatapathId dpid = host.location().dpid();
+    List<MatchField> fromHost =
+        List.of(Field.ETH_SRC.is(host.mac()), Field.IN_PORT.is(host.location().port()));
+    switches
+        .active(dpid)
+        .ifPresent(
+            sw ->
+                counters
+                    .computeIfAbsent(
+                        dpid,
+                        first -> sw.channel.flowStatistics().exceptionally(unknown -> List.of()))
+                    .thenAccept(
+                        rules -> {
+                          long packets =
+                              rules.stream()
+                                  .filter(
+                                      each -> each.rule().match().fields().containsAll(fromHost))
+                                  .mapToLong(FlowCounters::packets)
+                                  .sum();
+                          if (packets == 0
+                              || Objects.equals(
+                                  packetsSent.put(HostKey.of(host), packets), packets)) {
+                            network.submit(new RemoveHost(host));
+                          }
+                        }));
   }
 }

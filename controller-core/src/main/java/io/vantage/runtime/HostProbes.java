@@ -271,7 +271,13 @@ final class HostProbes {
 
   private void onReply(EthernetFrame frame, ConnectPoint at) {
     Optional<InetAddress> address = frame.claimedAddress();
-    Optional<ConnectPoint> location = edges.hostPort(at);
+    Optional<ConnectPoint> location =
+        edges
+            .hostPort(at)
+            .or(
+                () ->
+                    Optional.of(at)
+                        .filter(port -> edges.isNewPortOf(frame.src(), frame.vlan(), port)));
     if (address.isPresent() && location.isPresent()) {
       Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), location.get(), 0);
       listener.onProbeResult(host, true);

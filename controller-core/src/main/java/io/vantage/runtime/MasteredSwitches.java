@@ -5,9 +5,12 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Tracks the switches that this replica is master of, and finds the leader of all others.
@@ -19,6 +22,7 @@ final class MasteredSwitches {
    */
   final Map<DatapathId, SwitchHandle> handles = new ConcurrentHashMap<>();
 
+  private final List<Consumer<DatapathId>> listeners = new CopyOnWriteArrayList<>();
   private final Cluster cluster;
   private final NetworkView view;
 
@@ -47,5 +51,14 @@ final class MasteredSwitches {
   /** Returns whether no replica is known that could handle the switch's packets now. */
   boolean lacksLeader(DatapathId dpid) {
     return active(dpid).isEmpty() && otherLeader(dpid).isEmpty();
+  }
+
+  NetworkView.Subscription onMastered(Consumer<DatapathId> listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  void notifyMastered(DatapathId dpid) {
+    listeners.forEach(listener -> listener.accept(dpid));
   }
 }

@@ -71,4 +71,8 @@ final class PacketInterceptors {
     }
     return Optional.of(allowed);
   }
+
+  boolean filterOutput() {
+    return all.stream().anyMatch(PacketInterceptor::filtersOutput);
+  }
 }

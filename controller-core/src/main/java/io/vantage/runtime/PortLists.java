@@ -6,7 +6,6 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.Port;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.Topology;
 import io.vantage.path.SpanningTree;
@@ -36,11 +35,6 @@ final class PortLists {
     this.openTree = openTree;
     this.dpid = dpid;
     this.edges = edges;
-  }
-
-  /** Returns outputs to all ports that flood without a loop. */
-  List<Action> floodActions() {
-    return floodActions(PortNumbers.ANY);
   }
 
   /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */

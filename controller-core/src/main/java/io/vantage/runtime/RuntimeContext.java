@@ -11,6 +11,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
+import io.vantage.model.DesiredEntry;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
@@ -18,10 +19,13 @@ import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
+import io.vantage.model.LinkMedium;
+import io.vantage.model.Match;
 import io.vantage.model.Meter;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortCounters;
 import io.vantage.model.TableCounters;
+import io.vantage.network.Confirmations;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommands;
@@ -33,6 +37,7 @@ import io.vantage.network.StateMap;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
@@ -52,8 +57,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +87,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   private final HostLearning hosts;
   private final HostProbes probes;
   private final AppSettingsReader settingsReader;
+  private final Confirmations confirmations;
+  private final ScheduledExecutorService timer;
   private final WarningLimiter log =
       new WarningLimiter(LoggerFactory.getLogger(RuntimeContext.class), 1, Duration.ofMinutes(1));
   private final NetworkView view;
@@ -98,7 +109,11 @@ final class RuntimeContext implements AppContext, AutoCloseable {
       PacketInterceptors interceptors,
       HostLearning hosts,
       HostProbes probes,
-      AppSettingsReader settingsReader) {
+      AppSettingsReader settingsReader,
+      Confirmations confirmations,
+      ScheduledExecutorService timer) {
+    this.confirmations = confirmations;
+    this.timer = timer;
     this.app = app;
     this.cluster = cluster;
     this.network = network;
@@ -150,6 +165,11 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public String name() {
+    return app.name;
+  }
+
+  @Override
   public ReplicaId replica() {
     return cluster.local();
   }
@@ -181,6 +201,19 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   List<PacketHandler> handlersFor(PacketIn packet) {
     return handlers.get(PacketKind.of(packet));
+  }
+
+  @Override
+  public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
+    return track(app.apps.requests.add(match, onSwitches));
+  }
+
+  @Override
+  public void onMastered(Consumer<DatapathId> listener) {
+    track(
+        switches.onMastered(
+            dpid ->
+                app.thread.execute(() -> app.callSafely("an event", () -> listener.accept(dpid)))));
   }
 
   @Override
@@ -231,8 +264,13 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public boolean isShared(ConnectPoint port) {
-    return edges.isShared(port);
+  public LinkMedium medium(ConnectPoint port) {
+    return edges.discovery().medium(port);
+  }
+
+  @Override
+  public boolean isSettled(ConnectPoint port) {
+    return edges.discovery().isSettled(port);
   }
 
   @Override
@@ -247,9 +285,17 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public boolean leadsCluster() {
-    return cluster.partition(PartitionId.SYSTEM).isUpToDateLeader()
-        && hasCaughtUp()
-        && settings.map(current -> current.readable).orElse(true)
+    return cluster.partition(PartitionId.SYSTEM).isUpToDateLeader() && mayAct();
+  }
+
+  @Override
+  public boolean isMasterOf(DatapathId dpid) {
+    return switches.active(dpid).isPresent() && leads(dpid) && mayAct();
+  }
+
+  private boolean mayAct() {
+    return hasCaughtUp()
+        && settings.map(current -> current.readable && !current.changed.get()).orElse(true)
         && app.isEnabled();
   }
 
@@ -341,6 +387,32 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public CompletableFuture<List<DesiredEntry>> whenAnswered(
+      DesiredRules entries, Duration timeout) {
+    return within(
+        timeout, confirmations.answered(entries.rules(), entries.meters(), entries.groups()));
+  }
+
+  @Override
+  public CompletableFuture<List<DesiredEntry>> whenInstalled(
+      Collection<FlowKey> keys, Duration timeout) {
+    return within(timeout, confirmations.installed(keys));
+  }
+
+  private <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> future) {
+    if (!future.isDone()) {
+      Async.tryExecute(
+          task -> timer.schedule(task, timeout.toNanos(), TimeUnit.NANOSECONDS),
+          () -> {
+            if (!future.isDone()) {
+              future.completeExceptionally(new TimeoutException("the switches have not answered"));
+            }
+          });
+    }
+    return forApp(future);
+  }
+
+  @Override
   public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
     return new ReplicatedMap<>(this, new StateMap(network, app.name, name), write, read);
   }
@@ -415,7 +487,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   private CompletableFuture<Receipt> commit(NetworkCommand command) {
-    return unlessStopped(() -> network.submit(command));
+    return unlessStopped(() -> network.change(() -> command));
   }
 
   /**

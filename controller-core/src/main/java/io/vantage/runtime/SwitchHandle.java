@@ -62,7 +62,7 @@ final class SwitchHandle implements Switch {
   private final BooleanSupplier isLeader;
   private final NetworkView view;
   private final SenderFilter senderFilter;
-  private final Flooder flooder;
+  private final PacketRouter router;
   private final PacketInterceptors interceptors;
   private final LongSupplier nanoTime;
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
@@ -83,7 +83,7 @@ final class SwitchHandle implements Switch {
       NetworkView view,
       PortLists ports,
       SenderFilter senderFilter,
-      Flooder flooder,
+      PacketRouter router,
       PacketInterceptors interceptors,
       LongSupplier nanoTime) {
     this.channel = channel;
@@ -92,7 +92,7 @@ final class SwitchHandle implements Switch {
     this.view = view;
     this.ports = ports;
     this.senderFilter = senderFilter;
-    this.flooder = flooder;
+    this.router = router;
     this.interceptors = interceptors;
     this.nanoTime = nanoTime;
   }
@@ -219,32 +219,23 @@ final class SwitchHandle implements Switch {
 
   @Override
   public boolean flood(PacketIn packet) {
-    return flooder.flood(packet, this);
+    if (ports.blocksFloodsFrom(packet.inPort())) {
+      return packetOut(packet, List.of()); // frees the switch's buffer
+    }
+    boolean sent = packetOut(packet, ports.floodActions(packet.inPort()));
+    if (sent) {
+      ports
+          .undecidedPorts(packet.receivedAt())
+          .forEach(port -> router.floodWhenDecided(port, packet.data()));
+    } else if (!isActive()) {
+      router.redeliver(packet); // The next master floods it.
+    }
+    return sent;
   }
 
   @Override
-  public void floodMulticast(PacketIn packet) {
-    flooder.floodMulticast(packet, this);
-  }
-
-  @Override
-  public void floodUnicast(PacketIn packet) {
-    flooder.floodUnicast(packet, this);
-  }
-
-  @Override
-  public boolean continueFlood(PacketIn packet) {
-    return flooder.continueFlood(packet, this);
-  }
-
-  /**
-   * Returns whether these actions may be put into a rule: there are not too many, and no
-   * interceptor would change them.
-   */
-  boolean fitsInRule(byte[] frame, List<Action> actions) {
-    List<Action> applied = egress().apply(actions);
-    return actions.size() <= MAX_ACTIONS
-        && interceptors.onPacketOut(id(), frame, applied).filter(applied::equals).isPresent();
+  public boolean mayFloodByRule(int port) {
+    return !interceptors.filterOutput() || egress().ports().contains(port);
   }
 
   @Override

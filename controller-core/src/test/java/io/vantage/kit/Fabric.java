@@ -100,6 +100,7 @@ public final class Fabric implements AutoCloseable {
   private long movingSinceNanos;
   private long misses;
   private boolean electing;
+  private long packetIns;
   private final Programming programming = new Programming(network.network(), switches::get);
 
   /** A network without switches, in which apps run; packets are offered to them in this order. */
@@ -205,7 +206,7 @@ public final class Fabric implements AutoCloseable {
     for (FakeSwitch sw : switches.values()) {
       PacketFields any = new PacketFields(0, 0, new byte[0]);
       List<FlowRule> rules =
-          IntStream.rangeClosed(0, sw.description().table(Stage.FORWARDING))
+          IntStream.rangeClosed(0, sw.description().table(Stage.DESTINATIONS))
               .mapToObj(table -> sw.baseRule(table, any))
               .toList();
       network.apply(new NetworkCommand.AddFlows(sw.dpid(), rules));
@@ -271,6 +272,7 @@ public final class Fabric implements AutoCloseable {
   public List<FakeHost> ring(int n) {
     List<FakeHost> added = linear(n);
     connect(at(n, 2), at(1, 1));
+    awaitSpanningTree();
     return added;
   }
 
@@ -324,8 +326,14 @@ public final class Fabric implements AutoCloseable {
     return host;
   }
 
+  /** Lets the time pass in which ports follow a change of links, and may lose broadcasts. */
+  public void awaitSpanningTree() {
+    advance(Duration.ofMillis(400));
+  }
+
   /** Has a host ask for another's address and then send it a packet, until all is at rest. */
   public void introduce(FakeHost asker, FakeHost other) {
+    awaitSpanningTree();
     asker.askFor(other);
     until("an answer", () -> asker.heardArp(Arp.REPLY) == 1);
     rest();
@@ -381,6 +389,38 @@ public final class Fabric implements AutoCloseable {
   /** Packets of hosts for others that no rule has forwarded or dropped so far. */
   public long misses() {
     return misses;
+  }
+
+  /** Returns the number of all packet-ins so far, except the replies to probes. */
+  public long packetIns() {
+    return packetIns;
+  }
+
+  /** Cuts all switches off from the controller after this many further changes of rules. */
+  public void loseControllerAfter(int changes) {
+    programming.stopAfter(changes);
+  }
+
+  /** Keeps all further changes of rules from reaching a switch. */
+  public void stall(long dpid) {
+    programming.stalled.add(new DatapathId(dpid));
+  }
+
+  /** Makes a switch refuse the rules that exceed this number. */
+  public void limitRules(long dpid, int rules) {
+    programming.limit(new DatapathId(dpid), rules);
+  }
+
+  /** Returns the number of frames that a port has sent. */
+  public long sent(ConnectPoint port) {
+    return Optional.ofNullable(switches.get(port.dpid()).counters.get(port.port()))
+        .map(PortCounters::sentPackets)
+        .orElse(0L);
+  }
+
+  /** Runs a check after each rule that a switch gets or loses. */
+  public void afterEachRule(Runnable check) {
+    programming.afterEachRule = check;
   }
 
   /** Lets time pass; no test waits for it. */
@@ -471,7 +511,8 @@ public final class Fabric implements AutoCloseable {
     if (packet.reason() == PacketIn.NO_MATCH && !probe) {
       misses++;
     }
-    if (!electing) {
+    packetIns += probe ? 0 : 1;
+    if (!electing && programming.isConnected()) {
       replicas.master().packetIn(at, packet);
     }
   }

@@ -152,7 +152,7 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
    */
   FlowRule baseRule(int number, PacketFields packet) {
     FlowRule.Builder rule = FlowRule.on(id).table(number).priority(0).owner("core");
-    int last = description().table(Stage.FORWARDING);
+    int last = description().table(Stage.DESTINATIONS);
     if (number >= last) {
       return number == last ? rule.output(PortNumbers.CONTROLLER).build() : rule.build();
     }
@@ -171,6 +171,11 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
     return group.bucketsFor(
         EthernetFrame.parse(frame).orElseThrow().payload().hashCode(),
         port -> fabric.isLive(new ConnectPoint(id, port)));
+  }
+
+  @Override
+  public Optional<Integer> member(Action.Bundle bundle, PacketFields packet) {
+    return packet.memberOf(bundle, port -> fabric.isLive(new ConnectPoint(id, port)));
   }
 
   @Override

@@ -33,6 +33,10 @@ final class Programming {
   private final Set<DatapathId> refusing = new HashSet<>();
   private final Map<DatapathId, Egress> egresses = new HashMap<>();
   private boolean confirming = true;
+  private final Map<DatapathId, Integer> capacities = new HashMap<>();
+  private long changesLeft = Long.MAX_VALUE;
+  final Set<DatapathId> stalled = new HashSet<>();
+  Runnable afterEachRule = () -> {};
 
   Programming(Network network, Function<DatapathId, FakeSwitch> switches) {
     this.network = network;
@@ -51,6 +55,24 @@ final class Programming {
     } else {
       refusing.remove(dpid);
     }
+  }
+
+  void stopAfter(int changes) {
+    changesLeft = changes;
+  }
+
+  boolean isConnected() {
+    return changesLeft > 0;
+  }
+
+  void limit(DatapathId dpid, int rules) {
+    capacities.put(dpid, rules);
+  }
+
+  private boolean isFull(FakeSwitch sw, FlowRule rule) {
+    return capacities.containsKey(sw.dpid())
+        && sw.rules().stream().filter(other -> !other.key().equals(rule.key())).count()
+            >= capacities.get(sw.dpid());
   }
 
   /** Rewrites rules and groups for another egress. */
@@ -83,15 +105,22 @@ final class Programming {
   }
 
   void follow(NetworkEvent.FlowChanged flow) {
+    if (!isConnected() || stalled.contains(flow.entry().rule().dpid())) {
+      return;
+    }
     FlowEntry entry = flow.entry();
     FlowRule rule = entry.rule();
     FakeSwitch sw = switches.apply(rule.dpid());
     Optional<String> refusal =
-        refusing.contains(rule.dpid()) ? Optional.of("table full") : sw.refusal(rule);
+        refusing.contains(rule.dpid()) || isFull(sw, rule)
+            ? Optional.of("table full")
+            : sw.refusal(rule);
     boolean put = flow.change() == NetworkEvent.Change.PUT;
     if (!put || entry.state() != FlowState.ADDED) {
       boolean wanted = put && entry.state() == FlowState.PENDING_ADD && refusal.isEmpty();
       sw.program(egress(rule.dpid()).apply(rule), wanted);
+      changesLeft--;
+      afterEachRule.run();
     }
     if (confirming && put) {
       report(rule.key(), entry.revision(), entry.state(), refusal)
@@ -131,7 +160,15 @@ final class Programming {
       case PENDING_ADD ->
           Optional.of(
               refusal
-                  .map(reason -> Report.failed(key, revision, FailureCause.REJECTED, reason))
+                  .map(
+                      reason ->
+                          Report.failed(
+                              key,
+                              revision,
+                              reason.equals("table full")
+                                  ? FailureCause.REJECTED_TEMPORARILY
+                                  : FailureCause.REJECTED,
+                              reason))
                   .orElseGet(() -> Report.added(key, revision)));
       case PENDING_REMOVE -> Optional.of(Report.removed(key, revision));
       case ADDED, FAILED -> Optional.empty();

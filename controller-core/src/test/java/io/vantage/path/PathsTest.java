@@ -238,7 +238,6 @@ class PathsTest {
 
     assertThat(paths.betweenHosts(known, host(3)).map(Path::links))
         .contains(List.of(new Link(entry, exit)));
-    assertThat(paths.mayEnter(known, entry)).isTrue();
   }
 
   private static Topology random(int seed) {

@@ -270,7 +270,9 @@ class FlowTest {
             tuple(3, 1, List.of(new Action.PopVlan()), OptionalInt.of(4)),
             tuple(3, 0, List.of(), OptionalInt.of(4)),
             tuple(4, 0, List.of(), OptionalInt.of(5)),
-            tuple(5, 0, List.of(controller), OptionalInt.empty()));
+            tuple(5, 0, List.of(), OptionalInt.of(6)),
+            tuple(6, 0, List.of(), OptionalInt.of(7)),
+            tuple(7, 0, List.of(controller), OptionalInt.empty()));
 
     SimulatedSwitch old = scenario.newSwitch(2, OpenFlowVersion.OF_1_0, 1);
     scenario.connectToAll(old);
@@ -281,12 +283,22 @@ class FlowTest {
   @Test
   void shouldKeepOneTableWhereThereAreNotEnoughForAllStages() {
     SimulatedSwitch small = scenario.newSwitch(2, OpenFlowVersion.OF_1_3, 1);
-    small.limitTables(Stage.values().length - 1);
+    small.limitTables(Stage.FORWARDING.ordinal());
     scenario.connectToAll(small);
     scenario.until(() -> scenario.allFlowsAdded(small, 3));
 
     assertThat(small.flows().values())
         .allMatch(rule -> rule.table() == 0 && rule.gotoTable().isEmpty());
+  }
+
+  @Test
+  void shouldKeepTheTableMissRuleOfAUser() {
+    FlowRule drop = FlowRule.on(sw.id()).priority(0).owner("rest").build();
+
+    scenario.desire(sw, drop);
+    scenario.pass(Duration.ofSeconds(30));
+
+    assertThat(sw.flows().get(drop.key()).gotoTable()).isEmpty();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
+import io.vantage.model.Stage;
 import io.vantage.network.Drain;
 import io.vantage.network.LocalView;
 import io.vantage.network.Network;
@@ -23,6 +24,7 @@ import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.PacketRequests;
 import io.vantage.runtime.TimeSource;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.Seer;
@@ -184,7 +186,7 @@ public final class Controller implements AutoCloseable {
             view,
             apps,
             settings.assignment(),
-            BaseRules.OWNER::equals,
+            Set.of(BaseRules.OWNER, PacketRequests.OWNER, Stage.DESTINATIONS.owner())::contains,
             HIDDEN_KEYS.or(key -> key.startsWith(ManualTransfers.KEY)));
   }
 

@@ -7,8 +7,6 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.apps.support.Tracking;
 import io.vantage.model.Action;
@@ -27,6 +25,8 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleReconciler;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -175,7 +175,7 @@ public final class Acl implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
+    RuleReconciler reconciler = RuleReconciler.onLeader(context, RuleList::isAffectedBy);
     NamedHosts hosts = new NamedHosts(context, reconciler::request);
     context.configure(
         Settings.DEFAULT,

@@ -1,10 +1,9 @@
 package io.vantage.apps.balancer;
 
+import com.google.common.collect.Lists;
 import io.vantage.apps.policy.SecondPass;
-import io.vantage.apps.support.CoalescingTask;
-import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.AddressResponder;
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -26,6 +25,9 @@ import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.net.InetAddress;
@@ -62,7 +64,7 @@ final class LoadBalancer {
   LoadBalancer(AppContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
-    reconciler = new RuleReconciler(context, Balancer.NAME, CoalescingTask::isTopologyChange);
+    reconciler = RuleReconciler.onLeader(context, CoalescingTask::isTopologyChange);
     checks = new HealthChecks(context, reconciler::request);
   }
 
@@ -135,6 +137,7 @@ final class LoadBalancer {
       }
       if (isEdgeSwitch) {
         rules.add(requestRule(service, sw));
+        rules.addAll(arpRules(service, sw));
         List<Group.Bucket> buckets =
             BucketAssignment.of(service.backends(), bucketByBackend::containsKey).stream()
                 .map(bucketByBackend::get)
@@ -142,7 +145,7 @@ final class LoadBalancer {
         groups.add(new Group(sw.id(), service.group(), Group.Type.SELECT, buckets, Balancer.NAME));
       }
     }
-    return new DesiredRules(rules, List.of(), groups);
+    return new DesiredRules(rules.stream().distinct().toList(), List.of(), groups);
   }
 
   /**
@@ -177,6 +180,17 @@ final class LoadBalancer {
                       : List.of(new Action.Output(out.port())));
               return new Group.Bucket(1, PortNumbers.ANY, actions);
             });
+  }
+
+  /**
+   * The switch answers ARP for a virtual address if it can, so that the service needs no
+   * controller.
+   */
+  private static List<FlowRule> arpRules(Service service, SwitchInfo sw) {
+    List<FlowRule> rules = new AddressResponder(Balancer.MAC, service.address(), 0).rules(sw);
+    return sw.canResubmit()
+        ? rules
+        : Lists.transform(rules, rule -> rule.toBuilder().output(PortNumbers.CONTROLLER).build());
   }
 
   private FlowRule requestRule(Service service, SwitchInfo sw) {

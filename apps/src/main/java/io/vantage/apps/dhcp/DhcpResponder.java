@@ -3,8 +3,12 @@ package io.vantage.apps.dhcp;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Field;
 import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.DhcpMessage;
 import io.vantage.model.packet.DhcpMessage.Kind;
@@ -12,6 +16,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.Payload.Arp;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
@@ -37,6 +42,7 @@ final class DhcpResponder {
   private static final Duration RATE_LIMIT_INTERVAL = Duration.ofMillis(50);
 
   private volatile Optional<Pool> pool = Optional.empty();
+  private volatile List<NetworkView.Subscription> requests = List.of();
   private final AppContext context;
   private final Leases leases;
   private final PortRateLimiter rateLimiter;
@@ -124,8 +130,44 @@ final class DhcpResponder {
   }
 
   void start() {
-    context.configure(DhcpSettings.DEFAULT, settings -> pool = settings.pool());
+    context.configure(DhcpSettings.DEFAULT, this::applySettings);
     context.onPacketIn(this::handle);
+  }
+
+  /**
+   * Asks for the broadcasts that the server must answer, because the switches would only flood
+   * them.
+   */
+  private void applySettings(DhcpSettings settings) {
+    pool = settings.pool();
+    List<NetworkView.Subscription> before = requests;
+    requests =
+        pool.stream()
+            .flatMap(known -> requestedPackets(known).stream())
+            .map(match -> context.requestPackets(match, dpid -> true))
+            .toList();
+    before.forEach(NetworkView.Subscription::close);
+  }
+
+  /**
+   * If the server has the gateway's address, the gateway answers ARP, and needs no controller for
+   * it.
+   */
+  private static List<Match> requestedPackets(Pool pool) {
+    Match dhcp =
+        Match.of(
+            Field.ETH_DST.is(MacAddress.BROADCAST),
+            MatchField.IPV4,
+            MatchField.UDP,
+            Field.UDP_DST.is(DhcpMessage.SERVER_PORT));
+    Match arp =
+        Match.of(
+            MatchField.ARP,
+            Field.ARP_OP.is(Arp.REQUEST),
+            Field.ARP_TPA.is(IpPrefix.of(Ipv4.of(pool.server()))));
+    return pool.router().stream().anyMatch(router -> router == pool.server())
+        ? List.of(dhcp)
+        : List.of(dhcp, arp);
   }
 
   private boolean handle(PacketIn packet, Switch from) {

@@ -1,352 +1,331 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.support.DesiredRules;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Sets;
+import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.FailureCause;
 import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Group;
 import io.vantage.model.Host;
-import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
-import io.vantage.model.TableLayout;
+import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.Egress;
+import io.vantage.network.HostKey;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.HostRules;
+import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
-import io.vantage.path.Path;
-import io.vantage.path.Paths;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the {@link Forwarding} app on one replica. It handles each packet-in on the event loop of
- * the switch that sent it.
+ * Runs the {@link Forwarding} app on one replica. It learns hosts, and tells a {@link
+ * RuleReconciler} which rules each change of the network affects.
  */
-final class Forwarder {
+final class Forwarder implements HostRules {
+  /**
+   * New hosts are gathered for this long per known host and switch, so that they share their
+   * commits. The controller forwards for them meanwhile.
+   */
+  private static final Duration DELAY_PER_NODE = Duration.ofMillis(3);
 
-  private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(1);
-  private static final int MAX_INSTALLING = 65_536;
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(25);
-  private static final Duration MAX_BACKOFF = Duration.ofMillis(1600);
-  private static final Duration MAX_BACKOFF_FOR_UNKNOWN_HOST = Duration.ofMillis(200);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
-  /** How long to wait for the rules that another replica is probably committing. */
-  private static final Duration COMMIT_TIME = Duration.ofMillis(50);
-
-  private static final int MAX_WAITING = 512;
-
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
-
-  private final Semaphore retryPermits = new Semaphore(MAX_WAITING);
-  private final AppContext context;
-
-  /** Host pairs whose rules this replica has just started to install. */
-  private final ExpiringSet<HostPair> installing;
-
-  /** Host pairs whose rules another replica is probably committing. */
-  private final ExpiringSet<HostPair> committedElsewhere;
+  /** The time that the ports need to follow a new tree. */
+  private static final Duration TREE_CHANGE_TIME = Duration.ofSeconds(1);
 
   /**
-   * Receivers that were still unknown after the retries for a packet. Further packets to these
-   * hosts are flooded at once.
+   * A larger network gets its first rules only when it is complete or has a host, because its tree
+   * would change with every switch that connects.
    */
-  private final ExpiringSet<MacAddress> unknownHosts;
+  private static final int MANY_SWITCHES = 100;
 
-  private final Rerouting rerouting;
+  private static final Duration QUIET_TIME = Duration.ofSeconds(3);
+
+  private final AppContext context;
+  private final RuleReconciler reconciler;
+  private final UnmanagedSwitches unmanaged;
+  private final CurrentGraph graph;
+  private final FloodPorts floodPorts;
+  private final DestinationRules destinations;
+  private final RuleDemand demand;
+  private final MissedPackets missed;
   private final Neighbours neighbours;
-  private final StrayPackets strays;
-  private final PairLimiter pairLimiter;
+
+  private final CoalescingTask hostTask;
+  private final CoalescingTask teachTask;
+  private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
+  private volatile Forwarding.Settings settings = Forwarding.Settings.DEFAULT;
+
+  /** The graph for which rules are computed. Written on the app's thread only. */
+  private volatile ForwardingGraph followed;
+
+  private volatile long switchesChangedNanos;
+  private boolean isForming;
 
   Forwarder(AppContext context) {
     this.context = context;
+    switchesChangedNanos = context.nanoTime();
     neighbours = new Neighbours(context);
-    strays = new StrayPackets(context);
-    pairLimiter = new PairLimiter(context, Forwarding.NAME);
-    installing = new ExpiringSet<>(MAX_INSTALLING, INSTALL_TIMEOUT, context::nanoTime);
-    committedElsewhere = new ExpiringSet<>(MAX_WAITING / 2, COMMIT_TIME, context::nanoTime);
-    unknownHosts = new ExpiringSet<>(MAX_INSTALLING, SWEEP_INTERVAL, context::nanoTime);
-    rerouting = new Rerouting(context, Forwarding.NAME, TableLayout.FORWARDING_PRIORITY);
+    demand = new RuleDemand(context);
+
+    hostTask = new CoalescingTask(context, this::hostDelay, this::followHosts);
+    unmanaged = new UnmanagedSwitches(context);
+    graph = new CurrentGraph(context, unmanaged);
+    followed = graph.get();
+    teachTask = new CoalescingTask(context, TREE_CHANGE_TIME, () -> unmanaged.teach(graph.get()));
+    reconciler = RuleReconciler.onMasters(context, this);
+    floodPorts = new FloodPorts(context, dpid -> reconciler.retry(dpid, Optional.empty()));
+    destinations =
+        new DestinationRules(context, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
+    missed = new MissedPackets(context, graph, destinations, this::need);
   }
 
   void start() {
-    context.configure(
-        Forwarding.Settings.DEFAULT,
-        settings -> rerouting.multipath.enabled = settings.multipath());
-    context.every(SWEEP_INTERVAL, rerouting.multipath::sweep);
-    context.every(SWEEP_INTERVAL, pairLimiter::findFullPorts);
-    context.onPacketIn(this::handle);
+    context.onEvent((partition, index, event) -> onEvent(event));
+    unmanaged.onChange(
+        () -> {
+          graph.invalidate();
+          reconciler.request();
+        });
+    context.configure(Forwarding.Settings.DEFAULT, this::applySettings);
+    context.onPacketIn(this::onMiss);
+    context.onPacketIn(PacketKind.COPY, this::onCopy);
+    context.every(UnmanagedSwitches.CHECK_INTERVAL, this::checkLinks);
   }
 
-  private boolean handle(PacketIn packet, Switch from) {
-    Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
-    if (parsed.isEmpty() || EthernetHeader.isLinkLocal(parsed.get().dst().value())) {
-      return true;
-    }
-    EthernetFrame frame = parsed.get();
-    ConnectPoint ingress = packet.receivedAt();
-    boolean isEdgePort = context.isEdge(ingress);
-    if (isEdgePort) {
-      neighbours.learnSender(frame, ingress);
-    }
-    if (frame.dst().isMulticast()) {
-      handleMulticast(frame, packet, from, isEdgePort);
-    } else if (from.continueFlood(packet)) {
-      strays.correctLearning(frame, ingress);
-    } else {
-      handleUnicast(frame, packet, from, FIRST_BACKOFF);
-    }
-    return true;
+  private void applySettings(Forwarding.Settings changed) {
+    settings = changed;
+    destinations.multipath = changed.multipath();
+    graph.updateCosts(changed.pathMetric());
+    demand.update(changed.maxRules());
+    reconciler.setDesired(this::commonRules);
   }
 
-  private void handleMulticast(
-      EthernetFrame frame, PacketIn packet, Switch from, boolean isEdgePort) {
-    if (strays.correctLearning(frame, packet.receivedAt())) {
-      // An unmanaged switch has learned a wrong port from this frame, and has been corrected. Flood
-      // without installing a rule, so that the next frame reaches the controller and is corrected
-      // too.
-      from.flood(packet);
-    } else if (!isEdgePort || !neighbours.answer(frame, packet, from)) {
-      from.floodMulticast(packet);
-    }
-  }
+  // ---- rules
 
-  /**
-   * Forwards or floods a unicast packet, or retries with exponential back-off. A retry is needed if
-   * this replica lags behind the master of the previous switch, and does not know the receiver or a
-   * link yet.
-   */
-  private void handleUnicast(EthernetFrame frame, PacketIn packet, Switch from, Duration backoff) {
-    ConnectPoint ingress = packet.receivedAt();
-    Optional<ConnectPoint> target = locate(frame.dst(), frame.vlan(), ingress);
-    if (target.isEmpty()
-        && (context.isEdge(ingress)
-            || unknownHosts.contains(frame.dst())
-            || backoff.compareTo(MAX_BACKOFF_FOR_UNKNOWN_HOST) > 0)) {
-      if (!backoff.equals(FIRST_BACKOFF)) {
-        unknownHosts.add(frame.dst());
-      }
-      from.floodUnicast(packet);
-      neighbours.requestReceiverAddress(frame, packet, from);
-    } else if (target.isEmpty() || !forward(frame, packet, from, target.get())) {
-      if (backoff.compareTo(MAX_BACKOFF) <= 0) {
-        retryLater(backoff, () -> handleUnicast(frame, packet, from, backoff.multipliedBy(2)));
-      }
-    }
-  }
-
-  /** Returns where a host is, if it is known in the broadcast domain of a port. */
-  private Optional<ConnectPoint> locate(MacAddress mac, int vlan, ConnectPoint from) {
-    return Neighbours.reachable(mac, vlan, context.network().topology(), context.paths())
-        .map(Host::location)
-        .filter(location -> context.paths().areJoined(from.dpid(), location.dpid()));
-  }
-
-  /** Sends a packet one hop further. Returns false if no path is known from here. */
-  private boolean forward(EthernetFrame frame, PacketIn packet, Switch from, ConnectPoint target) {
-    Paths paths = context.paths();
-    ConnectPoint ingress = packet.receivedAt();
-    if (paths.portsOnSameLan(ingress).contains(target)) {
-      return true;
-    }
-    Optional<Path> remainingPath = paths.toHost(ingress, target);
-    if (remainingPath.isEmpty()) {
-      return false;
-    }
-    HostPair pair = new HostPair(frame.src(), frame.dst(), frame.vlan());
-    Optional<ConnectPoint> origin = origin(pair, ingress);
-    Optional<Path> path = origin.flatMap(location -> paths.betweenHosts(location, target));
-    if (path.isPresent() && StrayPackets.isStray(ingress, origin.get(), path.get(), paths)) {
-      if (strays.mustForward(pair, ingress, path.get())) {
-        forwardStray(pair, packet, remainingPath.get());
-      }
-      return true;
-    }
-    path.ifPresent(found -> addRules(pair, found, packet));
-    // Sending the packet back over its link could cause a loop. The packet may be on a longer path
-    // whose rule on this switch is still pending, so use the output of that rule.
-    Optional<ConnectPoint> output =
-        wouldSendBack(ingress, remainingPath.get())
-            ? desiredRule(pair, ingress).flatMap(entry -> HostPair.output(entry.rule()))
-            : Optional.of(remainingPath.get().firstOutput());
-    if (output.isPresent() && !from.packetOut(packet, output.get().port())) {
-      context.send(output.get(), packet.data()); // through the switch's new master
-    }
-    return output.isPresent();
-  }
-
-  /** Returns whether the path leaves by the link on which the packet has arrived. */
-  private boolean wouldSendBack(ConnectPoint ingress, Path remainingPath) {
-    return !context.paths().isEdge(ingress)
-        && !remainingPath.links().isEmpty()
-        && context.paths().portsOnSameLan(ingress).contains(remainingPath.firstOutput());
-  }
-
-  private Optional<FlowEntry> desiredRule(HostPair pair, ConnectPoint ingress) {
+  @Override
+  public void prepare() {
     Topology topology = context.network().topology();
-    return context
-        .network()
-        .flow(
-            pair.rule(
-                    ingress,
-                    ingress.port(),
-                    topology,
-                    Forwarding.NAME,
-                    TableLayout.FORWARDING_PRIORITY)
-                .key())
-        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
-  }
-
-  /** Runs a task after a delay, unless too many tasks are waiting. */
-  private void retryLater(Duration backoff, Runnable task) {
-    if (!retryPermits.tryAcquire()) {
-      return;
+    boolean wasForming = isForming;
+    isForming =
+        topology.hosts().isEmpty()
+            && topology.switches().size() > MANY_SWITCHES
+            && context.nanoTime() - switchesChangedNanos < QUIET_TIME.toNanos();
+    if (!isForming) {
+      followGraph();
     }
-    try {
-      context.schedule(
-          backoff,
-          () -> {
-            retryPermits.release();
-            task.run();
-          });
-    } catch (RuntimeException e) { // too many tasks are waiting
-      retryPermits.release();
+    if (demand.update(settings.maxRules()) || (wasForming && !isForming)) {
+      reconciler.request();
     }
   }
 
-  /**
-   * Returns where the pair's path begins: at the ingress port, or at the sender's port if the
-   * packet came over a link. Returns empty if the sender's port is gone, because rules that lead
-   * there would lose the replies.
-   */
-  private Optional<ConnectPoint> origin(HostPair pair, ConnectPoint ingress) {
-    return context.paths().isEdge(ingress)
-        ? Optional.of(ingress)
-        : locate(pair.src(), pair.vlan(), ingress);
+  private DesiredRules commonRules(SwitchInfo sw, Topology topology) {
+    if (isForming) {
+      return reconciler.requested(sw, topology);
+    }
+    List<FlowRule> rules =
+        new ArrayList<>(
+            FloodRules.of(
+                sw,
+                floodPorts.of(sw, topology, followed),
+                port ->
+                    context
+                        .switchOf(sw.id())
+                        .map(master -> master.mayFloodByRule(port))
+                        .orElse(true)));
+    if (!rules.isEmpty()) {
+      rules.addAll(new SourceRules(sw).common(topology, followed));
+      if (settings.multipath() && sw.canResubmit()) {
+        rules.add(DestinationRules.fragmentsToController(sw));
+      }
+    }
+    return DesiredRules.of(rules);
   }
 
-  /** Forwards a packet that has arrived at a switch that is not on the pair's path. */
-  private void forwardStray(HostPair pair, PacketIn packet, Path remainingPath) {
-    if (wouldSendBack(packet.receivedAt(), remainingPath)) {
-      strays
-          .detourFrom(pair.reversed(), packet.receivedAt())
-          .ifPresent(back -> context.send(back, packet.data()));
-      return;
-    }
-    context.send(remainingPath.firstOutput(), packet.data());
-    if (mayInstall(pair, remainingPath)) {
-      List<FlowRule> rules =
-          pair.rules(
-              remainingPath,
-              context.network().topology(),
-              Forwarding.NAME,
-              TableLayout.FORWARDING_PRIORITY);
-      commitRules(DesiredRules.of(adaptToPriorityTag(rules, packet)), pair, remainingPath);
-    }
+  @Override
+  public Collection<HostKey> hostsOn(SwitchInfo sw) {
+    return demand.hostsOn(sw);
   }
 
-  /**
-   * Adds the rules of a path. If the packet is in the middle of the path, the master of the first
-   * switch is usually committing them already, so this replica first waits for them to appear.
-   */
-  private void addRules(HostPair pair, Path path, PacketIn packet) {
-    ConnectPoint ingress = packet.receivedAt();
-    Optional<FlowState> state = desiredRule(pair, ingress).map(FlowEntry::state);
-    if (path.from().equals(ingress)
-        || state.filter(known -> known != FlowState.PENDING_ADD).isPresent()) {
-      install(pair, path, packet);
-    } else if (state.isEmpty() && !installing.contains(pair) && committedElsewhere.add(pair)) {
-      retryLater(
-          COMMIT_TIME,
-          () -> {
-            if (desiredRule(pair, ingress).isEmpty()) {
-              install(pair, path, packet);
-            }
-          });
+  @Override
+  public List<FlowRule> rulesFor(SwitchInfo sw, HostKey key) {
+    Optional<Host> host =
+        context.network().topology().host(key).filter(known -> demand.wants(sw, known));
+    if (host.isEmpty()) {
+      return List.of();
     }
-  }
-
-  /**
-   * Adapts the first rule of a path if the packet has a priority tag, so that the following packets
-   * match too.
-   */
-  private static List<FlowRule> adaptToPriorityTag(List<FlowRule> plain, PacketIn packet) {
-    List<FlowRule> rules = new ArrayList<>(plain);
-    if (EthernetHeader.hasPriorityTag(packet.data())) {
-      rules.replaceAll(rule -> shouldHaveMatched(rule, packet) ? HostPair.untagging(rule) : rule);
-    }
+    int timeout = demand.isOnDemand(sw.id(), host.get()) ? RuleDemand.IDLE_TIMEOUT_SECONDS : 0;
+    List<FlowRule> rules = new ArrayList<>(new SourceRules(sw).of(host.get()));
+    destinations
+        .of(sw, host.get(), followed)
+        .ifPresent(rule -> rules.add(rule.idleTimeoutSeconds(timeout).build()));
     return rules;
   }
 
-  /**
-   * Returns whether to install rules for a pair now. The rate limit is checked first, so that
-   * rejected pairs do not fill {@link #installing}.
-   */
-  private boolean mayInstall(HostPair pair, Path path) {
-    return !installing.contains(pair)
-        && pairLimiter.tryAcquire(path.from())
-        && installing.add(pair);
+  // ---- changes of the network
+
+  private void onEvent(NetworkEvent event) {
+    event.switchesWithChangedPorts().forEach(reconciler::request);
+    Egress.changedBy(event).ifPresent(reconciler::request);
+    if (event instanceof NetworkEvent.FlowChanged flow) {
+      onRuleChanged(flow.entry());
+    } else if (event instanceof NetworkEvent.HostChanged changed) {
+      onHostChanged(changed);
+    } else if (event instanceof NetworkEvent.PortChanged changed) {
+      ConnectPoint port = changed.port().connectPoint();
+      context.network().topology().hostsAt(port).forEach(host -> update(HostKey.of(host)));
+    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
+      switchesChangedNanos = context.nanoTime();
+      demand.setFull(changed.sw().id(), false);
+    }
   }
 
-  private void install(HostPair pair, Path path, PacketIn packet) {
-    if (!mayInstall(pair, path)) {
-      return;
+  private void onRuleChanged(FlowEntry entry) {
+    FlowRule rule = entry.rule();
+    Optional<HostKey> destination = ForwardingLayout.destinationOf(rule);
+    destination.ifPresent(destinations::ruleChanged);
+    boolean isFull =
+        rule.owner().equals(Forwarding.NAME) && entry.cause() == FailureCause.REJECTED_TEMPORARILY;
+    if ((isFull && demand.setFull(rule.dpid(), true))
+        || rule.owner().equals(Stage.SEGMENTS.owner())) {
+      reconciler.request(rule.dpid());
     }
-    Topology topology = context.network().topology();
-    DesiredRules forward = rerouting.multipath.rules(pair, path, topology);
-    List<FlowRule> rules = adaptToPriorityTag(forward.rules(), packet);
-    List<Group> groups = new ArrayList<>(forward.groups());
-    if (installing.add(pair.reversed())) {
-      context
-          .paths()
-          .shortest(path.to(), path.from())
-          .ifPresent(
-              back -> {
-                strays.announce(pair.reversed(), back);
-                DesiredRules reverse = rerouting.multipath.rules(pair.reversed(), back, topology);
-                rules.addAll(reverse.rules());
-                groups.addAll(reverse.groups());
+  }
+
+  /** A host that has rules may lose packets until they are updated, so only a new host waits. */
+  private void onHostChanged(NetworkEvent.HostChanged changed) {
+    HostKey key = HostKey.of(changed.host());
+    SwitchInfo sw = followed.topology.switches().get(changed.host().location().dpid());
+    if (changed.change() == NetworkEvent.Change.REMOVED
+        || !changed.before().equals(changed.host().location())
+        || (sw != null && ForwardingLayout.storedRuleTo(context.network(), sw, key).isPresent())) {
+      update(key);
+    } else if (!demand.isTooLarge()) {
+      changedHosts.add(key);
+      hostTask.request();
+    }
+    if (missed.isClosed(changed.host().location())) {
+      reconciler.request(changed.host().location().dpid());
+    }
+  }
+
+  private void update(HostKey host) {
+    if (demand.isTooLarge()) {
+      demand.switches().forEach(dpid -> reconciler.request(dpid, host));
+      hostTask.request();
+    } else {
+      reconciler.request(host);
+    }
+  }
+
+  private Duration hostDelay() {
+    return Comparators.min(
+        MAX_DELAY,
+        DELAY_PER_NODE.multipliedBy(demand.hostCount() + followed.topology.switches().size()));
+  }
+
+  private void followHosts() {
+    prepare();
+    for (HostKey host : List.copyOf(changedHosts)) {
+      changedHosts.remove(host);
+      update(host);
+    }
+  }
+
+  private void checkLinks() {
+    unmanaged.check();
+    graph.updateCosts(settings.pathMetric());
+    prepare();
+  }
+
+  /** Requests the rules that depend on the paths or on the tree, if those have changed. */
+  private void followGraph() {
+    ForwardingGraph before = followed;
+    followed = graph.get();
+    floodPorts.follow(followed);
+    if (followed != before) {
+      destinations.linksChanged();
+      demand.switches().forEach(reconciler::request);
+      Sets.union(
+              Sets.symmetricDifference(before.tree, followed.tree),
+              Sets.symmetricDifference(before.shared, followed.shared))
+          .forEach(
+              port -> {
+                reconciler.request(port.dpid());
+                teachTask.request();
               });
     }
-    rules.removeIf(rule -> !shouldHaveMatched(rule, packet) && isPresent(rule));
-    commitRules(new DesiredRules(rules, List.of(), groups), pair, path);
   }
 
-  /** Commits the rules of a path. If that fails, the next packet of the pair tries again. */
-  private void commitRules(DesiredRules rules, HostPair pair, Path path) {
-    rules
-        .put(context)
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                installing.remove(pair);
-                installing.remove(pair.reversed());
-              } else if (!rerouting.isValid(path)) {
-                rerouting.request();
-              }
+  // ---- packets, on the event loop of their switch
+
+  private boolean onMiss(PacketIn packet, Switch from) {
+    EthernetFrame.parse(packet.data())
+        .filter(frame -> !EthernetHeader.isLinkLocal(frame.dst().value()))
+        .ifPresent(
+            frame -> {
+              learn(frame, packet.receivedAt(), from);
+              missed.handle(frame, packet, from);
             });
+    return true;
   }
 
-  /**
-   * Returns whether this is the rule that the packet should have matched. The packet-in proves that
-   * the switch lacks this rule, even if the network view still shows the rule.
-   */
-  private static boolean shouldHaveMatched(FlowRule rule, PacketIn packet) {
-    return rule.dpid().equals(packet.dpid())
-        && rule.match().get(Field.IN_PORT).equals(Optional.of(Field.IN_PORT.is(packet.inPort())));
+  private boolean onCopy(PacketIn packet, Switch from) {
+    ConnectPoint port = packet.receivedAt();
+    EthernetFrame.parse(packet.data())
+        .ifPresent(
+            frame -> {
+              context
+                  .network()
+                  .topology()
+                  .host(frame.src(), frame.vlan())
+                  .filter(host -> host.location().equals(port))
+                  .ifPresent(host -> need(port, host));
+              learn(frame, port, from);
+            });
+    return true;
   }
 
-  private boolean isPresent(FlowRule rule) {
-    Optional<FlowEntry> entry = context.network().flow(rule.key());
-    return entry.isPresent()
-        && entry.get().state() == FlowState.ADDED
-        && entry.get().rule().equals(rule);
+  private void learn(EthernetFrame frame, ConnectPoint port, Switch from) {
+    if (!Frames.isOwn(frame.src()) && (context.isEdge(port) || followed.shared.contains(port))) {
+      neighbours.learnSender(frame, port, () -> mute(frame, from));
+    }
+  }
+
+  private void mute(EthernetFrame frame, Switch from) {
+    Topology topology = context.network().topology();
+    SwitchInfo sw = topology.switches().get(from.id());
+    topology
+        .host(frame.src(), frame.vlan())
+        .filter(host -> host.location().dpid().equals(from.id()) && sw.hasAllTables())
+        .ifPresent(
+            host ->
+                SourceRules.unknownFamilies(host).stream()
+                    .filter(family -> family.fields().contains(Field.ETH_TYPE.is(frame.ethType())))
+                    .forEach(family -> from.installEphemeral(new SourceRules(sw).mute(family))));
+  }
+
+  private void need(ConnectPoint port, Host host) {
+    if (demand.add(port, host)) {
+      reconciler.request(port.dpid(), HostKey.of(host));
+    }
   }
 }

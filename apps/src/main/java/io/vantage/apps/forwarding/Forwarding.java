@@ -1,18 +1,22 @@
 package io.vantage.apps.forwarding;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.auto.service.AutoService;
+import io.vantage.apps.support.SettingLine;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.path.Metric;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Connects hosts over shortest paths.
+ * Connects hosts over shortest paths, with one rule for each destination on each switch.
  *
- * <p>A packet that reaches the controller is sent out of the next port of its path, on the switch
- * that it came from. So the packet travels hop by hop, passes the flow tables of each switch on its
- * path, and never waits for a commit. Meanwhile the rules of its path are committed in both
- * directions, and they carry all later packets. Broadcasts, multicast and packets for unknown hosts
- * are flooded along the spanning tree. See ADR 7.
+ * <p>Known hosts reach each other without the controller, for as long as the network does not
+ * change (fail static). The switches also flood broadcasts and multicasts by themselves, along a
+ * spanning tree. See ADR 57.
  */
 @AutoService(App.class)
 public final class Forwarding implements App {
@@ -21,11 +25,25 @@ public final class Forwarding implements App {
   /**
    * The settings of the app.
    *
-   * @param multipath whether the connections between two hosts are spread over all shortest paths
-   *     between them (ECMP)
+   * @param multipath whether connections are spread over all shortest paths (ECMP)
+   * @param metric what makes a path short: {@code hops}, {@code latency} or {@code weight}
+   * @param maxRules if hosts times switches exceeds this number, a switch gets rules only for the
+   *     hosts that it needs
    */
-  public record Settings(boolean multipath) {
-    static final Settings DEFAULT = new Settings(false);
+  public record Settings(boolean multipath, String metric, int maxRules) {
+    public static final Settings DEFAULT = new Settings(true, "hops", 20_000);
+
+    public Settings {
+      checkArgument(
+          List.of("hops", "latency", "weight").contains(metric),
+          "metric must be hops, latency or weight, not '%s'",
+          metric);
+      SettingLine.requireWithin("maxRules", maxRules, 0, 1_000_000);
+    }
+
+    Metric pathMetric() {
+      return Metric.valueOf(metric.toUpperCase(Locale.ROOT));
+    }
   }
 
   @Override

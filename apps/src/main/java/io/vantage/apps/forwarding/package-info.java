@@ -1,6 +1,9 @@
 /**
- * Implements reactive forwarding over shortest paths. The first packet of a pair of hosts goes from
- * switch to switch through the controller, while rules for its path are committed. Address requests
- * are answered from the known hosts, and broadcasts follow the spanning tree (ADR 7).
+ * The app "forwarding", with which the switches carry the network without asking the controller
+ * (ADR 57).
+ *
+ * <p>Start with {@code Forwarder}, which connects the parts. {@code SourceRules}, {@code
+ * DestinationRules} and {@code FloodRules} compute the three tables from a {@code ForwardingGraph}.
+ * {@code MissedPackets} handles the few packets that arrive before their rule.
  */
 package io.vantage.apps.forwarding;

@@ -4,8 +4,6 @@ import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.FragmentLabel;
 import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.model.Action;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
@@ -21,7 +19,10 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class Fragments implements App {
 
   @Override
   public void start(AppContext context) {
-    new RuleReconciler(context, NAME, event -> isRelevant(event, context.network()))
+    RuleReconciler.onLeader(context, event -> isRelevant(event, context.network()))
         .setDesired(
             (sw, topology) -> {
               if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
@@ -58,6 +59,7 @@ public final class Fragments implements App {
                   context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
                       .map(FlowEntry::rule)
                       .filter(rule -> !rule.owner().equals(external))
+                      .filter(rule -> rule.cookie() != PacketKind.REQUEST_COOKIE)
                       .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isPolicyRule(rule))
                       .toList();
               return DesiredRules.of(
@@ -98,7 +100,8 @@ public final class Fragments implements App {
 
   private static boolean needsFragmentRule(FlowEntry entry) {
     return FragmentRules.needsFragmentRule(entry.rule().match())
-        && !RuleList.isPolicyRule(entry.rule());
+        && !RuleList.isPolicyRule(entry.rule())
+        && entry.rule().cookie() != PacketKind.REQUEST_COOKIE;
   }
 
   /**

@@ -3,8 +3,6 @@ package io.vantage.apps.intent;
 import static java.util.stream.Collectors.toSet;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -12,6 +10,8 @@ import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

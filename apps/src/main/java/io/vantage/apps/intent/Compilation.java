@@ -1,9 +1,9 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.IntentStatus.Route;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Reservations;
 import java.util.List;
 

@@ -1,8 +1,6 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -18,6 +16,8 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleChanges;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * Installs the rules and groups of one intent on the switches, step by step. The rules and groups
@@ -41,7 +40,7 @@ final class Installation {
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
 
   private final AppContext context;
-  private final Runnable onCommit;
+  private final Runnable onProgress;
   private final Map<FlowKey, FlowRule> rules = new HashMap<>();
 
   /** The requested groups by switch. An intent has at most one group on each switch. */
@@ -60,13 +59,17 @@ final class Installation {
 
   private Installed target = Installed.NOTHING;
   private CompletableFuture<?> commit = CompletableFuture.completedFuture(true);
-  private long deadlineNanos;
+
+  /**
+   * Completes when the switches have answered the last step. It is empty until that is committed.
+   */
+  private Optional<CompletableFuture<List<DesiredEntry>>> answers = Optional.empty();
 
   /** The progress of an installation. */
   sealed interface Progress {
     /**
-     * The installation waits for a commit or for the switches. {@code onCommit} or a network event
-     * signals when to continue.
+     * The installation waits for a commit or for the switches. {@code onProgress} signals when to
+     * continue.
      */
     record InProgress() implements Progress {}
 
@@ -82,25 +85,13 @@ final class Installation {
   }
 
   /**
-   * A rule or group of the target that has been requested.
-   *
-   * @param kind "rule" or "group", for messages
-   * @param entry its entry in the network view, or empty if the view does not show it yet
-   */
-  private record Requested(String kind, DatapathId dpid, Optional<? extends DesiredEntry> entry) {
-    boolean is(FlowState state) {
-      return entry.filter(stored -> stored.state() == state).isPresent();
-    }
-  }
-
-  /**
    * Creates an installation without a target.
    *
-   * @param onCommit is called on any thread when a commit has succeeded or failed
+   * @param onProgress is called on any thread when a wait has ended
    */
-  Installation(AppContext context, Runnable onCommit) {
+  Installation(AppContext context, Runnable onProgress) {
     this.context = context;
-    this.onCommit = onCommit;
+    this.onProgress = onProgress;
   }
 
   /**
@@ -153,6 +144,9 @@ final class Installation {
    * replicated state.
    */
   void resetTo(DesiredRules stored) {
+    if (commit.isDone()) {
+      commit = CompletableFuture.completedFuture(true);
+    }
     rules.clear();
     groups.clear();
     addRequested(stored);
@@ -169,18 +163,18 @@ final class Installation {
   }
 
   /** Sets a new target, and abandons the remaining steps for the previous one. */
-  void setTarget(Installed next, long nowNanos) {
+  void setTarget(Installed next) {
     cancelRemainingSteps();
     target = next;
-    deadlineNanos = nowNanos + CONFIRM_TIMEOUT.toNanos();
+
     steps.addAll(ChangePlan.between(requestedRules(), next));
   }
 
   /** Abandons the remaining steps. The rules stay as they are. */
   void cancelRemainingSteps() {
     steps.clear();
+    answers = Optional.empty();
     pendingIngressDeletes = List.of();
-    commit = CompletableFuture.completedFuture(true);
   }
 
   /** Returns whether the existing rules include all actions of the given rules. */
@@ -220,31 +214,24 @@ final class Installation {
   }
 
   /** Continues as far as possible without waiting. */
-  Progress advance(long nowNanos) {
+  Progress advance() {
     while (commit.isDone()) {
       if (commit.isCompletedExceptionally()) {
         return new Progress.Stuck("its rules could not be committed", /* refused= */ false);
       }
-      // Also wait for rules of earlier steps that carry no traffic yet, because packets may reach
-      // them after the next step.
-      List<Requested> requested = entriesToConfirm();
-      Optional<Requested> refused =
-          requested.stream().filter(each -> each.is(FlowState.FAILED)).findFirst();
-      if (refused.isPresent()) {
-        Requested one = refused.get();
-        String why = one.entry().get().reason();
-        return new Progress.Stuck(
-            "switch " + one.dpid() + " has refused a " + one.kind() + ": " + why,
-            /* refused= */ true);
+      CompletableFuture<List<DesiredEntry>> answered = answers.orElseGet(this::awaitAnswers);
+      if (!answered.isDone()) {
+        answers = Optional.of(answered);
+        return new Progress.InProgress();
       }
-      if (!requested.stream().allMatch(each -> each.is(FlowState.ADDED))) {
-        return nowNanos - deadlineNanos < 0
-            ? new Progress.InProgress()
-            : new Progress.Stuck(
-                "switches have not confirmed its rules within "
-                    + CONFIRM_TIMEOUT.toSeconds()
-                    + " s",
-                /* refused= */ false);
+      answers = Optional.empty();
+      if (answered.isCompletedExceptionally()) {
+        return new Progress.Stuck(
+            "switches have not confirmed its rules within " + CONFIRM_TIMEOUT.toSeconds() + " s",
+            /* refused= */ false);
+      }
+      if (!answered.join().isEmpty()) {
+        return new Progress.Stuck(refusal(answered.join().get(0)), /* refused= */ true);
       }
       if (steps.isEmpty()) {
         inUse.clear();
@@ -255,18 +242,42 @@ final class Installation {
         }
         return new Progress.Done();
       }
-      if (nowNanos - deadlineNanos < 0
-          && pendingIngressDeletes.stream().anyMatch(this::isStillInstalled)) {
-        return new Progress.InProgress();
-      }
-      startStep(splitOffIngressDeletes(steps.remove()), nowNanos);
+
+      startStep(splitOffIngressDeletes(steps.remove()));
     }
     return new Progress.InProgress();
   }
 
-  private boolean isStillInstalled(FlowRule rule) {
-    NetworkView view = context.network();
-    return view.flow(rule.key()).isPresent() && view.topology().connected().contains(rule.dpid());
+  /**
+   * An ingress rule that its switch does not delete in time delays the next step, but does not fail
+   * it.
+   */
+  private CompletableFuture<List<DesiredEntry>> awaitAnswers() {
+    Set<DatapathId> connected = context.network().topology().connected();
+    DesiredRules deleted =
+        DesiredRules.of(
+            pendingIngressDeletes.stream()
+                .filter(rule -> connected.contains(rule.dpid()))
+                .toList());
+    CompletableFuture<List<DesiredEntry>> answered =
+        context
+            .whenAnswered(entriesToConfirm(), CONFIRM_TIMEOUT)
+            .thenCombine(
+                context.whenAnswered(deleted, CONFIRM_TIMEOUT).exceptionally(late -> List.of()),
+                (refused, any) -> refused);
+    if (!answered.isDone()) {
+      var unused = answered.whenComplete((refused, error) -> onProgress.run());
+    }
+    return answered;
+  }
+
+  private static String refusal(DesiredEntry entry) {
+    return entry instanceof FlowEntry flow
+        ? "switch " + flow.rule().dpid() + " has refused a rule: " + entry.reason()
+        : "switch "
+            + ((GroupEntry) entry).group().dpid()
+            + " has refused a group: "
+            + entry.reason();
   }
 
   /**
@@ -289,8 +300,8 @@ final class Installation {
     return new RuleChanges(step.missing(), ingressRules);
   }
 
-  private void startStep(RuleChanges step, long nowNanos) {
-    deadlineNanos = nowNanos + CONFIRM_TIMEOUT.toNanos();
+  private void startStep(RuleChanges step) {
+
     addRequested(step.missing());
     step.missing().rules().stream()
         .filter(rule -> !rule.equals(inUse.get(rule.key())))
@@ -301,7 +312,7 @@ final class Installation {
     step.stale().rules().forEach(rule -> rules.remove(rule.key()));
     step.stale().groups().forEach(group -> groups.remove(group.dpid()));
     commit = CompletableFuture.allOf(step.missing().put(context), step.stale().remove(context));
-    var unused = commit.whenComplete((done, error) -> onCommit.run());
+    var unused = commit.whenComplete((done, error) -> onProgress.run());
   }
 
   /**
@@ -309,29 +320,13 @@ final class Installation {
    * traffic are checked only at the end. Otherwise, a switch that loses such a rule and rejects it
    * when it is sent again would block the steps for all other switches.
    */
-  private List<Requested> entriesToConfirm() {
-    NetworkView view = context.network();
-    Stream<Requested> ofRules =
+  private DesiredRules entriesToConfirm() {
+    return new DesiredRules(
         target.rules().stream()
             .filter(rule -> rule.equals(rules.get(rule.key())))
             .filter(rule -> steps.isEmpty() || !rule.equals(inUse.get(rule.key())))
-            .map(
-                rule ->
-                    new Requested(
-                        "rule",
-                        rule.dpid(),
-                        view.flow(rule.key()).filter(entry -> entry.rule().equals(rule))));
-    Stream<Requested> ofGroups =
-        target.groups().stream()
-            .filter(group -> group.equals(groups.get(group.dpid())))
-            .map(
-                group ->
-                    new Requested(
-                        "group",
-                        group.dpid(),
-                        view.groups(group.dpid()).stream()
-                            .filter(entry -> entry.group().equals(group))
-                            .findFirst()));
-    return Stream.concat(ofRules, ofGroups).toList();
+            .toList(),
+        List.of(),
+        target.groups().stream().filter(group -> group.equals(groups.get(group.dpid()))).toList());
   }
 }

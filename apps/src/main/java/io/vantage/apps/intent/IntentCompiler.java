@@ -1,6 +1,5 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.forwarding.HostPair;
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.IntentStatus.Route;
@@ -260,7 +259,7 @@ public final class IntentCompiler {
           if (rule.table() == 0 // a switch with several tables removes priority tags earlier
               && selector.fields().contains(MatchField.UNTAGGED)
               && added.stream().anyMatch(route -> route.path().from().equals(in))) {
-            layer.add(HostPair.untagging(rule));
+            layer.add(untagging(rule));
           }
         });
     routes.addAll(added);
@@ -332,5 +331,18 @@ public final class IntentCompiler {
 
   private Installed installed() {
     return new Installed(routes, List.copyOf(layers.values()), groups, reservations);
+  }
+
+  /**
+   * Returns the variant of a rule for frames with a priority tag (a VLAN tag with ID 0). The
+   * variant removes the tag, so that the other rules of the path match. This is needed on switches
+   * with a single table, which do not remove such tags earlier.
+   */
+  private static FlowRule untagging(FlowRule rule) {
+    List<MatchField> match = new ArrayList<>(rule.match().fields());
+    match.replaceAll(each -> each.equals(MatchField.UNTAGGED) ? MatchField.PRIORITY_TAGGED : each);
+    List<Action> actions = new ArrayList<>(rule.actions());
+    actions.add(0, new Action.PopVlan());
+    return rule.toBuilder().match(new Match(match)).actions(actions).build();
   }
 }

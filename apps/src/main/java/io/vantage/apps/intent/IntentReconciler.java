@@ -4,13 +4,13 @@ import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppMap.Versioned;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
 import io.vantage.path.Reservations;
@@ -207,7 +207,7 @@ final class IntentReconciler {
     if (known.isPresent()
         && current.filter(e -> e.value().id().equals(known.get().id())).isEmpty()) {
       managedIntents.remove(key);
-      known.get().withdraw(nowNanos);
+      known.get().withdraw();
       unfinished.add(known.get());
       resourcesReleased = true;
       dirtyStatuses.add(key);
@@ -317,7 +317,7 @@ final class IntentReconciler {
     }
     claim(managed, result.desiredState().rules());
     Reservations before = managed.reservations();
-    boolean needsUpdate = managed.setCompilation(result, topology, nowNanos);
+    boolean needsUpdate = managed.setCompilation(result, topology);
     resourcesReleased |= !before.mbps().isEmpty() && !before.equals(managed.reservations());
     if (needsUpdate) {
       unfinished.add(managed);
@@ -352,7 +352,7 @@ final class IntentReconciler {
     if (managed.isWaitingForRetry()) {
       managed.resume(storedRules(managed), nowNanos);
     }
-    Installation.Progress progress = managed.installation.advance(nowNanos);
+    Installation.Progress progress = managed.installation.advance();
     if (progress instanceof Installation.Progress.Done) {
       unfinished.remove(managed);
       Set<FlowKey> kept = managed.installation.keys();

@@ -1,10 +1,8 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.support.CoalescingTask;
-import io.vantage.model.FlowState;
-import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.CoalescingTask;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -56,20 +54,8 @@ final class IntentWorker {
           changedKeys.add(key);
           reconcileTask.request();
         });
-    reconcileTask.runOn(event -> isRelevant(event) && context.leadsCluster());
+    reconcileTask.runOn(event -> CoalescingTask.isTopologyChange(event) && context.leadsCluster());
     context.every(LEADERSHIP_CHECK_INTERVAL, this::reconcile);
-  }
-
-  private static boolean isRelevant(NetworkEvent event) {
-    if (event instanceof NetworkEvent.FlowChanged flow) {
-      return flow.entry().rule().owner().equals(Intent.OWNER)
-          && flow.entry().state() != FlowState.PENDING_ADD;
-    }
-    if (event instanceof NetworkEvent.GroupChanged group) {
-      return group.entry().group().owner().equals(Intent.OWNER)
-          && group.entry().state() != FlowState.PENDING_ADD;
-    }
-    return CoalescingTask.isTopologyChange(event);
   }
 
   private void reconcile() {

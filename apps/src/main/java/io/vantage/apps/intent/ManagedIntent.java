@@ -4,11 +4,11 @@ import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.FlowKey;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppMap.Versioned;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Reservations;
 import java.time.Duration;
 import java.util.HashSet;
@@ -91,7 +91,7 @@ final class ManagedIntent {
    * @param topology is used to decide whether the existing rules of a failed intent may still work
    * @return whether the switches must be updated
    */
-  boolean setCompilation(Compilation next, Topology topology, long nowNanos) {
+  boolean setCompilation(Compilation next, Topology topology) {
     compilation = next;
     waitingForRetry = false;
     backoff = FIRST_BACKOFF;
@@ -110,7 +110,7 @@ final class ManagedIntent {
     }
     rulesAreOfThisVersion &= needsRules();
     lastRoutes = target().routes();
-    installation.setTarget(target(), nowNanos);
+    installation.setTarget(target());
     return true;
   }
 
@@ -152,10 +152,10 @@ final class ManagedIntent {
    * Starts to delete all rules and groups of this intent, including those that the network view
    * does not show yet.
    */
-  void withdraw(long nowNanos) {
+  void withdraw() {
     compilation = Installed.NOTHING;
     waitingForRetry = false;
-    installation.setTarget(Installed.NOTHING, nowNanos);
+    installation.setTarget(Installed.NOTHING);
   }
 
   private Installed target() {
@@ -204,7 +204,7 @@ final class ManagedIntent {
   void resume(DesiredRules stored, long nowNanos) {
     waitingForRetry = false;
     installation.resetTo(stored);
-    installation.setTarget(target(), nowNanos);
+    installation.setTarget(target());
   }
 
   boolean hasBeenDoneFor(Duration time, long nowNanos) {

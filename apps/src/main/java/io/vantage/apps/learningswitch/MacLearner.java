@@ -1,6 +1,5 @@
 package io.vantage.apps.learningswitch;
 
-import io.vantage.apps.support.CoalescingTask;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -17,6 +16,7 @@ import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.MacTable;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
@@ -132,7 +132,7 @@ final class MacLearner {
       }
     }
     if (EthernetHeader.isMulticast(dst)) {
-      from.floodMulticast(packet);
+      from.flood(packet);
       return true;
     }
     int port = portTo(dst, packet, ports);

@@ -4,8 +4,6 @@ import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Stage;
@@ -15,6 +13,8 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleReconciler;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -113,7 +113,7 @@ public final class Mirror implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, RuleList::isAffectedBy);
+    RuleReconciler reconciler = RuleReconciler.onLeader(context, RuleList::isAffectedBy);
     NamedHosts hosts = new NamedHosts(context, reconciler::request);
     context.configure(
         Settings.DEFAULT,

@@ -2,7 +2,6 @@ package io.vantage.apps.mirror;
 
 import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -17,6 +16,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
 import java.util.ArrayList;
 import java.util.List;

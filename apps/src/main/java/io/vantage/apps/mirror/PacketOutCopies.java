@@ -1,7 +1,6 @@
 package io.vantage.apps.mirror;
 
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -11,6 +10,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
@@ -67,8 +67,7 @@ final class PacketOutCopies implements PacketInterceptor {
   public boolean onPacketIn(PacketIn packet, Switch from) {
     if (!rulesOn(from.id()).isEmpty()) {
       SeenFrame frame = new SeenFrame(from.id(), Arrays.hashCode(packet.data()));
-      recentPacketIns.remove(frame); // restarts its lifetime
-      recentPacketIns.add(frame);
+      recentPacketIns.renew(frame);
     }
     return false;
   }

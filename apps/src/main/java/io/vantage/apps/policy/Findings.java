@@ -1,7 +1,6 @@
 package io.vantage.apps.policy;
 
 import com.google.common.base.Ascii;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -18,6 +17,7 @@ import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.CheckedSettings.Finding;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -180,7 +180,7 @@ public final class Findings {
     }
     // If the switch has enough tables, the only other feature that it can lack is resubmitting
     // packets, which needs Open vSwitch.
-    return sw.tables() > Stage.values().length
+    return sw.hasAllTables()
         ? "not Open vSwitch"
         : "only " + sw.tables() + (sw.tables() == 1 ? " table" : " tables");
   }

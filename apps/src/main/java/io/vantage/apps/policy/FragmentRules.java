@@ -1,7 +1,6 @@
 package io.vantage.apps.policy;
 
 import com.google.common.collect.Sets;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
@@ -13,6 +12,7 @@ import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.model.packet.Fragment;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.vantage.apps.policy;
 
-import io.vantage.apps.support.CoalescingTask;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -11,6 +10,7 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.CoalescingTask;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;

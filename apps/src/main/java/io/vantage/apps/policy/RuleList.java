@@ -1,8 +1,5 @@
 package io.vantage.apps.policy;
 
-import io.vantage.apps.support.CoalescingTask;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
@@ -11,6 +8,9 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleChanges;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.vantage.apps.policy;
 
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
@@ -12,6 +11,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.DesiredRules;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,14 +2,13 @@ package io.vantage.apps.router;
 
 import static io.vantage.apps.support.RouterLayout.MAC;
 
-import io.vantage.apps.support.CoalescingTask;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
-import io.vantage.model.FlowState;
 import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
@@ -20,16 +19,16 @@ import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -41,8 +40,7 @@ final class Responder {
   /** As in Linux, the router asks for a neighbour once a second, and gives up after three. */
   private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration HOLD_TIME = Duration.ofSeconds(3);
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
+  private static final int REQUESTS = 3;
   private static final int MAX_HELD = 4096;
   private static final int BURST_PER_PORT = 500;
   private static final Duration INTERVAL_PER_PORT = Duration.ofMillis(5);
@@ -51,23 +49,18 @@ final class Responder {
   private final Neighbours neighbours;
   private final PortRateLimiter rateLimiter;
   private final ExpiringSet<InetAddress> recentlyAsked;
-  private final Queue<HeldPacket> held = new LinkedBlockingQueue<>(MAX_HELD);
-  private final CoalescingTask checkHeld;
+  private final Semaphore roomToHold = new Semaphore(MAX_HELD);
+  private final BiConsumer<DatapathId, InetAddress> onMiss;
+
   private volatile RoutingTable table = RouterApp.Settings.DEFAULT.table(List.of());
 
   /**
-   * A packet that waits until its switch has a rule.
+   * Creates a responder.
    *
-   * @param nextHop the address to ask for, or empty if the packet is already routed
+   * @param onMiss gets a switch and the next hop for which it lacks a rule
    */
-  private record HeldPacket(
-      PacketIn packet,
-      EthernetFrame frame,
-      FlowKey rule,
-      Optional<InetAddress> nextHop,
-      long deadlineNanos) {}
-
-  Responder(AppContext context) {
+  Responder(AppContext context, BiConsumer<DatapathId, InetAddress> onMiss) {
+    this.onMiss = onMiss;
     this.context = context;
     neighbours = new Neighbours(context);
     rateLimiter =
@@ -77,7 +70,6 @@ final class Responder {
             INTERVAL_PER_PORT,
             context::nanoTime);
     recentlyAsked = new ExpiringSet<>(MAX_HELD, REQUEST_INTERVAL, context::nanoTime);
-    checkHeld = new CoalescingTask(context, CHECK_INTERVAL, this::checkHeld);
   }
 
   void setTable(RoutingTable next) {
@@ -93,15 +85,9 @@ final class Responder {
     }
     EthernetFrame frame = parsed.get();
     ConnectPoint port = packet.receivedAt();
-    if (frame.src().equals(MAC)) {
-      if (!context.isEdge(port) && !frame.dst().isMulticast()) {
-        hold(
-            packet,
-            frame,
-            RouterRules.deliveryKey(from.id(), frame.dst(), frame.vlan()),
-            Optional.empty());
-      }
-      return true;
+    if (frame.src().equals(MAC) || packet.cookie() == PacketKind.REQUEST_COOKIE) {
+      // The router's own broadcast may return over a link that is not known yet.
+      return frame.src().equals(MAC) && frame.dst().isMulticast();
     }
     boolean asksForGateway = asksForGateway(frame);
     if (!asksForGateway && !frame.dst().equals(MAC)) {
@@ -147,12 +133,8 @@ final class Responder {
       answer(IcmpAnswer.NETWORK_UNREACHABLE, packet, frame);
     } else if (new PacketFields(packet).low(Field.IP_TTL) <= 1) {
       answer(IcmpAnswer.TIME_EXCEEDED, packet, frame);
-    } else {
-      hold(
-          packet,
-          frame,
-          RouterRules.neighbourKey(packet.dpid(), nextHop.get(), frame.vlan() != 0),
-          nextHop);
+    } else if (rateLimiter.tryAcquire(packet.receivedAt()) && roomToHold.tryAcquire()) {
+      hold(packet, frame, nextHop.get(), REQUESTS);
     }
   }
 
@@ -182,15 +164,36 @@ final class Responder {
         .findFirst();
   }
 
-  private void hold(
-      PacketIn packet, EthernetFrame frame, FlowKey rule, Optional<InetAddress> nextHop) {
-    if (rateLimiter.tryAcquire(packet.receivedAt())
-        && held.offer(
-            new HeldPacket(
-                packet, frame, rule, nextHop, context.nanoTime() + HOLD_TIME.toNanos()))) {
-      nextHop.ifPresent(this::askFor);
-      checkHeld.request();
-    }
+  /**
+   * Asks for a next hop, and sends the packet through the routes again when its switch has the
+   * rule.
+   */
+  private void hold(PacketIn packet, EthernetFrame frame, InetAddress nextHop, int requestsLeft) {
+    onMiss.accept(packet.dpid(), nextHop);
+    askFor(nextHop);
+    FlowKey rule = RouterRules.neighbourKey(packet.dpid(), nextHop, frame.vlan() != 0);
+    var unused =
+        context
+            .whenInstalled(List.of(rule), REQUEST_INTERVAL)
+            .whenComplete(
+                (refused, timeout) -> {
+                  if (timeout != null && requestsLeft > 1) {
+                    hold(packet, frame, nextHop, requestsLeft - 1);
+                    return;
+                  }
+                  roomToHold.release();
+                  if (timeout == null && refused.isEmpty()) {
+                    context
+                        .switchOf(packet.dpid())
+                        .ifPresent(
+                            sw ->
+                                sw.packetOut(
+                                    packet,
+                                    List.of(new Action.Resubmit(RouterLayout.ROUTE_TABLE))));
+                  } else {
+                    answer(IcmpAnswer.HOST_UNREACHABLE, packet, frame);
+                  }
+                });
   }
 
   private void askFor(InetAddress nextHop) {
@@ -202,37 +205,6 @@ final class Responder {
                   context.broadcast(
                       Frames.request(MAC, subnet.gateway(), nextHop, subnet.vlan()),
                       ConnectPoint.NOWHERE));
-    }
-  }
-
-  /**
-   * Sends the held packets through the tables again if their rules have arrived, and gives up on
-   * those that have waited too long.
-   */
-  private void checkHeld() {
-    for (Iterator<HeldPacket> all = held.iterator(); all.hasNext(); ) {
-      HeldPacket each = all.next();
-      if (context
-          .network()
-          .flow(each.rule)
-          .filter(entry -> entry.state() == FlowState.ADDED)
-          .isPresent()) {
-        all.remove();
-        int resumeAt =
-            each.nextHop.isPresent() ? RouterLayout.ROUTE_TABLE : RouterRules.FORWARDING_TABLE;
-        context
-            .switchOf(each.packet.dpid())
-            .ifPresent(sw -> sw.packetOut(each.packet, List.of(new Action.Resubmit(resumeAt))));
-      } else if (context.nanoTime() - each.deadlineNanos >= 0) {
-        all.remove();
-        each.nextHop.ifPresent(
-            silent -> answer(IcmpAnswer.HOST_UNREACHABLE, each.packet, each.frame));
-      } else {
-        each.nextHop.ifPresent(this::askFor);
-      }
-    }
-    if (!held.isEmpty()) {
-      checkHeld.request();
     }
   }
 }

@@ -4,28 +4,24 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.support.CoalescingTask;
+import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CheckedSettings;
-import io.vantage.northbound.PacketKind;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Routes between subnets, in the switches. Hosts within one subnet still need an app that forwards.
+ * Routes between subnets, in the switches. The first switch routes a packet, and the app
+ * "forwarding" delivers it.
  */
 @AutoService(App.class)
 public final class RouterApp implements App {
@@ -36,7 +32,6 @@ public final class RouterApp implements App {
 
   private static final int MAX_SUBNETS = 256;
   private static final int MAX_STATIC_ROUTES = 1000;
-  private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
 
   /**
    * The settings of the app.
@@ -91,8 +86,7 @@ public final class RouterApp implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "subnets");
-      findings.checkSwitches(
-          sw -> !sw.canResubmit(), "routed packets can neither start there nor pass");
+      findings.checkSwitches(sw -> !sw.canResubmit(), "the hosts there cannot use the router");
       if (table(List.of()).subnets().stream().anyMatch(Subnet::isOutside)) {
         findings.requireTracking("nat");
       }
@@ -111,30 +105,12 @@ public final class RouterApp implements App {
   }
 
   @Override
+  public List<String> requires() {
+    return List.of(ForwardingLayout.OWNER);
+  }
+
+  @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = new RuleReconciler(context, NAME, CoalescingTask::isTopologyChange);
-    Responder responder = new Responder(context);
-    AppMap<List<IpRoute>> dynamicRoutes =
-        context.map(ROUTES_MAP, DynamicRoutes::encode, DynamicRoutes::decode);
-    AtomicReference<Settings> settings = new AtomicReference<>();
-    Runnable rebuild =
-        () -> {
-          RoutingTable table =
-              settings
-                  .get()
-                  .table(dynamicRoutes.all().values().stream().flatMap(List::stream).toList());
-          responder.setTable(table);
-          reconciler.setDesired(new RouterRules(table)::of);
-        };
-    context.configure(
-        Settings.DEFAULT,
-        changed -> {
-          settings.set(changed);
-          rebuild.run();
-        });
-    CoalescingTask rebuildSoon = new CoalescingTask(context, REBUILD_DELAY, rebuild);
-    dynamicRoutes.onChange((shard, routes) -> rebuildSoon.request());
-    context.onPacketIn(responder::handle);
-    context.onPacketIn(PacketKind.EXPIRED_TTL, responder::handle);
+    new DistributedRouter(context).start();
   }
 }

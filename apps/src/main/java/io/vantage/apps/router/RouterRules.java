@@ -4,7 +4,8 @@ import static io.vantage.apps.support.RouterLayout.MAC;
 import static io.vantage.apps.support.RouterLayout.NEIGHBOUR_TABLE;
 import static io.vantage.apps.support.RouterLayout.ROUTE_TABLE;
 
-import io.vantage.apps.support.DesiredRules;
+import io.vantage.apps.support.AddressResponder;
+import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.Tracking;
 import io.vantage.model.Action;
@@ -13,10 +14,8 @@ import io.vantage.model.Field;
 import io.vantage.model.FieldSlice;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
@@ -24,18 +23,14 @@ import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.network.Topology;
+import io.vantage.northbound.DesiredRules;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,22 +38,17 @@ import java.util.stream.Stream;
  * Computes the router's rules for one routing table. Runs on the app's thread.
  *
  * <pre>
- * table 5   to the router's MAC address:   go to table 6
- * table 6   longest prefix:                put the next hop's address into registers
- * table 7   next hop:                      decrement the TTL, rewrite the MAC addresses, back to table 5
- * table 5   from the router's MAC address: deliver, on this switch and on all later ones
+ * destinations  to the router's MAC address: go to the routes
+ * routes        longest prefix:              put the next hop's address into registers
+ * neighbours    next hop:                    decrement the TTL, rewrite the MAC addresses
  * </pre>
  *
- * <p>So a route costs one rule per switch, and does not change when a link fails or a host moves.
+ * <p>The app "forwarding" then delivers the frame like any other. So a route costs one rule per
+ * switch, and does not change when a link fails or a host moves.
  */
 final class RouterRules {
-  static final int FORWARDING_TABLE = Stage.FORWARDING.ordinal();
 
-  // Priorities in the forwarding table.
-  private static final int TO_CONTROLLER = TableLayout.ROUTER_PRIORITY;
-  private static final int ROUTE = TO_CONTROLLER + 1;
-  private static final int DELIVER = TO_CONTROLLER + 2;
-  private static final int TRANSLATE = TO_CONTROLLER + 3;
+  private static final int ROUTE = TableLayout.ROUTER_PRIORITY + 1;
 
   /**
    * The priority of the router's own addresses. It is above that of any route, which is one more
@@ -70,61 +60,67 @@ final class RouterRules {
   private static final List<Field> NEXT_HOP =
       List.of(Field.REG12, Field.REG13, Field.REG14, Field.REG15);
 
-  /** Marks a reply whose destination has been restored, until the register gets the next hop. */
-  private static final Field IS_TRANSLATED = NEXT_HOP.get(0);
-
   private final RoutingTable table;
-  private final Map<DatapathId, List<FlowRule>> routeRules = new HashMap<>();
-  private Optional<EqualPaths> paths = Optional.empty();
 
   RouterRules(RoutingTable table) {
     this.table = table;
   }
 
-  /** Returns the rules and groups of a switch. */
-  DesiredRules of(SwitchInfo sw, Topology topology) {
+  /** Returns the rules of a switch that do not depend on hosts. */
+  DesiredRules common(SwitchInfo sw) {
     if (table.subnets().isEmpty() || !sw.canResubmit()) {
       return DesiredRules.NOTHING;
     }
-    paths =
-        paths
-            .filter(known -> known.isValidFor(topology))
-            .or(() -> Optional.of(new EqualPaths(topology)));
-    Set<FlowRule> rules = new LinkedHashSet<>(entryRules(sw));
-    Map<DatapathId, Optional<Group>> groups = new LinkedHashMap<>();
-    for (Host host : topology.hosts()) {
-      List<InetAddress> addresses =
-          host.addresses().stream()
-              .filter(address -> neighbour(address, table, topology).equals(Optional.of(host)))
-              .sorted(Comparator.comparing(InetAddress::getHostAddress))
-              .toList();
-      if (addresses.isEmpty()) {
-        continue;
-      }
-      FlowRule.Builder delivery = rule(deliveryKey(sw.id(), host.mac(), host.vlan()));
-      if (host.location().dpid().equals(sw.id())) {
-        rules.add(delivery.output(host.location().port()).build());
-        rules.addAll(translations(sw, host, addresses));
-      } else {
-        Optional<Group> group =
-            groups.computeIfAbsent(
-                host.location().dpid(), to -> paths.orElseThrow().group(sw.id(), to));
-        if (group.isEmpty()) {
-          continue;
-        }
-        rules.add(delivery.actions(new Action.ToGroup(group.get().id())).build());
-      }
-      addresses.forEach(
-          address ->
-              table.subnets().stream()
-                  .map(subnet -> subnet.vlan() != 0)
-                  .distinct()
-                  .forEach(isTagged -> rules.add(neighbourRule(sw.id(), address, isTagged, host))));
-    }
-    List<FlowRule> all = new ArrayList<>(rules);
-    all.addAll(routeRules.computeIfAbsent(sw.id(), this::routeRules));
-    return new DesiredRules(
-        all, List.of(), groups.values().stream().flatMap(Optional::stream).toList());
+    return DesiredRules.of(
+        Stream.concat(entryRules(sw).stream().distinct(), routeRules(sw.id()).stream()).toList());
+  }
+
+  /** Returns the addresses for which a host is the router's neighbour. */
+  private List<InetAddress> addressesOf(Host host, Topology topology) {
+    return host.addresses().stream()
+        .filter(address -> neighbour(address, table, topology).equals(Optional.of(host)))
+        .sorted(Comparator.comparing(InetAddress::getHostAddress))
+        .toList();
+  }
+
+  /** Returns the subnet with NAT that a host is in. */
+  Optional<Subnet> outsideOf(Host host) {
+    return table.subnets().stream()
+        .filter(
+            subnet ->
+                subnet.isOutside()
+                    && subnet.vlan() == host.vlan()
+                    && host.addresses().stream().anyMatch(subnet::isHostAddress))
+        .findFirst();
+  }
+
+  /** Returns the rules that readdress frames to a host. */
+  List<FlowRule> neighbourRules(SwitchInfo sw, Host host, Topology topology) {
+    return addressesOf(host, topology).stream()
+        .flatMap(
+            address ->
+                table.subnets().stream()
+                    .map(subnet -> subnet.vlan() != 0)
+                    .distinct()
+                    .map(isTagged -> neighbourRule(sw.id(), address, isTagged, host)))
+        .toList();
+  }
+
+  /** Returns the rules for source NAT towards a neighbour on the outside. */
+  static List<FlowRule> natRules(SwitchInfo sw, Host host, Subnet outside) {
+    Tracking tracking = new Tracking(sw.id());
+    FlowRule opened =
+        rule(RouterLayout.openedOutside(sw.id(), host))
+            .actions(tracking.exemptFromNat())
+            .gotoTable(ROUTE_TABLE)
+            .build();
+    FlowRule translation =
+        rule(RouterLayout.translation(host))
+            .actions(
+                tracking.translateSource(outside.gateway()),
+                new Action.Output(host.location().port()))
+            .build();
+    return host.location().dpid().equals(sw.id()) ? List.of(translation, opened) : List.of(opened);
   }
 
   /**
@@ -149,15 +145,20 @@ final class RouterRules {
     List<FlowRule> rules = new ArrayList<>();
     rules.add(toController(RouterLayout.entry(sw.id())));
     rules.add(
-        toController(
-            new FlowKey(
-                sw.id(), FORWARDING_TABLE, TO_CONTROLLER, Match.of(Field.ETH_SRC.is(MAC)))));
+        rule(new FlowKey(
+                sw.id(),
+                sw.table(Stage.SOURCES),
+                ForwardingLayout.FROM_LINK,
+                Match.of(Field.ETH_SRC.is(MAC))))
+            .gotoTable(sw.tableAfter(Stage.SOURCES))
+            .build());
     for (Subnet subnet : table.subnets()) {
+      rules.addAll(new AddressResponder(MAC, subnet.gateway(), subnet.vlan()).rules(sw));
       Match entering =
           Match.of(
               Field.ETH_DST.is(MAC), Field.VLAN_VID.is(subnet.vlan()), family(subnet.gateway()));
       rules.add(
-          rule(new FlowKey(sw.id(), FORWARDING_TABLE, ROUTE, entering))
+          rule(new FlowKey(sw.id(), sw.table(Stage.DESTINATIONS), ROUTE, entering))
               .gotoTable(ROUTE_TABLE)
               .build());
       if (subnet.isOutside() && sw.tracksConnections()) {
@@ -176,7 +177,8 @@ final class RouterRules {
     Match reply = to(IpPrefix.of(outside.gateway())).and(Field.ETH_DST.is(MAC), Tracking.UNTRACKED);
     return rule(new FlowKey(sw.id(), first, TableLayout.NAT_PRIORITY, reply))
         .actions(
-            new Action.SetField(IS_TRANSLATED.is(1)), new Tracking(sw.id()).translateBack(first))
+            new Action.SetField(RouterLayout.IS_TRANSLATED.is(1)),
+            new Tracking(sw.id()).translateBack(first))
         .build();
   }
 
@@ -255,50 +257,8 @@ final class RouterRules {
     // The frame is now the router's own. So it may leave by the port where it came in, and enter
     // another segment.
     actions.add(new Action.SetField(Field.IN_PORT.is(PortNumbers.CONTROLLER)));
-    actions.add(new Action.Resubmit(FORWARDING_TABLE));
+    actions.add(new Action.Resubmit(Stage.FORWARDING.ordinal()));
     return rule(neighbourKey(dpid, address, isTagged)).actions(actions).build();
-  }
-
-  /** Returns the key of the rule that carries routed frames towards a host. */
-  static FlowKey deliveryKey(DatapathId dpid, MacAddress host, int vlan) {
-    return new FlowKey(
-        dpid,
-        FORWARDING_TABLE,
-        DELIVER,
-        Match.of(Field.ETH_SRC.is(MAC), Field.ETH_DST.is(host), Field.VLAN_VID.is(vlan)));
-  }
-
-  /**
-   * Returns the rules for source NAT towards a neighbour on the outside. They are on that
-   * neighbour's switch, because the replies arrive there whatever links have failed.
-   */
-  private List<FlowRule> translations(SwitchInfo sw, Host host, List<InetAddress> addresses) {
-    Tracking tracking = new Tracking(sw.id());
-    Match delivered = deliveryKey(sw.id(), host.mac(), host.vlan()).match().and(MatchField.IPV4);
-    Match openedOutside =
-        Match.of(
-            Field.ETH_SRC.is(host.mac()),
-            Field.ETH_DST.is(MAC),
-            Field.VLAN_VID.is(host.vlan()),
-            MatchField.IPV4,
-            IS_TRANSLATED.is(0));
-    return addresses.stream()
-        .flatMap(address -> table.subnetOfNeighbour(address).stream())
-        .filter(subnet -> subnet.isOutside() && sw.tracksConnections())
-        .limit(1)
-        .flatMap(
-            outside ->
-                Stream.of(
-                    rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, delivered))
-                        .actions(
-                            tracking.translateSource(outside.gateway()),
-                            new Action.Output(host.location().port()))
-                        .build(),
-                    rule(new FlowKey(sw.id(), FORWARDING_TABLE, TRANSLATE, openedOutside))
-                        .actions(tracking.exemptFromNat())
-                        .gotoTable(ROUTE_TABLE)
-                        .build()))
-        .toList();
   }
 
   private static MatchField family(InetAddress address) {

@@ -1,14 +1,14 @@
 package io.vantage.apps.segments;
 
 import io.vantage.apps.segments.RolloutStore.Progress;
-import io.vantage.apps.support.CoalescingTask;
-import io.vantage.apps.support.DesiredRules;
-import io.vantage.apps.support.RuleReconciler;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleReconciler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class RolloutDriver {
   RolloutDriver(AppContext context) {
     this.context = context;
     guard = new SegmentGuard(context);
-    reconciler = new RuleReconciler(context, Segments.NAME, CoalescingTask::isTopologyChange);
+    reconciler = RuleReconciler.onLeader(context, CoalescingTask::isTopologyChange);
     store = new RolloutStore(context);
   }
 

@@ -66,6 +66,7 @@ final class SegmentGuard implements PacketInterceptor {
     // adds the segment's tag, so it cannot be checked yet.
     if (packet.cookie() == COOKIE
         || current.reserved().isEmpty()
+        || !PortNumbers.mayHaveHost(port.port())
         || !context.paths().isEdge(port)) {
       return false;
     }
@@ -149,5 +150,10 @@ final class SegmentGuard implements PacketInterceptor {
                 host ->
                     current.isTrunk(host.location(), vlan)
                         || current.vlansOf(host.mac(), host.location()).contains(vlan));
+  }
+
+  @Override
+  public boolean filtersOutput() {
+    return !phase.reserved().isEmpty();
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.apps.segments;
 
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
@@ -19,6 +18,7 @@ import io.vantage.model.TableLayout;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
 import java.util.LinkedHashSet;
 import java.util.List;

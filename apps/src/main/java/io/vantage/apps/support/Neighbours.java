@@ -56,6 +56,11 @@ public final class Neighbours {
    * probe for it.
    */
   public void learnSender(EthernetFrame frame, ConnectPoint at) {
+    learnSender(frame, at, () -> {});
+  }
+
+  /** Does the same, and runs a task on any thread if the sender does not answer the probe. */
+  public void learnSender(EthernetFrame frame, ConnectPoint at, Runnable ifUnanswered) {
     if (frame.src().isMulticast() || frame.src().value() == 0) {
       return;
     }
@@ -66,7 +71,15 @@ public final class Neighbours {
         && isUnicast(ip.src())
         && !isAddressKnown(sender, ip.src())
         && recentProbes.add(new ProbeKey(sender.mac(), ip.src() instanceof Inet4Address))) {
-      var unused = context.confirm(sender, ip.src());
+      var unused =
+          context
+              .confirm(sender, ip.src())
+              .thenAccept(
+                  answered -> {
+                    if (!answered) {
+                      ifUnanswered.run();
+                    }
+                  });
     }
   }
 
@@ -105,24 +118,10 @@ public final class Neighbours {
                       if (confirmed) {
                         context.send(requester, answer(frame, host.mac()));
                       } else {
-                        from.floodMulticast(packet);
+                        from.flood(packet);
                       }
                     }));
     return owner.isPresent();
-  }
-
-  /**
-   * Floods an ARP request or neighbour solicitation for the receiver of a packet, on behalf of its
-   * sender. The reply refreshes the sender's ARP or neighbour cache, which may hold a MAC address
-   * that no host has any more.
-   */
-  public void requestReceiverAddress(EthernetFrame frame, PacketIn packet, Switch from) {
-    if (frame.payload() instanceof Ip ip
-        && isUnicast(ip.src())
-        && isUnicast(ip.dst())
-        && recentProbes.add(new ProbeKey(frame.dst(), ip.dst() instanceof Inet4Address))) {
-      from.flood(packet.withData(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan())));
-    }
   }
 
   /**

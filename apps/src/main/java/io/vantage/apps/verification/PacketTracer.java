@@ -1,5 +1,6 @@
 package io.vantage.apps.verification;
 
+import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.Tracking;
 import io.vantage.apps.verification.Trace.Outcome;
@@ -28,6 +29,7 @@ import io.vantage.model.packet.Pipeline;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Topology;
+import io.vantage.northbound.PacketKind;
 import io.vantage.path.Path;
 import io.vantage.path.Paths;
 import java.net.InetAddress;
@@ -86,14 +88,17 @@ public final class PacketTracer {
   }
 
   /**
-   * Returns a tracer for the desired rules, except those with a timeout, which come and go with the
-   * traffic.
+   * Returns a tracer for the desired rules, except those of the app "forwarding" and those with a
+   * timeout, which come and go with the traffic.
    */
   public static PacketTracer ofPolicies(NetworkView view) {
     return new PacketTracer(
         view,
         /* hasForwardingApp= */ true,
-        (dpid, egress) -> desired(view, dpid, egress).filter(rule -> !rule.hasTimeout()));
+        (dpid, egress) ->
+            desired(view, dpid, egress)
+                .filter(
+                    rule -> !rule.hasTimeout() && !rule.owner().equals(ForwardingLayout.OWNER)));
   }
 
   /**
@@ -314,7 +319,12 @@ public final class PacketTracer {
 
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
-      Optional<FlowRule> matched = tables.matching(table, packet).findFirst();
+      // A requested packet continues unless its app claims it, which a trace cannot know.
+      Optional<FlowRule> matched =
+          tables
+              .matching(table, packet)
+              .filter(rule -> tables.originalRule(rule).cookie() != PacketKind.REQUEST_COOKIE)
+              .findFirst();
       if (matched.isEmpty()) {
         traversal.end(Outcome.DENIED, "no rule matches in table " + table + " of switch " + id);
         return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build())
@@ -326,8 +336,11 @@ public final class PacketTracer {
         traversal.end(Outcome.DENIED, tables.dropReason(rule));
         sender = packet.meets(Egress.LEAVING) ? sender : RuleTables.name(tables.originalRule(rule));
       }
-      boolean isMirror = tables.originalRule(rule).owner().equals(Egress.MIRROR);
-      return Optional.of(isMirror ? rule.toBuilder().actions().build() : rule);
+      boolean onlyCopies =
+          tables.originalRule(rule).owner().equals(Egress.MIRROR)
+              || (tables.originalRule(rule).cookie() == PacketKind.COPY_COOKIE
+                  && rule.gotoTable().isPresent());
+      return Optional.of(onlyCopies ? rule.toBuilder().actions().build() : rule);
     }
 
     @Override
@@ -371,6 +384,15 @@ public final class PacketTracer {
           Outcome.UNKNOWN,
           sender + " passes it to connection tracking, whose state a trace cannot know");
       return Optional.empty();
+    }
+
+    @Override
+    public Optional<Integer> member(Action.Bundle bundle, PacketFields packet) {
+      List<Integer> live =
+          bundle.members().stream()
+              .filter(port -> topology.isUp(new ConnectPoint(id, port)))
+              .toList();
+      return live.stream().skip(traversal.choose(live.size())).findFirst();
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.PacketKind;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -102,14 +103,17 @@ final class RuleTables {
     boolean isLeaving = packet.meets(Egress.LEAVING);
     if (rejectedEarlier.isEmpty()
         && rule.gotoTable().isPresent()
-        && (isLeaving || (passesOn && isInfrastructure(rule)))) {
+        && (isLeaving
+            || rule.table() == Stage.SOURCES.ordinal()
+            || (passesOn && isInfrastructure(rule)))) {
       return Optional.empty();
     }
     List<FlowRule> shadowed =
         matching(matched.table(), packet)
             .filter(other -> !isLeaving && !hasSameInstructions(other, matched))
             .map(this::originalRule)
-            .filter(other -> !isInfrastructure(other))
+            .filter(
+                other -> !isInfrastructure(other) && other.cookie() != PacketKind.REQUEST_COOKIE)
             .filter(
                 other ->
                     !(other.owner().equals(RouterLayout.OWNER)

@@ -163,6 +163,12 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
     }
 
     @Override
+    public Optional<Integer> member(Action.Bundle bundle, PacketFields packet) {
+      giveUp("the switch chooses one of the ports " + bundle.members() + " by a hash");
+      return Optional.empty();
+    }
+
+    @Override
     public void looped() {
       outputs.clear();
       giveUp("the rules resubmit the packet in a loop, so the switch drops it");

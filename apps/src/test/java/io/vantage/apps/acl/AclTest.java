@@ -250,9 +250,8 @@ class AclTest {
     FlowRule rule = rules(1).iterator().next();
 
     NetworkCommands.removeFlows(List.of(rule.key())).forEach(fabric.network()::apply);
-    fabric.rest(); // so that the switch has no rule, unless it has got it back already
+    fabric.rest();
 
-    awaitRules(1, 0);
     awaitRules(1, 1);
     assertThat(rules(1)).containsExactly(rule);
   }

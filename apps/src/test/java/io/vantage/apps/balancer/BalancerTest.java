@@ -105,6 +105,7 @@ class BalancerTest {
     build();
     configure("dst=10.0.0.100 proto=udp dport=53 to=10.0.0.2,10.0.0.3");
     fabric.until("both to serve", () -> spreadOver(1) == 2);
+    fabric.advance(Duration.ofMillis(10));
     client.send(Frames.arpRequest(client.mac(), client.address(), SERVICE, 0));
     fabric.until("an answer", () -> client.heardArp(Arp.REPLY) == 1);
 
@@ -317,7 +318,8 @@ class BalancerTest {
     configure("dst=10.0.0.100 to=10.0.0.2");
     fabric.advance(Duration.ofSeconds(3));
 
-    assertThat(fabric.network().view().flows(at(1, 1).dpid())).isEmpty();
+    assertThat(fabric.network().view().flows(at(1, 1).dpid()))
+        .noneMatch(entry -> entry.rule().owner().equals("balancer"));
   }
 
   @ParameterizedTest

@@ -39,6 +39,7 @@ class PlainSwitchTest {
     fabric.join(PLAIN, switches + 2, joined);
     hosts.add(fabric.addHost(50, at(PLAIN, switches + 1)));
     hosts.add(fabric.addHost(51, at(PLAIN, switches + 2)));
+    fabric.advance(Duration.ofSeconds(5));
   }
 
   private void shouldConnectAll() {
@@ -312,5 +313,6 @@ class PlainSwitchTest {
               new NetworkCommand.UpdateLink(new Link(other, port)),
               new NetworkCommand.UpdateLink(new Link(port, other)));
     }
+    fabric.advance(Duration.ofMillis(1200));
   }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.Installation.Progress;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.kit.Fabric;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -19,6 +18,7 @@ import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Constraints;
 import io.vantage.path.TestConstraints;
 import java.util.List;
@@ -69,7 +69,7 @@ class InstallationTest {
   }
 
   private Progress advance() {
-    Progress progress = installation.advance(context.get().nanoTime());
+    Progress progress = installation.advance();
     fabric.rest();
     return progress;
   }
@@ -89,7 +89,7 @@ class InstallationTest {
   }
 
   private void installOverSwitch2() {
-    installation.setTarget(avoiding(4), context.get().nanoTime());
+    installation.setTarget(avoiding(4));
     advance();
     confirm(2, 3);
     advance();
@@ -108,10 +108,10 @@ class InstallationTest {
     installOverSwitch2();
     assertThat(exit()).isEqualTo(2);
 
-    installation.setTarget(avoiding(2), context.get().nanoTime());
+    installation.setTarget(avoiding(2));
     advance();
     confirm(3);
-    installation.setTarget(avoiding(2), context.get().nanoTime()); // as after a change elsewhere
+    installation.setTarget(avoiding(2)); // as after a change elsewhere
     advance();
     assertThat(exit()).as("while switch 4 is silent").isEqualTo(2);
 
@@ -129,7 +129,7 @@ class InstallationTest {
     fabric.rest();
 
     installation.resetTo(DesiredRules.NOTHING);
-    installation.setTarget(avoiding(4), context.get().nanoTime());
+    installation.setTarget(avoiding(4));
     advance();
     advance();
     assertThat(fabric.rules(1)).as("while switches 2 and 3 are silent").isEmpty();

@@ -1,6 +1,5 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.support.RuleChanges;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -11,6 +10,7 @@ import io.vantage.model.Group;
 import io.vantage.model.Link;
 import io.vantage.model.MatchField;
 import io.vantage.network.Topology;
+import io.vantage.northbound.RuleChanges;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

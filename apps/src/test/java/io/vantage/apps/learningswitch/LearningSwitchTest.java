@@ -229,7 +229,7 @@ class LearningSwitchTest {
     fabric.introduce(hosts.get(0), hosts.get(1));
 
     fabric.cut(at(1, 2), at(2, 1));
-    fabric.advance(Duration.ofSeconds(1));
+    fabric.advance(Duration.ofMillis(1200)); // The forward delay starts at the next tick.
     hosts.get(0).tell(hosts.get(1), "the other way");
     fabric.rest();
 

@@ -22,6 +22,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.NetworkCommand;
@@ -94,14 +95,22 @@ class SegmentsTest {
   /** Nothing that one host sends gets to the other, not even if it knows its address. */
   private void assertApart(FakeHost a, FakeHost b) {
     long answers = a.heardArp(Arp.REPLY);
-    int before = b.received().size();
+    long before = framesExceptProbes(b);
     a.askFor(b);
     a.tell(b, "secret");
-    fabric.rest();
+    fabric.advance(Duration.ofSeconds(1));
     a.tell(b, "secret");
-    fabric.rest();
-    assertThat(b.received()).as("frames from %s to %s", a.mac(), b.mac()).hasSize(before);
+    fabric.advance(Duration.ofSeconds(1));
+    assertThat(framesExceptProbes(b))
+        .as("frames from %s to %s", a.mac(), b.mac())
+        .isEqualTo(before);
     assertThat(a.heardArp(Arp.REPLY)).as("answers to %s", a.mac()).isEqualTo(answers);
+  }
+
+  private static long framesExceptProbes(FakeHost host) {
+    return host.received().stream()
+        .filter(frame -> EthernetHeader.src(frame) != Frames.CONTROLLER.value())
+        .count();
   }
 
   static List<List<App>> others() {
@@ -237,9 +246,10 @@ class SegmentsTest {
         "guests hosts=00:00:00:00:00:01,00:00:00:00:00:02 vlan=20", "sales ports=2/2,3/1 vlan=10");
     other.askFor(guest);
     fabric.until("a guest to be known", () -> !knownHosts().isEmpty());
+    settle();
     guest.askFor(other);
     fabric.until("the guests to be known", () -> knownHosts().size() == 2);
-
+    settle();
     assertTogether(guest, other);
     settle();
     assertApart(guest, sales);

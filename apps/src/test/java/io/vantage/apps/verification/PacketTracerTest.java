@@ -17,7 +17,9 @@ import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.DesiredRules;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +154,18 @@ class PacketTracerTest {
 
   @Test
   void shouldSayThatNoAppForwards() {
+    fabric.stop(new Forwarding());
+    view.topology()
+        .switches()
+        .keySet()
+        .forEach(
+            dpid ->
+                NetworkCommands.removeFlows(
+                        DesiredRules.requestedBy(view, dpid, Forwarding.NAME).rules().stream()
+                            .map(FlowRule::key)
+                            .toList())
+                    .forEach(fabric.network()::apply));
+
     assertThat(trace(PacketTracer.ofDesiredRules(view, false)).reason())
         .contains("no app forwards");
   }

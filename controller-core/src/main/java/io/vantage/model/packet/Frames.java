@@ -45,6 +45,14 @@ public final class Frames {
   private Frames() {}
 
   /**
+   * Returns whether an address belongs to the controller or a built-in app, such as the router.
+   * They share their first three bytes.
+   */
+  public static boolean isOwn(MacAddress address) {
+    return address.value() >>> 24 == CONTROLLER.value() >>> 24;
+  }
+
+  /**
    * Returns a frame with any payload.
    *
    * @param vlan ID of the tag, or 0 for an untagged frame

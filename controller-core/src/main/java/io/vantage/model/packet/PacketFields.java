@@ -1,8 +1,10 @@
 package io.vantage.model.packet;
 
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Shorts;
+import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.Field.Protocol;
 import io.vantage.model.Match;
@@ -11,7 +13,10 @@ import io.vantage.model.PacketIn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +31,18 @@ import java.util.stream.Stream;
 public final class PacketFields {
 
   private static final List<Field> FIELDS = List.of(Field.values());
+
+  private static final List<Field> CONNECTION_FIELDS =
+      List.of(
+          Field.IP_SRC,
+          Field.IP_DST,
+          Field.IPV6_SRC,
+          Field.IPV6_DST,
+          Field.IP_PROTO,
+          Field.TCP_SRC,
+          Field.TCP_DST,
+          Field.UDP_SRC,
+          Field.UDP_DST);
 
   private final byte[] frame;
   private final FieldOffsets offsets;
@@ -121,6 +138,21 @@ public final class PacketFields {
   /** Returns whether the packet meets all conditions. */
   public boolean meets(Match match) {
     return match.fields().stream().allMatch(this::meets);
+  }
+
+  /**
+   * Returns the port of a bundle that an emulated switch chooses. Open vSwitch has another hash.
+   */
+  public Optional<Integer> memberOf(Action.Bundle bundle, IntPredicate isLive) {
+    long connection = CONNECTION_FIELDS.stream().mapToLong(this::low).sum();
+    return bundle.members().stream()
+        .filter(isLive::test)
+        .max(
+            Comparator.comparingInt(
+                port ->
+                    Hashing.murmur3_32_fixed(bundle.basis() << 16 | port)
+                        .hashLong(connection)
+                        .asInt()));
   }
 
   /** Returns an exact match on the ingress port, the context and all fields of the frame. */

@@ -5,7 +5,6 @@ import io.vantage.model.Field;
 import io.vantage.model.FieldSlice;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
-import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import java.math.BigInteger;
@@ -40,6 +39,9 @@ public final class Pipeline {
 
     /** Returns the buckets of a group that the frame takes. */
     List<Group.Bucket> buckets(int group, byte[] frame);
+
+    /** Returns the port of a bundle that the packet takes, or empty if none is up. */
+    Optional<Integer> member(Action.Bundle bundle, PacketFields packet);
 
     /** Returns whether a meter lets the frame pass. */
     default boolean admits(int meter, byte[] frame) {
@@ -148,6 +150,8 @@ public final class Pipeline {
   private boolean execute(Action action) {
     if (action instanceof Action.Output output) {
       output(output.port());
+    } else if (action instanceof Action.Bundle bundle) {
+      tables.member(bundle, packet).ifPresent(this::output);
     } else if (action instanceof Action.DecrementTtl) {
       return decrement(Field.IP_TTL);
     } else if (action instanceof Action.DecrementMplsTtl) {
@@ -275,9 +279,7 @@ public final class Pipeline {
       case PortNumbers.TABLE -> resubmit(new Action.Resubmit(0));
       case PortNumbers.ALL, PortNumbers.FLOOD -> tables.ports().forEach(this::output);
       case PortNumbers.CONTROLLER -> {
-        boolean isTableMiss =
-            rule.filter(matched -> matched.priority() == 0 && matched.match().equals(Match.ANY))
-                .isPresent();
+        boolean isTableMiss = rule.filter(FlowRule::isTableMiss).isPresent();
         tables.packetIn(rule, isTableMiss ? PacketIn.NO_MATCH : PacketIn.ACTION, packet);
       }
       default -> {

@@ -71,7 +71,10 @@ final class ActionParser {
    */
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
-          "learn|conjunction|note|exit|push|pop|clone|sample|multipath|bundle(_load)?|fin_timeout|encap|decap|check_pkt_larger|delete_field|dec_nsh_ttl");
+          "learn|conjunction|note|exit|push|pop|clone|sample|multipath|bundle_load|fin_timeout|encap|decap|check_pkt_larger|delete_field|dec_nsh_ttl");
+
+  private static final Pattern BUNDLE =
+      Pattern.compile("symmetric_l3l4\\+udp,(\\w+),hrw,ofport,(?:members|slaves):(.+)");
 
   private final Match match;
   private final TargetSwitch target;
@@ -157,6 +160,7 @@ final class ActionParser {
         yield List.of(new Action.Move(slice(ends.get(0)), slice(ends.get(1))));
       }
       case "resubmit" -> List.of(resubmit(value));
+      case "bundle" -> List.of(bundle(value));
       case "ct" -> List.of(ConntrackText.parse(value, this::onCommit));
       case "enqueue" -> {
         List<String> parts =
@@ -169,6 +173,18 @@ final class ActionParser {
           throw new IllegalArgumentException("is an instruction, which only a rule can have");
       default -> otherAction(clause);
     };
+  }
+
+  private Action bundle(String text) {
+    Matcher parts = BUNDLE.matcher(text.replace(" ", ""));
+    checkArgument(
+        parts.matches(),
+        "Vantage supports only the form bundle(symmetric_l3l4+udp,BASIS,hrw,ofport,members:PORT,PORT)");
+    return new Action.Bundle(
+        (int) Field.number(parts.group(1), 0xffff),
+        Stream.of(parts.group(2).split(","))
+            .map(port -> ((Action.Output) output(port)).port())
+            .toList());
   }
 
   private List<Action> onCommit(String text) {

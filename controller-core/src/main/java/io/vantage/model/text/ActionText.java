@@ -80,6 +80,12 @@ public final class ActionText {
       return to.table() == Action.Resubmit.SAME_TABLE
           ? "resubmit:" + port
           : "resubmit(" + port + "," + to.table() + ")";
+    } else if (action instanceof Action.Bundle bundle) {
+      return "bundle(symmetric_l3l4+udp,"
+          + bundle.basis()
+          + ",hrw,ofport,members:"
+          + bundle.members().stream().map(PortNumbers::text).collect(joining(","))
+          + ")";
     } else if (action instanceof Action.Conntrack conntrack) {
       return ConntrackText.text(conntrack);
     } else if (action instanceof Action.ClearActions) {

@@ -83,7 +83,7 @@ public final class BenchFailoverCommand extends LocalCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     LocalClusterPlan plan =
-        new LocalClusterPlan(REPLICAS, REPLICAS, List.of("forwarding"), "text")
+        new LocalClusterPlan(REPLICAS, REPLICAS, List.of("reactive"), "text")
             .withTimers(electionMillis, heartbeatMillis);
     try (Scratch scratch = Scratch.onDisk("vantage-failover");
         ClusterProcesses cluster =
@@ -107,8 +107,8 @@ public final class BenchFailoverCommand extends LocalCommand {
   }
 
   /**
-   * Makes one host at every switch send ARP requests for its neighbour. The app "forwarding"
-   * answers them, so every leader receives packet-ins.
+   * Makes one host at every switch send ARP requests for its neighbour. The app "reactive" answers
+   * them, so every leader receives packet-ins.
    */
   private List<LongestGap> startArpRequests(
       List<EmulatedHost> hosts, ScheduledExecutorService timer) {

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
@@ -15,6 +14,7 @@ import io.vantage.model.Match;
 import io.vantage.network.DesiredState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.backup.Backups;

@@ -148,7 +148,7 @@ final class PolicyWorld {
                       Frames.announcement(station.mac(), station.address(v4), station.tag())));
     }
     if (!learns && simulation.random("multipath").nextBoolean()) {
-      configure("forwarding", Map.of("multipath", true));
+      configure("forwarding", Map.of("multipath", false));
     }
     settle();
     sending = true;

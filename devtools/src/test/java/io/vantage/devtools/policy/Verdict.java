@@ -62,6 +62,9 @@ record Verdict(
 
   /** Returns who has got the packet twice, other than by a flood for an unknown host. */
   Optional<String> duplicate() {
+    if (packet.header.audience() == Audience.HOST && segments.size() > 1) {
+      return Optional.empty(); // The receiver is unknown in its new segment at first (ADR 57).
+    }
     boolean isForAll = packet.header.to().isEmpty() && packet.header.audience() != Audience.SERVICE;
     return Model.STATIONS.stream()
         .filter(
@@ -79,7 +82,7 @@ record Verdict(
   Optional<String> loss() {
     Header header = packet.header;
 
-    if (!passes(header) || isFragmentOfChangingIntent()) {
+    if (!passes(header) || isFragmentOfChangingIntent() || mayLoseItsFirstFragment()) {
       return Optional.empty();
     }
     return switch (header.audience()) {
@@ -116,6 +119,11 @@ record Verdict(
   /** A known gap: the rules for fragments follow those of an intent a moment later. */
   private boolean isFragmentOfChangingIntent() {
     return packet.isFragment && intents.size() > 1;
+  }
+
+  /** A documented limit of multipath: IPv6 fragments may part where no policy labels them yet. */
+  private boolean mayLoseItsFirstFragment() {
+    return packet.isFragment && !packet.header.v4() && (acls.size() > 1 || limits.size() > 1);
   }
 
   private boolean passes(Header header) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.LinkMedium;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
@@ -53,6 +54,9 @@ public final class LinkDiscovery implements DiscoveredPorts {
    */
   private static final int INVESTIGATIONS_PER_SECOND = 32;
 
+  /** With fewer probes than this, a lossy cable could be taken for an unmanaged switch. */
+  private static final int INDIRECT_PROBES_NEEDED = 3;
+
   private static final Logger LOG = LoggerFactory.getLogger(LinkDiscovery.class);
 
   private final Network network;
@@ -61,6 +65,10 @@ public final class LinkDiscovery implements DiscoveredPorts {
   private final RandomGenerator random;
   private final Set<ConnectPoint> settled = ConcurrentHashMap.newKeySet();
   private final Set<ConnectPoint> directlyCabled = ConcurrentHashMap.newKeySet();
+
+  /** The number of BDDP probes that each port has received since its last direct probe. */
+  private final Map<ConnectPoint, Integer> indirectProbes = new ConcurrentHashMap<>();
+
   private final AtomicLong version = new AtomicLong();
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
   private final ConcurrentMap<ConnectPoint, Long> upSince = new ConcurrentHashMap<>();
@@ -100,6 +108,25 @@ public final class LinkDiscovery implements DiscoveredPorts {
   @Override
   public boolean isShared(ConnectPoint port) {
     return settled.contains(port) && !directlyCabled.contains(port);
+  }
+
+  @Override
+  public LinkMedium medium(ConnectPoint port) {
+    if (isDirect(port)) {
+      return LinkMedium.CABLE;
+    }
+    return indirectProbes.getOrDefault(port, 0) == INDIRECT_PROBES_NEEDED
+        ? LinkMedium.UNMANAGED_SWITCH
+        : LinkMedium.UNKNOWN;
+  }
+
+  /** Records that a probe has arrived at a port. */
+  void heard(ConnectPoint port, Probe.Kind kind) {
+    if (isDirect(port)) {
+      indirectProbes.remove(port);
+    } else if (kind == Probe.Kind.BDDP) {
+      indirectProbes.merge(port, 1, (count, one) -> Math.min(count + one, INDIRECT_PROBES_NEEDED));
+    }
   }
 
   /** Returns a counter that grows after every change of the settled or shared ports. */
@@ -214,6 +241,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   void unsettle(ConnectPoint port) {
+    indirectProbes.remove(port);
     // Use | and not ||, because the port must be removed from both sets.
     updateVersionIf(settled.remove(port) | directlyCabled.remove(port));
   }

@@ -205,6 +205,7 @@ public final class SwitchDiscovery {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, age);
+      discovery.heard(to, probe.kind());
       meter.heard(link, probe.timing(), arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {

@@ -3,6 +3,7 @@ package io.vantage.openflow.flow;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
+import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -39,7 +40,7 @@ public final class BaseRules {
     rules.add(probeRule(sw.id(), MatchField.LLDP));
     rules.add(probeRule(sw.id(), Field.ETH_TYPE.is(BDDP)));
     if (sw.version() != OpenFlowVersion.OF_1_0) {
-      rules.add(toController(sw.id()).table(sw.table(Stage.FORWARDING)).priority(0).build());
+      rules.add(toController(sw.id()).table(sw.table(Stage.DESTINATIONS)).priority(0).build());
     }
     if (sw.supportsPolicyTables()) {
       // A priority tag has no VLAN ID, so later rules can treat the frame as untagged.
@@ -50,7 +51,7 @@ public final class BaseRules {
               .actions(new Action.PopVlan())
               .build());
       for (Stage stage : Stage.values()) {
-        if (stage != Stage.FORWARDING) {
+        if (sw.table(stage) < sw.table(Stage.DESTINATIONS)) {
           rules.add(toNextStage(sw, stage).priority(0).build());
         }
       }
@@ -67,7 +68,10 @@ public final class BaseRules {
     missing.removeIf(
         rule ->
             view.flow(rule.key())
-                .filter(e -> e.rule().equals(rule) && e.state() != FlowState.PENDING_REMOVE)
+                .filter(
+                    e ->
+                        (e.rule().equals(rule) || overridesTableMiss(e))
+                            && e.state() != FlowState.PENDING_REMOVE)
                 .isPresent());
     return missing;
   }
@@ -83,6 +87,13 @@ public final class BaseRules {
         .map(FlowRule::key)
         .filter(key -> !current.contains(key))
         .toList();
+  }
+
+  /** A user may replace a table-miss rule, for example with {@code priority=0,actions=drop}. */
+  private static boolean overridesTableMiss(FlowEntry entry) {
+    return entry.rule().isTableMiss()
+        && !entry.rule().owner().equals(OWNER)
+        && entry.state() != FlowState.FAILED;
   }
 
   private static FlowRule probeRule(DatapathId dpid, MatchField type) {

@@ -68,7 +68,7 @@ public final class FlowProgrammer {
   private final Runnable refusedAsSlave;
   private final ReportOutbox outbox;
   private final FlowWindow window;
-  private final Confirmations confirmations = new Confirmations();
+  private final GatewayWaiters confirmations = new GatewayWaiters();
   private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
   /**
@@ -153,7 +153,7 @@ public final class FlowProgrammer {
    */
   public CompletableFuture<Map<DesiredKey, SwitchError>> commitAndConfirm(
       List<? extends NetworkCommand> commands) {
-    Confirmations.Waiter waiter = confirmations.add(commands);
+    GatewayWaiters.Waiter waiter = confirmations.add(commands);
     context.whenDone(
         Async.allOf(commands.stream().map(context::commit).toList()),
         committed -> {
@@ -195,15 +195,10 @@ public final class FlowProgrammer {
   private void onEntryChanged(DesiredKey key, Change change, DesiredEntry entry) {
     // Check removed entries too. An earlier master may have reported the removal after this replica
     // wrote the rule again.
-    if (change == Change.REMOVED || isPending(entry)) {
+    if (change == Change.REMOVED || entry.isPending()) {
       changed.add(key);
       wake();
     }
-  }
-
-  /** Returns whether the switch has not confirmed the entry's latest change yet. */
-  static boolean isPending(DesiredEntry entry) {
-    return entry.state() == FlowState.PENDING_ADD || entry.state() == FlowState.PENDING_REMOVE;
   }
 
   /** Schedules the sending of pending changes. One task serves many events. */

@@ -332,7 +332,7 @@ public final class FlowReconciler {
       boolean exists = listed.contains(key.id());
       boolean isAsDesired = exists && each.entry().state() == FlowState.ADDED;
       if (key.isGroup() == groups && !isAsDesired && ledger.isUnchangedSince(key, since)) {
-        if (FlowProgrammer.isPending(each.entry())) {
+        if (each.entry().isPending()) {
           programmer.resendIfUnreported(key);
         } else if (exists && repairBackoff.isLost(key)) {
           programmer.reportFound(key, each.entry());
@@ -442,7 +442,7 @@ public final class FlowReconciler {
       List<FlowKey> unwanted) {
     FlowRule rule = entry.rule();
     FlowKey key = rule.key();
-    if (FlowProgrammer.isPending(entry)) {
+    if (entry.isPending()) {
       programmer.resendIfUnreported(key);
     } else if (isAsDesired(rule, installed)) {
       if (entry.state() == FlowState.ADDED && !repairBackoff.isLost(key)) {

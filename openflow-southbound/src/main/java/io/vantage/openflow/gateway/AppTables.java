@@ -20,9 +20,10 @@ import java.util.function.IntUnaryOperator;
 record AppTables(int first, int count) {
   static AppTables of(SwitchInfo sw) {
     int forwarding = sw.table(Stage.FORWARDING);
-    int spare = sw.tables() - forwarding - 2; // The last table is the egress table.
+    int first = Math.max(forwarding + 1, sw.table(Stage.EXTERNAL));
+    int spare = sw.tables() - first - 1; // The last table is the egress table.
     if (sw.supportsPolicyTables() && spare > 0) {
-      return new AppTables(forwarding + 1, spare);
+      return new AppTables(first, spare);
     }
     return new AppTables(
         forwarding, sw.version() == OpenFlowVersion.OF_1_0 ? 1 : sw.tables() - forwarding);

@@ -28,6 +28,7 @@ final class NiciraActions {
   private static final int RESUBMIT = 1;
   private static final int MOVE = 6;
   private static final int LOAD = 7;
+  private static final int BUNDLE = 12;
   private static final int RESUBMIT_TABLE = 14;
   private static final int CONNTRACK = 35;
   private static final int NAT = 36;
@@ -35,6 +36,12 @@ final class NiciraActions {
   private static final int COMMIT = 1;
   private static final int FORCE = 2;
   private static final int NO_TABLE = 0xff;
+
+  /** A bundle's algorithm (highest random weight) and its fields (symmetric_l3l4+udp). */
+  private static final int HASH_BY_CONNECTION = 1 << 16 | 3;
+
+  /** The header of NXM_OF_IN_PORT, which says that the members of a bundle are ports. */
+  private static final int MEMBERS_ARE_PORTS = 2;
 
   private NiciraActions() {}
 
@@ -52,6 +59,10 @@ final class NiciraActions {
       begin(MOVE, out).writeShort(move.to().bits());
       out.writeShort(move.from().offset()).writeShort(move.to().offset());
       out.writeInt(Oxm.header(move.from().field())).writeInt(Oxm.header(move.to().field()));
+    } else if (action instanceof Action.Bundle bundle) {
+      begin(BUNDLE, out).writeInt(HASH_BY_CONNECTION).writeShort(bundle.basis());
+      out.writeInt(MEMBERS_ARE_PORTS).writeShort(bundle.members().size()).writeZero(10);
+      bundle.members().forEach(port -> out.writeShort(PortNumbers10.toWire(port)));
     } else if (action instanceof Action.Conntrack conntrack) {
       write(conntrack, out);
     } else if (ActionType.of(action).code() > ActionType.NICIRA) {
@@ -119,12 +130,27 @@ final class NiciraActions {
             new FieldSlice(Oxm.field(in.readInt()), fromOffset, bits),
             new FieldSlice(Oxm.field(in.readInt()), toOffset, bits));
       }
+      case BUNDLE -> readBundle(in);
       case CONNTRACK -> readConntrack(in);
       default ->
           Actions.readListed(ActionType.NICIRA + subtype, in)
               .orElseThrow(
                   () -> new UnsupportedFeatureException("action " + subtype + " of Open vSwitch"));
     };
+  }
+
+  private static Action readBundle(ByteBuf in) {
+    if (in.readInt() != HASH_BY_CONNECTION) {
+      throw new UnsupportedFeatureException("bundle other than symmetric_l3l4+udp with hrw");
+    }
+    int basis = in.readUnsignedShort();
+    int count = in.skipBytes(4).readUnsignedShort();
+    in.skipBytes(10);
+    List<Integer> members = new ArrayList<>();
+    while (members.size() < count) {
+      members.add(PortNumbers10.fromWire(in.readUnsignedShort()));
+    }
+    return new Action.Bundle(basis, members);
   }
 
   private static Action readConntrack(ByteBuf in) {

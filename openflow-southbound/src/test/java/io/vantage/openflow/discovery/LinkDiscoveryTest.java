@@ -2,13 +2,29 @@ package io.vantage.openflow.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.LinkMedium;
 import io.vantage.network.NetworkEvent;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LinkDiscoveryTest {
+  @Test
+  void shouldNotTakeAPortForSharedWithoutEvidence() {
+    Scenario scenario = new Scenario(1, 1);
+    ConnectPoint port = scenario.settledSwitch(1, 2).at(1);
+    LinkDiscovery discovery = scenario.replica(1).discovery;
+    scenario.pass(Duration.ofSeconds(10));
+    assertThat(discovery.medium(port)).isEqualTo(LinkMedium.UNKNOWN);
+
+    IntStream.range(0, 3).forEach(probe -> discovery.heard(port, Probe.Kind.BDDP));
+
+    assertThat(discovery.medium(port)).isEqualTo(LinkMedium.UNMANAGED_SWITCH);
+  }
+
   @Test
   void shouldNotKnowAfterASnapshotHowLongAPortHasBeenUp() {
     Scenario scenario = new Scenario(2, 1);

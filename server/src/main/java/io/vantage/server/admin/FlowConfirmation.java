@@ -5,30 +5,22 @@ import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.text.MatchText;
-import io.vantage.network.NetworkEvent;
+import io.vantage.network.Confirmations;
 import io.vantage.network.NetworkView;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Waits until the switches have confirmed all rules of one request, or have rejected one of them.
- *
- * <p>Events are handled on the thread that applies commits, so the handler must be fast and checks
- * only the rule of its event. All rules are checked only at the start, and after a snapshot has
- * replaced the state.
  */
 final class FlowConfirmation {
   private final NetworkView view;
   private final List<FlowKey> keys;
-  private final Set<FlowKey> outstanding = ConcurrentHashMap.newKeySet();
-  private final CompletableFuture<Optional<FlowEntry>> outcome = new CompletableFuture<>();
 
   /**
    * Creates a confirmation.
@@ -38,7 +30,6 @@ final class FlowConfirmation {
   FlowConfirmation(NetworkView view, List<FlowKey> keys) {
     this.view = view;
     this.keys = keys;
-    outstanding.addAll(keys);
   }
 
   /**
@@ -109,34 +100,11 @@ final class FlowConfirmation {
    * the first rule that failed. The future fails after the timeout.
    */
   CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
-    NetworkView.Subscription subscription =
-        view.subscribe((partition, index, event) -> onEvent(event));
-    outstanding.forEach(this::check);
-    return outcome
+    Confirmations confirmations = new Confirmations(view);
+    return confirmations
+        .installed(keys)
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((result, failure) -> subscription.close());
-  }
-
-  private void onEvent(NetworkEvent event) {
-    if (event instanceof NetworkEvent.FlowChanged flow) {
-      FlowKey key = flow.entry().rule().key();
-      if (outstanding.contains(key)) {
-        check(key);
-      }
-    } else if (event instanceof NetworkEvent.PartitionRestored) {
-      outstanding.forEach(this::check);
-    }
-  }
-
-  private void check(FlowKey key) {
-    Optional<FlowEntry> entry = view.flow(key);
-    if (entry.isPresent() && entry.get().state() == FlowState.FAILED) {
-      outcome.complete(entry);
-    } else if (entry.isPresent() && entry.get().state() == FlowState.ADDED) {
-      outstanding.remove(key);
-      if (outstanding.isEmpty()) {
-        outcome.complete(Optional.empty());
-      }
-    }
+        .whenComplete((refused, failure) -> confirmations.close())
+        .thenApply(refused -> refused.stream().map(FlowEntry.class::cast).findFirst());
   }
 }

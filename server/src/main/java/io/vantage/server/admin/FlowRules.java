@@ -6,37 +6,42 @@ import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.model.Stage;
 import io.vantage.model.text.MatchText;
+import io.vantage.model.text.RuleText;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
+import io.vantage.runtime.PacketRequests;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.FlowApi.FlowResponse;
-import io.vantage.server.remote.RemoteApps;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists, adds and removes the flow rules of operators. */
 public record FlowRules(
-    ReplicatedState state,
-    RulesOnSwitches onSwitches,
-    SwitchRequests requests,
-    RemoteApps remoteApps) {
+    ReplicatedState state, RulesOnSwitches onSwitches, SwitchRequests requests, AppControl apps) {
 
   private static final Comparator<FlowResponse> ORDER =
       Comparator.comparing(FlowResponse::dpid)
@@ -87,16 +92,19 @@ public record FlowRules(
         switches.stream()
             .flatMap(found::on)
             .filter(flow -> !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
-            .filter(flow -> selected.test(FlowState.ADDED, remoteApps.withOwner(flow.rule())))
+            .filter(flow -> selected.test(FlowState.ADDED, apps.remote.withOwner(flow.rule())))
             .map(
                 flow ->
                     FlowResponse.ofUnmanaged(
-                        remoteApps.withOwner(flow.rule()), flow, found.readAt(flow.rule().dpid())));
+                        apps.remote.withOwner(flow.rule()),
+                        flow,
+                        found.readAt(flow.rule().dpid())));
     return Stream.concat(managed.stream(), others).sorted(ORDER).toList();
   }
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
   public Added add(List<FlowRule> rules, Optional<Duration> confirmationTimeout) {
+    requireLasting(rules);
     List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
     List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
@@ -105,6 +113,47 @@ public record FlowRules(
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
     return new Added(commits, warnings);
+  }
+
+  /**
+   * Refuses the rules that Vantage would replace or remove a moment after it has confirmed them.
+   */
+  private void requireLasting(List<FlowRule> rules) {
+    Set<String> maintainers = new HashSet<>(Set.of(StateKey.CORE, PacketRequests.OWNER));
+    maintainers.addAll(Sets.intersection(BuiltInApps.names(), apps.statistics().keySet()));
+    Map<Integer, String> reserved =
+        Stream.of(Stage.values())
+            .filter(stage -> stage.isReserved() && maintainers.contains(stage.owner()))
+            .collect(Collectors.toMap(Stage::ordinal, Stage::owner));
+    for (FlowRule rule : rules) {
+      Optional<FlowRule> replaced =
+          state
+              .view()
+              .flow(rule.key())
+              .filter(old -> old.state() != FlowState.PENDING_REMOVE)
+              .map(FlowEntry::rule)
+              .filter(
+                  old ->
+                      maintainers.contains(old.owner())
+                          && !(old.isTableMiss() && old.owner().equals(StateKey.CORE)));
+      if (maintainers.contains(rule.owner())) {
+        throw ApiException.conflict(
+            "the owner %s maintains its rules itself. Choose another owner"
+                .formatted(rule.owner()));
+      } else if (reserved.containsKey(rule.table())) {
+        throw ApiException.conflict(
+            "table %d belongs to the running app %s. Use table %d, or a table from %d on"
+                .formatted(
+                    rule.table(),
+                    reserved.get(rule.table()),
+                    Stage.FORWARDING.ordinal(),
+                    Stage.EXTERNAL.ordinal()));
+      } else if (replaced.isPresent()) {
+        throw ApiException.conflict(
+            "'%s' would replace a rule of %s, which would put its own back. Choose another priority"
+                .formatted(RuleText.text(rule), replaced.get().owner()));
+      }
+    }
   }
 
   private List<String> takeoverWarnings(List<FlowRule> rules) {

@@ -176,7 +176,7 @@ public final class MissingReferences {
    */
   private boolean isReachable(DatapathId dpid, int table) {
     return !topology.switches().containsKey(dpid)
-        || table <= topology.table(dpid, Stage.FORWARDING)
+        || table <= topology.table(dpid, Stage.DESTINATIONS)
         || gotoTargets.computeIfAbsent(dpid, this::findGotoTargets).contains(table);
   }
 

@@ -3,8 +3,8 @@ package io.vantage.server.apps;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.apps.support.DesiredRules;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.RecordCodec;
@@ -24,6 +24,7 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
 import io.vantage.seer.elector.SeerSettings;
@@ -39,6 +40,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +97,7 @@ public final class AppControl implements AutoCloseable {
     this.network = network;
     this.apps = apps;
     this.jars = new Jars(cluster, directory);
-    this.reconciler = new AppReconciler(network.view(), apps, configured, jars, log);
+    this.reconciler = new AppReconciler(network, apps, configured, jars, log);
     this.remote = new RemoteApps(cluster, network.view(), apps, reconciler::isKnown);
   }
 
@@ -151,6 +153,16 @@ public final class AppControl implements AutoCloseable {
     DesiredApp app = reconciler.desired().get(name);
     if (app == null) {
       throw new CommandRejectedException("there is no app " + name);
+    }
+    Set<String> others = new HashSet<>(Maps.filterValues(list(), DesiredApp::run).keySet());
+    boolean wasValid = BuiltInApps.conflict(others).isEmpty();
+    others.remove(name);
+    Optional<String> conflict =
+        BuiltInApps.conflict(run ? Sets.union(others, Set.of(name)) : others);
+    if (wasValid && conflict.isPresent()) {
+      throw new CommandRejectedException(
+          conflict.get()
+              + ". Use 'vantage app stop' or 'vantage app start' for the other app first");
     }
     String next = app.next(run, reason).text();
     return known.isPresent()

@@ -1,16 +1,24 @@
 package io.vantage.server.apps;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.vantage.concurrent.Async;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
 import io.vantage.server.api.AppOnReplica;
 import io.vantage.server.api.AppOnReplica.State;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +40,9 @@ final class AppReconciler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppReconciler.class);
   private static final long CHECK_SECONDS = 1;
   private static final long RETRY_SECONDS = 5;
+  private static final int CLEAN_CHECKS = 3;
 
+  private final Network network;
   private final NetworkView view;
   private final Apps apps;
   private final Set<String> configured;
@@ -47,6 +57,9 @@ final class AppReconciler implements AutoCloseable {
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
 
+  /** For each stopped app that forwards, how many checks in a row have found none of its rules. */
+  private final Multiset<String> cleanChecks = HashMultiset.create();
+
   /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
 
@@ -59,9 +72,9 @@ final class AppReconciler implements AutoCloseable {
    * @param configured the built-in apps that run unless they have been stopped in the cluster
    * @param log this replica's log file, or empty for standard error
    */
-  AppReconciler(
-      NetworkView view, Apps apps, Set<String> configured, Jars jars, Optional<Path> log) {
-    this.view = view;
+  AppReconciler(Network network, Apps apps, Set<String> configured, Jars jars, Optional<Path> log) {
+    this.network = network;
+    this.view = network.view();
     this.apps = apps;
     this.configured = configured;
     this.jars = jars;
@@ -181,6 +194,7 @@ final class AppReconciler implements AutoCloseable {
     Sets.difference(actual.keySet(), desired.keySet())
         .forEach(name -> tryStep(name, () -> stopApp(name)));
     desired.forEach((name, app) -> tryStep(name, () -> reconcile(name, app)));
+    desired.forEach((name, app) -> tryStep(name, () -> removeForwardingRules(name, app)));
     Set<String> needed = new HashSet<>();
     desired.values().forEach(app -> needed.add(app.sha256()));
     loadedApps.values().forEach(app -> needed.add(app.jar().sha256()));
@@ -200,6 +214,27 @@ final class AppReconciler implements AutoCloseable {
       step.run();
     } catch (RuntimeException | Error e) {
       LOG.warn("could not update app {}", name, e);
+    }
+  }
+
+  /**
+   * Removes the rules of a stopped app that forwards. They would go out of date, and keep the
+   * packets from the app that takes over. Another replica may stop a moment later, so this is
+   * checked a few times.
+   */
+  private void removeForwardingRules(String name, DesiredApp desired) {
+    if (desired.run()) {
+      cleanChecks.setCount(name, 0);
+    } else if (BuiltInApps.names().contains(name)
+        && BuiltInApps.create(name).isFallbackPacketHandler()
+        && cleanChecks.count(name) < CLEAN_CHECKS) {
+      List<FlowKey> keys =
+          view.assignments().keySet().stream()
+              .flatMap(dpid -> DesiredRules.rulesOn(view, dpid, rule -> rule.owner().equals(name)))
+              .map(FlowRule::key)
+              .toList();
+      NetworkCommands.removeFlows(keys).forEach(network::submit);
+      cleanChecks.setCount(name, keys.isEmpty() ? cleanChecks.count(name) + 1 : 0);
     }
   }
 

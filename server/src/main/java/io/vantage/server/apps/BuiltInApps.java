@@ -9,6 +9,7 @@ import io.vantage.northbound.App;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.ServiceLoader.Provider;
 import java.util.Set;
@@ -27,12 +28,13 @@ public final class BuiltInApps {
   }
 
   /**
-   * Returns the apps that run unless they are stopped: the configured ones, and {@code fragments},
-   * which the policy apps need.
+   * Returns the apps that run unless they are stopped: the configured ones, those that they
+   * require, and {@code fragments}, which the policy apps need.
    */
   public static Set<String> running(List<String> configured) {
     Set<String> names = new LinkedHashSet<>(List.of(Fragments.NAME));
     names.addAll(configured);
+    configured.forEach(name -> names.addAll(create(name).requires()));
     return names;
   }
 
@@ -44,5 +46,33 @@ public final class BuiltInApps {
   public static App create(String name) {
     checkArgument(BY_NAME.containsKey(name), "this replica has no app %s", name);
     return BY_NAME.get(name);
+  }
+
+  /**
+   * Returns why some apps cannot run together, or empty if they can. Other names than those of
+   * built-in apps are ignored.
+   */
+  public static Optional<String> conflict(Set<String> names) {
+    List<App> apps =
+        names.stream().sorted().filter(BY_NAME::containsKey).map(BY_NAME::get).toList();
+    List<String> forwarders =
+        apps.stream().filter(App::isFallbackPacketHandler).map(App::name).toList();
+    if (forwarders.size() > 1) {
+      return Optional.of(
+          String.join(" and ", forwarders)
+              + " cannot run together, because each of them forwards all packets");
+    }
+    return apps.stream()
+        .flatMap(
+            app ->
+                app.requires().stream()
+                    .filter(other -> !names.contains(other))
+                    .map(
+                        other ->
+                            app.name()
+                                + " cannot run without "
+                                + other
+                                + ", which delivers its packets"))
+        .findFirst();
   }
 }

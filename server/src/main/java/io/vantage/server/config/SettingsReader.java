@@ -322,6 +322,10 @@ public final class SettingsReader {
     for (String app : apps) {
       values.require(known.contains(app), "apps", "unknown app " + app + ". Known: " + all);
     }
+    if (known.containsAll(apps)) {
+      BuiltInApps.conflict(BuiltInApps.running(apps))
+          .ifPresent(reason -> values.require(false, "apps", reason));
+    }
     return apps;
   }
 

@@ -1,6 +1,7 @@
 package io.vantage.server.remote;
 
 import io.vantage.apps.support.Neighbours;
+import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
@@ -64,7 +65,16 @@ final class RemoteApp {
     @Override
     public void start(AppContext context) {
       RemoteApp app = new RemoteApp(this, context);
-      Stream.of(PacketKind.values()).forEach(kind -> context.onPacketIn(kind, app::handle));
+      lease.subscription().filters().stream()
+          .filter(filter -> !filter.match().equals(Match.ANY))
+          .forEach(
+              filter ->
+                  context.requestPackets(
+                      filter.match(),
+                      dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid)));
+      Stream.of(PacketKind.values())
+          .filter(kind -> kind != PacketKind.COPY)
+          .forEach(kind -> context.onPacketIn(kind, app::handle));
       context.onError(refusal -> app.sendHome(new RemoteMessage.SwitchRefusal(name(), refusal)));
       if (lease.subscription().removals()) {
         context.onFlowRemoved(removed -> app.sendHome(new RemoteMessage.Removal(name(), removed)));

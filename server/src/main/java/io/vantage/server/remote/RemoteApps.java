@@ -54,6 +54,11 @@ public final class RemoteApps implements AutoCloseable {
   private static final Duration LEASE_TIME = Duration.ofSeconds(4);
 
   /**
+   * How long an app waits for the rules that send it its packets, before it starts without some.
+   */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
    * After this time without contact to a majority, the apps are told to connect to another replica.
    */
   private static final Duration ISOLATION_TIMEOUT = Duration.ofMillis(1500);
@@ -153,7 +158,7 @@ public final class RemoteApps implements AutoCloseable {
             .thenAccept(
                 isKnown -> {
                   if (isKnown) {
-                    added.outlet.subscribed();
+                    apps.requests.whenInForce(REQUEST_TIMEOUT).thenRun(added.outlet::subscribed);
                   } else {
                     added.outlet.leave(ISOLATED);
                   }
@@ -228,6 +233,7 @@ public final class RemoteApps implements AutoCloseable {
     if (app != null
         && !app.stopped
         && app.descriptor.isFallbackPacketHandler() == lease.subscription().late()
+        && app.lease.subscription().filters().equals(lease.subscription().filters())
         && app.lease.subscription().removals() == lease.subscription().removals()) {
       app.renew(lease);
       return;

@@ -64,7 +64,7 @@ final class PacketMessages {
       Optional<Long> started,
       @Default("0") long attempt) {
     SubscribeMessage {
-      if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "rest").contains(app)) {
+      if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "requests", "rest").contains(app)) {
         throw new InvalidFieldException(
             "app",
             "must consist of lower-case letters, digits, - and _, begin with a letter, and be"

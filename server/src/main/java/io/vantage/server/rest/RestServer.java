@@ -179,7 +179,7 @@ public final class RestServer implements AutoCloseable {
     SwitchResource switchResource = new SwitchResource(state, switches.access, moves);
     PartitionResource partitions = new PartitionResource(state, moves);
     Maintenance maintenance = new Maintenance(state, health, switches.access);
-    FlowRules flows = new FlowRules(state, switches.rules, switches.requests, apps.remote);
+    FlowRules flows = new FlowRules(state, switches.rules, switches.requests, apps);
     ConcurrencyLimit counterStreams =
         ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemDetails.class);

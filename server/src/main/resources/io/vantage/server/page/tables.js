@@ -92,7 +92,7 @@ export function defineTables(network) {
         ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], ["state", entryState, state],
         ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
       add: ["Add rule", dpid => editRule(network, dpid)],
-      buttons: flow => (["core", "fragments"].includes(flow.owner) ? [] : [
+      buttons: flow => (["core", "forwarding", "fragments", "requests"].includes(flow.owner) ? [] : [
         button("Change", `${name(flow)} ${flow.text}`, () => editRule(network, flow.dpid, flow)),
         button("Remove", `${name(flow)} ${flow.text}`, self => removeRule(self, flow))]),
     },

@@ -135,6 +135,22 @@ class AppApiTest {
   }
 
   @Test
+  void shouldRefuseAppsAndRulesThatCannotWorkTogether() {
+    String running = "{\"state\":\"running\"}";
+    assertThat(api.send("PUT", "/api/v1/apps/router/state", running).toString())
+        .contains("router cannot run without forwarding");
+    api.send("PUT", "/api/v1/apps/forwarding/state", running);
+    awaitState("forwarding", "running", "");
+
+    assertThat(api.send("PUT", "/api/v1/apps/reactive/state", running).toString())
+        .contains("forwarding and reactive cannot run together");
+    assertThat(
+            api.send("POST", "/api/v1/switches/1/flows", "{\"text\":\"table=7,ip,actions=drop\"}")
+                .toString())
+        .contains("table 7 belongs to the running app forwarding");
+  }
+
+  @Test
   void shouldSayWhyAJarIsNoApp() {
     refused(AppJars.garbage(), "not a jar");
     refused(AppJars.jar(Map.of(), Map.of()), "has no Vantage-Api");

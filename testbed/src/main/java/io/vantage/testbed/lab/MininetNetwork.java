@@ -90,10 +90,8 @@ public class MininetNetwork implements LabNetwork {
 
   @Override
   public PingReport pingAll() {
-    // Each first ARP request visits the controller at every switch, and Linux waits only three
-    // seconds for
-    // its reply. On a busy machine, new replicas miss that time if all hosts ask for several
-    // addresses at once.
+    // With "reactive", each first ARP request visits the controller at every switch. On a busy
+    // machine, new replicas miss the three seconds that Linux waits if all hosts ask at once.
     return pingAll(PING_TIMEOUT, Math.max(1, Math.min(MAX_PARALLEL_PINGS, size.hosts() / 2)));
   }
 

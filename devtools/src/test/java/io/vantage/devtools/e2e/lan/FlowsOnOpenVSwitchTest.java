@@ -50,13 +50,13 @@ class FlowsOnOpenVSwitchTest {
   private static final int RULES_FOR_FRAGMENTS = RULES / 5 + 1;
 
   /** Two of discovery, one for priority tags, and the misses of all tables. */
-  private static final int BASE_RULES = 3 + Stage.values().length;
+  private static final int BASE_RULES = 4 + Stage.DESTINATIONS.ordinal();
 
   @TempDir Path directory;
 
   @Test
   void shouldAgreeWithTheSwitchWhateverHappensToIt() throws Exception {
-    try (Laboratory lab = new Laboratory(directory, "linear,2", "OpenFlow13", "forwarding")) {
+    try (Laboratory lab = new Laboratory(directory, "linear,2", "OpenFlow13")) {
       lab.awaitTopology(TIMEOUT);
 
       long start = System.nanoTime();

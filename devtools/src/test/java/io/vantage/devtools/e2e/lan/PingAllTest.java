@@ -12,6 +12,7 @@ import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import io.vantage.testbed.lab.LabNetwork;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -77,7 +78,8 @@ class PingAllTest {
     LabNetwork network = lab.connect(topology, protocols);
     lab.awaitTopology(TIMEOUT);
 
-    LabNetwork.PingReport report = network.pingAll();
+    LabNetwork.PingReport report =
+        lab.network().pingAll(Duration.ofSeconds(10), /* parallel= */ 64);
 
     long hosts = network.size().hosts();
     assertThat(report.sent()).isEqualTo(hosts * (hosts - 1));

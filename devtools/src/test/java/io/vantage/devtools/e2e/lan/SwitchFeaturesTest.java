@@ -11,14 +11,12 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Group;
 import io.vantage.model.Meter;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.AppApi;
 import io.vantage.server.api.CounterApi;
 import io.vantage.server.api.CounterApi.CountersResponse;
 import io.vantage.server.api.CounterApi.PortCountersResponse;
 import io.vantage.server.api.GroupApi;
 import io.vantage.server.api.GroupApi.GroupBucket;
 import io.vantage.server.api.GroupApi.GroupRequest;
-import io.vantage.server.api.Json;
 import io.vantage.server.api.MeterApi;
 import io.vantage.server.api.MeterApi.MeterRequest;
 import io.vantage.server.api.PortApi;
@@ -195,18 +193,29 @@ class SwitchFeaturesTest {
 
   @Test
   void shouldSpreadConnectionsOverBothWaysAndSurviveTheLossOfOne() {
-    AppApi apps = lab.api(AppApi.class);
-    apps.putSettingsOfApp("forwarding", Json.MAPPER.createObjectNode().put("multipath", true));
+
     String connections = "bash -c 'for p in {6000..6063}; do echo >/dev/tcp/10.0.0.3/$p; done; :'";
     awaitPings("h1", "h3");
     eventually(
         () -> {
           lab.shell("h1", connections);
-          assertThat(vantage(1, "groups %d")).containsPattern(" [1-9]\\d+, [1-9]\\d+ +forwarding");
+          for (String transit : List.of("s2", "s4")) {
+            assertThat(
+                    lab.network()
+                        .run(
+                            Map.of(
+                                "cmd",
+                                "ofctl",
+                                "args",
+                                List.of("dump-flows", transit, "table=7,dl_dst=00:00:00:00:00:03")))
+                        .path("out")
+                        .asText())
+                .containsPattern("n_packets=[1-9]\\d{2}");
+          }
         });
     TracedExchange trace = lab.api(TraceApi.class).tracePacket("h1", "h3", "ping").desired();
     assertThat(trace.works()).as("%s", trace).isTrue();
-    assertThat(trace.packet().steps()).anyMatch(step -> step.rule().actions().contains("group:"));
+    assertThat(trace.packet().steps()).anyMatch(step -> step.rule().actions().contains("bundle("));
 
     for (String neighbour : List.of("s2", "s4")) {
       lab.network().setLink(neighbour, "s3", false);
@@ -214,7 +223,6 @@ class SwitchFeaturesTest {
       lab.network().setLink(neighbour, "s3", true);
       lab.awaitTopology(TIMEOUT);
     }
-    apps.putSettingsOfApp("forwarding", Json.MAPPER.createObjectNode());
   }
 
   private static void speak(String protocols, String version) {

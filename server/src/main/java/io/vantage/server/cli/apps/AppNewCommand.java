@@ -68,7 +68,7 @@ final class AppNewCommand extends LocalCommand {
     Path launcher = Path.of(System.getProperty("vantage.home", ""), "vantage");
     out()
         .printf(
-            "%s%nnext: cd %s && mvn -q verify && %s app install target/%s-1.0.jar%n",
+            "%s%nnext: cd %s && mvn -q verify && %3$s app stop forwarding && %3$s app install target/%4$s-1.0.jar%n",
             project.resolve("src/main/java/" + path + ".java"), project, launcher, name);
     return ExitCode.OK;
   }

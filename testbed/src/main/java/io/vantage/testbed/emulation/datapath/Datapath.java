@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * confined to the event loop of the switch.
  */
 public final class Datapath {
-  public static final int TABLES = 8;
+  public static final int TABLES = 16;
 
   /** Receives the output of a datapath, on the event loop of the switch. */
   public interface Outlet {
@@ -150,6 +150,11 @@ public final class Datapath {
     @Override
     public List<Group.Bucket> buckets(int group, byte[] frame) {
       return groups.choose(group, frame, Datapath.this::isUp);
+    }
+
+    @Override
+    public Optional<Integer> member(Action.Bundle bundle, PacketFields packet) {
+      return packet.memberOf(bundle, Datapath.this::isUp);
     }
 
     @Override

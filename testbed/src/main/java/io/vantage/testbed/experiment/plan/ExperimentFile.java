@@ -50,8 +50,8 @@ public final class ExperimentFile {
   private static final long MAX_FILE_BYTES = 16 << 20;
 
   /**
-   * The app "forwarding" gives rules to 50 new flows a second at each port, and random arrivals
-   * need some room.
+   * The app "reactive" gives rules to 50 new flows a second at each port, and random arrivals need
+   * some room.
    */
   private static final int MAX_FLOWS_PER_SWITCH = 40;
 

@@ -2,7 +2,7 @@ package io.vantage.testbed.experiment.run;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
-import io.vantage.apps.forwarding.HostPair;
+import io.vantage.apps.reactive.HostPair;
 import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;

@@ -117,7 +117,7 @@ public final class LiveTestbed implements Testbed {
   private static LocalClusterPlan plan(Experiment experiment) {
     LocalClusterPlan plan =
         new LocalClusterPlan(
-                experiment.replicas(), experiment.partitions(), List.of("forwarding"), "text")
+                experiment.replicas(), experiment.partitions(), List.of("reactive"), "text")
             .throughWanEmulator();
     Map<String, Object> settings = new HashMap<>(plan.more());
     settings.put(SeerSettings.STRATEGY_KEY, SeerSettings.OFF);

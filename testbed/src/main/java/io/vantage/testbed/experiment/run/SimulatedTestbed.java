@@ -2,6 +2,7 @@ package io.vantage.testbed.experiment.run;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.vantage.apps.reactive.Reactive;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +71,8 @@ public final class SimulatedTestbed implements Testbed {
     Map<String, Object> settings =
         new HashMap<>(
             Map.of(
+                "apps",
+                List.of(Reactive.NAME),
                 "partitions",
                 experiment.partitions(),
                 "assignment.policy",

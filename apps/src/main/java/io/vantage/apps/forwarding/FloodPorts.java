@@ -1,0 +1,174 @@
+package io.vantage.apps.forwarding;
+
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
+import io.vantage.network.Topology;
+import io.vantage.northbound.AppContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Decides which ports carry flooded frames. Runs on the app's thread.
+ *
+ * <p>The switches must never hold a loop, because the controller may die at any moment. So a link
+ * port opens only after all switches have confirmed that the link ports outside the tree are
+ * closed. That includes ports that are down, because their links may return.
+ */
+final class FloodPorts {
+  /**
+   * After a port has left the tree, the commits that other masters have sent for the old tree get
+   * this long to appear.
+   */
+  private static final Duration FORWARD_DELAY = Duration.ofMillis(200);
+
+  /**
+   * After a restart, the switches get this long to reconnect before the tree avoids them. Open
+   * vSwitch tries every 8 s.
+   */
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(15);
+
+  private final AppContext context;
+  private final Consumer<DatapathId> retry;
+  private Set<ConnectPoint> tree = Set.of();
+  private Optional<Boolean> isSafeToOpen = Optional.empty();
+  private long notBeforeNanos;
+  private boolean isReconnecting;
+  private OptionalLong reconnectedNanos = OptionalLong.empty();
+
+  /**
+   * Creates the decider.
+   *
+   * @param retry gets a switch whose ports are waiting, and must be decided again soon
+   */
+  FloodPorts(AppContext context, Consumer<DatapathId> retry) {
+    this.context = context;
+    this.retry = retry;
+    this.notBeforeNanos = context.nanoTime();
+  }
+
+  /** Must be called before each round of decisions. */
+  void follow(ForwardingGraph graph) {
+    long now = context.nanoTime();
+    if (graph.tree != tree) {
+      if (!graph.tree.containsAll(tree)) {
+        notBeforeNanos = now + FORWARD_DELAY.toNanos();
+      }
+      tree = graph.tree;
+    }
+    isSafeToOpen = Optional.empty();
+    if (reconnectedNanos.isEmpty() && context.hasCaughtUp()) {
+      reconnectedNanos =
+          OptionalLong.of(now + (graph.topology.links().isEmpty() ? 0 : RECONNECT_TIME.toNanos()));
+    }
+    isReconnecting =
+        now - reconnectedNanos.orElse(now) < 0
+            && graph.topology.connected().size() < graph.topology.switches().size();
+  }
+
+  /**
+   * Returns the states that the ports of a switch should have now. A port that is left out sends
+   * its flooded frames to the controller, where they wait.
+   */
+  List<FloodPort> of(SwitchInfo sw, Topology topology, ForwardingGraph graph) {
+
+    Map<Integer, FloodPort> stored = FloodPort.stored(context.network(), sw.id());
+    List<Port> ports =
+        topology.portsOf(sw.id()).stream()
+            .filter(
+                port ->
+                    port.up()
+                        || (stored.containsKey(port.number())
+                            && stored.get(port.number()).hadLink()))
+            .filter(port -> PortNumbers.mayHaveHost(port.number()))
+            .toList();
+    List<ConnectPoint> ordinary =
+        ports.stream()
+            .map(Port::connectPoint)
+            .filter(port -> PortNumbers.isOrdinary(port.port()))
+            .toList();
+    if (stored.isEmpty()
+        && !ordinary.isEmpty()
+        && ordinary.stream().noneMatch(context::isSettled)) {
+      retry.accept(
+          sw.id()); // If a new switch flooded already, its own hosts would miss the frames.
+      return List.of();
+    }
+    List<FloodPort> states = new ArrayList<>();
+    for (Port port : ports) {
+      Optional<FloodPort> before = Optional.ofNullable(stored.get(port.number()));
+      Optional<FloodPort> decided =
+          graph.hasLink(port.connectPoint())
+              ? withLink(port, before, graph)
+              : withoutLink(port, before, topology);
+      if (decided.isEmpty()) {
+        retry.accept(sw.id());
+      }
+      decided.or(() -> before).ifPresent(states::add);
+    }
+    return states;
+  }
+
+  /** Returns the state of a link port, or empty if the port must wait. */
+  private Optional<FloodPort> withLink(
+      Port port, Optional<FloodPort> before, ForwardingGraph graph) {
+    boolean shouldBeOpen = tree.contains(port.connectPoint());
+    Optional<FloodPort> open = before.filter(FloodPort::isOpen);
+    boolean mustWait =
+        shouldBeOpen
+            ? open.isEmpty() && !isSafeToOpen(graph)
+            : isReconnecting && open.filter(FloodPort::hadLink).isPresent();
+    return mustWait
+        ? Optional.empty()
+        : Optional.of(new FloodPort(port, shouldBeOpen, /* hadLink= */ true));
+  }
+
+  /**
+   * A port whose link is down or silent stays closed until a host appears there, because the link
+   * may return.
+   */
+  private Optional<FloodPort> withoutLink(
+      Port port, Optional<FloodPort> before, Topology topology) {
+    boolean isEdge = context.isEdge(port.connectPoint());
+    if (before.filter(FloodPort::hadLink).isPresent()
+        && !(isEdge && !topology.hostsAt(port.connectPoint()).isEmpty())) {
+      return Optional.of(new FloodPort(port, /* isOpen= */ false, /* hadLink= */ true));
+    }
+    return isEdge
+        ? Optional.of(new FloodPort(port, /* isOpen= */ true, /* hadLink= */ false))
+        : Optional.empty();
+  }
+
+  private boolean isSafeToOpen(ForwardingGraph graph) {
+    if (isSafeToOpen.isEmpty()) {
+      isSafeToOpen =
+          Optional.of(
+              context.nanoTime() - notBeforeNanos >= 0
+                  && graph.topology.connected().stream()
+                      .allMatch(
+                          dpid ->
+                              context
+                                  .network()
+                                  .flows(
+                                      dpid,
+                                      entry ->
+                                          FloodPort.mayBeOpen(entry) && mayCloseLoop(entry, graph))
+                                  .isEmpty()));
+    }
+    return isSafeToOpen.get();
+  }
+
+  private boolean mayCloseLoop(FlowEntry entry, ForwardingGraph graph) {
+    FloodPort state = FloodPort.of(entry);
+    return !tree.contains(state.port()) && (state.hadLink() || graph.hasLink(state.port()));
+  }
+}

@@ -1,0 +1,111 @@
+package io.vantage.apps.forwarding;
+
+import io.vantage.apps.support.ForwardingLayout;
+import io.vantage.model.Action;
+import io.vantage.model.Field;
+import io.vantage.model.FlowRule;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.PacketKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Builds the rules with which a switch floods broadcasts and multicasts. Each port has a rule that
+ * admits or drops them, and one further rule sends them out of all open ports. A switch without a
+ * table for that rule repeats its outputs for each port.
+ */
+final class FloodRules {
+  /** Open vSwitch drops a frame after 4,096 lookups, and each output to a segment takes up to 4. */
+  private static final int MAX_OUTPUTS = 500;
+
+  private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
+  private static final MatchField MULTICAST =
+      Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
+  private static final MatchField BROADCAST = Field.ETH_DST.is(MacAddress.BROADCAST);
+
+  /** Bridges never forward frames to these addresses (IEEE 802.1Q, section 8.6.3). */
+  private static final MatchField LINK_LOCAL =
+      Field.ETH_DST.parse("01:80:c2:00:00:00/ff:ff:ff:ff:ff:f0");
+
+  private FloodRules() {}
+
+  /**
+   * Returns the rules of a switch.
+   *
+   * @param mayFloodByRule tests an edge port. If one fails, the controller floods for the switch
+   */
+  static List<FlowRule> of(SwitchInfo sw, List<FloodPort> ports, IntPredicate mayFloodByRule) {
+    if (ports.isEmpty()) {
+      return List.of();
+    }
+    List<FloodPort> open = ports.stream().filter(FloodPort::isOpen).toList();
+    boolean isByRule =
+        open.size() <= MAX_OUTPUTS
+            && open.stream()
+                .allMatch(each -> each.hadLink() || mayFloodByRule.test(each.port().port()));
+    List<Action> outputs =
+        isByRule
+            ? open.stream().<Action>map(each -> new Action.Output(each.port().port())).toList()
+            : List.of(TO_CONTROLLER);
+    boolean hasMasks = sw.version() != OpenFlowVersion.OF_1_0;
+    List<FlowRule> rules = new ArrayList<>();
+    if (hasMasks) {
+      rules.add(exception(sw, LINK_LOCAL).build());
+    }
+    if (sw.hasAllTables()) {
+      // Its priority makes it the first of a change, so a port's confirmed rule implies this one.
+      rules.add(exception(sw).table(sw.table(Stage.FLOOD)).actions(outputs).build());
+    }
+    for (FloodPort port : ports) {
+      MatchField from = Field.IN_PORT.is(port.port().port());
+      FlowRule.Builder rule =
+          DesiredRules.rule(
+                  sw,
+                  Stage.DESTINATIONS,
+                  ForwardingLayout.FLOOD_FROM_PORT,
+                  Match.of(from, hasMasks ? MULTICAST : BROADCAST),
+                  Forwarding.NAME)
+              .cookie(port.cookie());
+      if (!port.isOpen() && !sw.hasAllTables()) {
+        rules.add(copyArp(sw, from, List.of()));
+      } else if (port.isOpen() && sw.hasAllTables()) {
+        rule.gotoTable(sw.table(Stage.FLOOD));
+      } else if (port.isOpen()) {
+        rule.actions(outputs);
+        if (isByRule && !port.hadLink()) {
+          rules.add(copyArp(sw, from, outputs));
+        }
+        if (isByRule && !hasMasks) {
+          rules.add(
+              exception(sw, from, MatchField.IPV4, Field.IP_DST.parse("224.0.0.0/4"))
+                  .actions(outputs)
+                  .build());
+        }
+      }
+      rules.add(rule.build());
+    }
+    return rules;
+  }
+
+  /** A switch without a table of sources shows its hosts by a copy of each ARP request. */
+  private static FlowRule copyArp(SwitchInfo sw, MatchField from, List<Action> outputs) {
+    return exception(sw, from, BROADCAST, MatchField.ARP)
+        .cookie(PacketKind.COPY_COOKIE)
+        .actions(Stream.concat(Stream.of(TO_CONTROLLER), outputs.stream()).toList())
+        .build();
+  }
+
+  private static FlowRule.Builder exception(SwitchInfo sw, MatchField... match) {
+    return DesiredRules.rule(
+        sw, Stage.DESTINATIONS, ForwardingLayout.EXCEPTION, Match.of(match), Forwarding.NAME);
+  }
+}

@@ -1,0 +1,202 @@
+package io.vantage.apps.forwarding;
+
+import io.vantage.apps.support.HeldPackets;
+import io.vantage.apps.support.RouterLayout;
+import io.vantage.model.Action;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
+import io.vantage.model.PacketIn;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Fragment;
+import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.Payload;
+import io.vantage.network.HostKey;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.Topology;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.PortRateLimiter;
+import io.vantage.northbound.Switch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Forwards the packets for which a switch has no rule, as the rule would. A packet leaves the
+ * switch that it came from, so it still crosses every link and table of its path (ADR 7).
+ * Thread-safe and non-blocking.
+ */
+final class MissedPackets {
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+
+  /** The packets of a stream to a silent receiver wait again only after a pause of this length. */
+  private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(5);
+
+  private static final int MAX_SEARCHES = 16_384;
+
+  private final AppContext context;
+  private final CurrentGraph graph;
+  private final DestinationRules destinations;
+  private final BiConsumer<ConnectPoint, Host> onMiss;
+  private final HeldPackets held;
+
+  /** The receivers for which a packet has waited in vain. */
+  private final ExpiringSet<HostKey> silent;
+
+  private final ExpiringSet<HostKey> probed;
+  private final PortRateLimiter probeLimiter;
+  private final Map<DatapathId, Map<Integer, FloodPort>> floodPorts = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the handler.
+   *
+   * @param onMiss gets the ingress port of each packet that lacked its rule towards a known host
+   */
+  MissedPackets(
+      AppContext context,
+      CurrentGraph graph,
+      DestinationRules destinations,
+      BiConsumer<ConnectPoint, Host> onMiss) {
+    this.context = context;
+    this.graph = graph;
+    this.destinations = destinations;
+    this.onMiss = onMiss;
+    this.held = new HeldPackets(context);
+    this.silent = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, context::nanoTime);
+
+    this.probed = new ExpiringSet<>(MAX_SEARCHES, PROBE_INTERVAL, context::nanoTime);
+    this.probeLimiter =
+        new PortRateLimiter(
+            "searches for unknown receivers", 200, Duration.ofMillis(50), context::nanoTime);
+    context.onEvent(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged changed
+              && FloodPort.isStoredIn(changed.entry())) {
+            floodPorts.remove(changed.entry().rule().dpid());
+          } else if (event instanceof NetworkEvent.SwitchChanged
+              || event instanceof NetworkEvent.PartitionRestored
+              || event instanceof NetworkEvent.MoveEnded) {
+            floodPorts.clear();
+          }
+        });
+  }
+
+  void handle(EthernetFrame frame, PacketIn packet, Switch from) {
+    held.sendOrHold(
+        packet,
+        isUrgent ->
+            frame.dst().isMulticast()
+                ? flood(packet, from)
+                : forward(frame, packet, from, isUrgent));
+  }
+
+  /** Returns false if the packet must wait. */
+  private boolean forward(EthernetFrame frame, PacketIn packet, Switch from, boolean isUrgent) {
+    Topology topology = context.network().topology();
+    SwitchInfo sw = topology.switches().get(packet.dpid());
+    Optional<Host> receiver = topology.host(frame.dst(), frame.vlan());
+    List<Integer> ports =
+        receiver
+            .filter(any -> sw != null)
+            .map(host -> destinations.ports(sw, host, graph.get()))
+            .orElse(List.of());
+    if (ports.isEmpty()) {
+      return Frames.isOwn(frame.dst()) || searchOrFlood(frame, packet, from, isUrgent);
+    }
+    onMiss.accept(packet.receivedAt(), receiver.get());
+    if (RouterLayout.needsNat(context.network(), packet.dpid(), frame, receiver.get())) {
+      return context
+          .network()
+          .flow(RouterLayout.translation(receiver.get()))
+          .filter(nat -> from.packetOut(packet, nat.rule().actions()))
+          .isPresent();
+    }
+    if (Fragment.of(frame, packet.data()).isPresent()) {
+      ports = ports.subList(0, 1);
+    }
+    if (!ports.contains(packet.inPort())
+        && !from.packetOut(packet, List.of(DestinationRules.output(sw.id(), ports)))) {
+      sendByNextMaster(packet, ports.get(0));
+    }
+    return true;
+  }
+
+  /**
+   * A packet from a link outside the tree is not a flooded copy. Its receiver is known to another
+   * replica, so it waits. So does a routed packet.
+   */
+  private boolean searchOrFlood(
+      EthernetFrame frame, PacketIn packet, Switch from, boolean isUrgent) {
+    FloodPort ingress = portsOf(packet.dpid()).get(packet.inPort());
+    if (ingress == null || !ingress.isOpen() || frame.src().equals(RouterLayout.MAC)) {
+      return false;
+    }
+    HostKey receiver = new HostKey(frame.dst(), frame.vlan());
+
+    if (!ingress.hadLink()
+        && frame.payload() instanceof Payload.Ip ip
+        && probed.add(receiver)
+        && probeLimiter.tryAcquire(ingress.port())) {
+      search(frame, ip, packet, from);
+    }
+    if (!isUrgent && !silent.contains(receiver)) {
+      return false;
+    }
+    silent.renew(receiver);
+    return flood(packet, from);
+  }
+
+  /**
+   * Asks for a packet's receiver in the sender's name, because the reply then corrects the sender's
+   * cache, which may hold a MAC address that is gone. But a router's packets have the source
+   * addresses of others, which a request must not claim.
+   */
+  private void search(EthernetFrame frame, Payload.Ip ip, PacketIn packet, Switch from) {
+    if (context
+        .network()
+        .topology()
+        .host(frame.src(), frame.vlan())
+        .filter(sender -> sender.addresses().contains(ip.src()))
+        .isPresent()) {
+      flood(packet.withData(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan())), from);
+    } else {
+      context.broadcast(Frames.whoHas(frame.dst(), ip.dst(), frame.vlan()), packet.receivedAt());
+    }
+  }
+
+  /** Returns false if the packet must wait until the state of its port is known. */
+  private boolean flood(PacketIn packet, Switch from) {
+    Map<Integer, FloodPort> ports = portsOf(packet.dpid());
+    FloodPort ingress = ports.get(packet.inPort());
+    if (ingress != null && ingress.isOpen()) {
+      List<Integer> outputs =
+          ports.values().stream()
+              .filter(each -> each.isOpen() && !each.equals(ingress))
+              .map(each -> each.port().port())
+              .toList();
+      if (!from.packetOut(packet, outputs.stream().<Action>map(Action.Output::new).toList())) {
+        outputs.forEach(port -> sendByNextMaster(packet, port));
+      }
+    }
+    return ingress != null;
+  }
+
+  private void sendByNextMaster(PacketIn packet, int port) {
+    context.send(new ConnectPoint(packet.dpid(), port), packet.data());
+  }
+
+  private Map<Integer, FloodPort> portsOf(DatapathId dpid) {
+    return floodPorts.computeIfAbsent(dpid, id -> FloodPort.stored(context.network(), id));
+  }
+
+  /** Returns whether a port is known to drop flooded frames. */
+  boolean isClosed(ConnectPoint port) {
+    FloodPort state = portsOf(port.dpid()).get(port.port());
+    return state != null && !state.isOpen();
+  }
+}

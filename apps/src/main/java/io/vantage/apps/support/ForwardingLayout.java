@@ -1,0 +1,72 @@
+package io.vantage.apps.support;
+
+import io.vantage.model.Field;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.FlowRule;
+import io.vantage.model.FlowState;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.Stage;
+import io.vantage.model.SwitchInfo;
+import io.vantage.model.TableLayout;
+import io.vantage.network.HostKey;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.DesiredRules;
+import java.util.Optional;
+
+/**
+ * The priorities of the app "forwarding", and what the router must know about its rules. The
+ * priorities are also ordered across tables, because some switches have only one.
+ */
+public final class ForwardingLayout {
+  /** The name of the app, which owns its rules. */
+  public static final String OWNER = Stage.DESTINATIONS.owner();
+
+  // In the table of destinations.
+  private static final int TO_HOST_IN_ANY_VLAN = TableLayout.DESTINATION_PRIORITY;
+  private static final int TO_HOST = TO_HOST_IN_ANY_VLAN + 1;
+  public static final int FLOOD_FROM_PORT = TO_HOST + 1;
+  public static final int EXCEPTION = FLOOD_FROM_PORT + 1;
+
+  // In the table of sources.
+  public static final int UNKNOWN_SOURCE = TableLayout.DESTINATION_PRIORITY;
+  public static final int KNOWN_SOURCE = UNKNOWN_SOURCE + 1;
+  public static final int UNKNOWN_ADDRESS = KNOWN_SOURCE + 1;
+  public static final int KNOWN_ADDRESS = UNKNOWN_ADDRESS + 1;
+  public static final int FROM_LINK = KNOWN_ADDRESS + 1;
+  public static final int FROM_BLOCKED_LAN = FROM_LINK + 1;
+  public static final int PROBES = FROM_BLOCKED_LAN + 1;
+
+  private ForwardingLayout() {}
+
+  /**
+   * Returns a builder for the rule that carries frames towards a host. A switch with one table
+   * keeps priority tags, so its rule for an untagged host ignores the VLAN.
+   */
+  public static FlowRule.Builder ruleTo(SwitchInfo sw, HostKey host) {
+    MatchField toHost = Field.ETH_DST.is(host.mac());
+    return host.vlan() == 0 && !sw.supportsPolicyTables()
+        ? DesiredRules.rule(sw, Stage.DESTINATIONS, TO_HOST_IN_ANY_VLAN, Match.of(toHost), OWNER)
+        : DesiredRules.rule(
+            sw,
+            Stage.DESTINATIONS,
+            TO_HOST,
+            Match.of(toHost, Field.VLAN_VID.is(host.vlan())),
+            OWNER);
+  }
+
+  /** Returns a switch's stored rule towards a host, unless it is being removed. */
+  public static Optional<FlowEntry> storedRuleTo(NetworkView view, SwitchInfo sw, HostKey host) {
+    return view.flow(ruleTo(sw, host).build().key())
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
+  }
+
+  /** Returns the host of a rule that {@link #ruleTo} has built, or empty for any other rule. */
+  public static Optional<HostKey> destinationOf(FlowRule rule) {
+    if (rule.priority() > TO_HOST || !rule.owner().equals(OWNER)) {
+      return Optional.empty();
+    }
+    int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
+    return rule.match().get(Field.ETH_DST).map(to -> new HostKey(to.mac(), vlan));
+  }
+}

@@ -1,0 +1,104 @@
+package io.vantage.apps.support;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.PacketIn;
+import io.vantage.model.Stage;
+import io.vantage.network.NetworkEvent;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.CoalescingTask;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * Holds packets that cannot be sent yet, for example because their receiver is just being learned.
+ * Each is tried again after every change of the topology, and at short intervals, for at most five
+ * seconds. Thread-safe.
+ */
+public final class HeldPackets {
+  /**
+   * How long a packet waits for its receiver to be learned. Flooding is the second choice, because
+   * a receiver that is learned meanwhile could get several copies.
+   */
+  private static final Duration SEARCH_TIME = Duration.ofMillis(500);
+
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(25);
+
+  /** While segments change, a VLAN tag soon gets another meaning, so packets must not wait long. */
+  private static final Duration MAX_WAIT_IN_A_HURRY = Duration.ofMillis(200);
+
+  private static final int MAX_HELD = 4096;
+
+  /** One port can take at most half of the room. */
+  private static final int MAX_PER_PORT = MAX_HELD / 2;
+
+  private final AppContext context;
+  private final Queue<Held> held = new LinkedBlockingQueue<>(MAX_HELD);
+  private final Multiset<ConnectPoint> countByPort = ConcurrentHashMultiset.create();
+  private final CoalescingTask retryTask;
+  private volatile long hurryUntilNanos;
+
+  /** One attempt to send a packet. */
+  @FunctionalInterface
+  public interface Attempt {
+    /**
+     * Returns whether the packet has been sent or dropped, and need not wait any longer.
+     *
+     * @param isUrgent whether the packet should be flooded now if its receiver is still unknown
+     */
+    boolean run(boolean isUrgent);
+  }
+
+  private record Held(ConnectPoint port, Attempt attempt, long sinceNanos) {}
+
+  public HeldPackets(AppContext context) {
+    this.context = context;
+    this.hurryUntilNanos = context.nanoTime();
+    context.onEvent(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.FlowChanged flow
+              && flow.entry().rule().owner().equals(Stage.SEGMENTS.owner())) {
+            hurryUntilNanos = context.nanoTime() + MAX_WAIT.toNanos();
+          }
+        });
+    this.retryTask = new CoalescingTask(context, RETRY_INTERVAL, this::retry);
+    CoalescingTask.paced(context, Duration.ZERO, this::retry)
+        .runOn(event -> !held.isEmpty() && CoalescingTask.isTopologyChange(event));
+  }
+
+  /** Makes the first attempt on this thread, and any later ones on the app's thread. */
+  public void sendOrHold(PacketIn packet, Attempt attempt) {
+    ConnectPoint port = packet.receivedAt();
+    if (!attempt.run(isInAHurry())) {
+      if (countByPort.add(port, 1) >= MAX_PER_PORT
+          || !held.offer(new Held(port, attempt, context.nanoTime()))) {
+        countByPort.remove(port);
+      }
+      retryTask.request();
+    }
+  }
+
+  private boolean isInAHurry() {
+    return context.nanoTime() - hurryUntilNanos < 0;
+  }
+
+  private void retry() {
+    if (!held.isEmpty()) {
+      retryTask.request();
+    }
+    for (Iterator<Held> all = held.iterator(); all.hasNext(); ) {
+      Held each = all.next();
+      Duration waited = Duration.ofNanos(context.nanoTime() - each.sinceNanos);
+      boolean isInAHurry = isInAHurry();
+      if (each.attempt.run(isInAHurry || waited.compareTo(SEARCH_TIME) >= 0)
+          || waited.compareTo(isInAHurry ? MAX_WAIT_IN_A_HURRY : MAX_WAIT) > 0) {
+        all.remove();
+        countByPort.remove(each.port);
+      }
+    }
+  }
+}
