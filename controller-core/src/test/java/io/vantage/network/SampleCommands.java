@@ -188,6 +188,7 @@ final class SampleCommands {
             new Action.Resubmit(7),
             new Action.Load(5, new FieldSlice(Field.REG1, 4, 8)),
             new Action.Move(FieldSlice.of(Field.REG1), FieldSlice.of(Field.REG2)),
+            new Action.Bundle(7, List.of(1, 2)),
             new Action.Conntrack(
                 true,
                 false,

@@ -145,7 +145,10 @@ class AppApiTest {
     assertThat(api.send("PUT", "/api/v1/apps/reactive/state", running).toString())
         .contains("forwarding and reactive cannot run together");
     assertThat(
-            api.send("POST", "/api/v1/switches/1/flows", "{\"text\":\"table=7,ip,actions=drop\"}")
+            api.send(
+                    "POST",
+                    "/api/v1/switches/1/flows",
+                    "{\"table\":7,\"match\":\"ip\",\"actions\":\"drop\"}")
                 .toString())
         .contains("table 7 belongs to the running app forwarding");
   }
