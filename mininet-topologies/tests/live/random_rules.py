@@ -50,7 +50,7 @@ WIDTHS = {
 IPV4_ADDRESSES = "nw_src nw_dst arp_spa arp_tpa tun_src tun_dst".split()
 WITHOUT_MASK = [*" ".join(WIDTHS[bits] for bits in (1, 2, 3, 6, 8)).split(), "mpls_label", "ct_zone"]
 READ_ONLY = ["tcp_flags", "mpls_bos"]
-RESERVED_METADATA = 7 << 40
+RESERVED_METADATA = 15 << 40
 LAST_TABLE = 14
 
 

@@ -153,7 +153,7 @@ def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
 
 
 def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluster, ours):
-    assert ours.features.n_tables == 247 and not ours.rules()
+    assert ours.features.n_tables == 242 and not ours.rules()
     goto = messages.OFPFlowMod(DP, instructions=[messages.OFPInstructionGotoTable(3)])
     to_controller = add(7, output(ofp.OFPP_CONTROLLER), table_id=3, cookie=COOKIES[2])
     ours.send(goto, to_controller, messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [output(ofp.OFPP_TABLE)], FRAME))
@@ -177,7 +177,7 @@ def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluste
     ours.ask(
         messages.OFPFlowMod(DP, table_id=255, command=ofp.OFPFC_DELETE, out_port=ofp.OFPP_ANY, out_group=ofp.OFPG_ANY)
     )
-    assert not ours.rules() and sum(flow.owner == "core" for flow in Client().flows(1)) == 9
+    assert not ours.rules() and sum(flow.owner == "core" for flow in Client().flows(1)) == 11
 
 
 def test_should_report_the_expiry_of_a_rule_that_follows_a_deleted_one(ours):
