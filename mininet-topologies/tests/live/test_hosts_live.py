@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from harness import LAUNCHER, LiveTest, ScenarioProgram, controllers, eventually, openvswitch, remains
+from harness import LAUNCHER, LiveTest, ScenarioProgram, cluster, controllers, eventually, openvswitch, remains
 
 
 @pytest.mark.slow
@@ -50,7 +50,8 @@ class HostsTest(LiveTest):
         openvswitch.vsctl("del-controller", "s2", "--", "set-fail-mode", "s2", "standalone")
         self.net.do("delFlows", switch="s2")
         self.net.do("ofctl", args=["add-flow", "s2", "actions=normal"])
-        self.net.do("exec", host="h1", args=["sleep", "12"])
+        eventually(lambda: len(cluster.request("127.0.0.1", "links")["links"]) == 6, "the links across s2", 60)
+        self.net.do("exec", host="h1", args=["sleep", "3"])  # The tree changes, and s2 is taught the hosts.
         for asker, address in ((2, 2), (1, 1), (3, 2), (3, 1), (1, 3), (2, 3)):
             self.shell(f"h{asker}", f"ping -c 1 -W 1 10.0.0.{address}")
 

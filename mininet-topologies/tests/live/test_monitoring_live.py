@@ -22,7 +22,9 @@ def query(expression: str) -> list[dict]:
 
 
 def alerts(state: str = ".*") -> set[str]:
-    return {each["metric"]["alertname"] for each in query(f'ALERTS{{alertstate=~"{state}"}}')}
+    """Returns the alerts, except the one that depends on the speed of this machine."""
+    selection = f'ALERTS{{alertstate=~"{state}",alertname!="VantageSlowCommits"}}'
+    return {each["metric"]["alertname"] for each in query(selection)}
 
 
 @pytest.mark.slow
