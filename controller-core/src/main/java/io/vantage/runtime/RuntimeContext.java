@@ -438,7 +438,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void learn(Host host) {
-    if (!edges.isShared(host.location())) {
+    if (paths().isEdge(host.location())) {
       hosts.learn(host);
     } else if (!HostProbes.isKnown(host, view.topology())) {
       // A port that leads to an unmanaged switch also receives frames from hosts that are attached

@@ -13,6 +13,9 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
+import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.TaggedFrames;
+import io.vantage.model.packet.Frames;
 import io.vantage.network.HostKey;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
@@ -197,5 +200,44 @@ class DestinationsTest {
     assertThat(destinationsOn(2)).containsExactly(hosts.get(7).mac());
     assertThat(destinationsOn(3)).hasSize(8);
     assertAllTalk(fabric, hosts);
+  }
+
+  /** Discovery still takes the links for cables when a switch has just lost its controller. */
+  @Test
+  void shouldNotMoveAHostToAPortThatOnlyHearsItsBroadcast() {
+    List<FakeHost> hosts = announce(fabric, fabric.linear(3));
+    FakeHost far = hosts.get(2);
+    Link across = new Link(at(1, 2), at(3, 1));
+    fabric
+        .network()
+        .apply(
+            new NetworkCommand.DisconnectSwitch(new DatapathId(2)),
+            new NetworkCommand.UpdateLink(across),
+            new NetworkCommand.UpdateLink(across.reversed()));
+    fabric.advance(Duration.ofSeconds(2));
+
+    fabric.inject(at(1, 2), Frames.announcement(far.mac(), far.address(), 0));
+    fabric.advance(Duration.ofMillis(10));
+
+    assertThat(fabric.known(far).orElseThrow().location()).isEqualTo(far.location());
+  }
+
+  @Test
+  void shouldDeliverFramesWithAPriorityTagOverSwitchesWithOneTable() {
+    fabric.addSwitch(1, 3, OpenFlowVersion.OF_1_0);
+    fabric.addSwitch(2, 3, OpenFlowVersion.OF_1_0);
+    fabric.connect(at(1, 2), at(2, 2));
+    FakeHost phone = fabric.addHost(1, at(1, 1));
+    FakeHost other = fabric.addHost(2, at(2, 1));
+    fabric.introduce(phone, other);
+    other.received().clear();
+    byte[] tagged =
+        TaggedFrames.withPriorityTag(
+            Frames.ethernet(other.mac(), phone.mac(), 0, 0x88b5, new byte[46]));
+
+    phone.send(tagged);
+    fabric.advance(Duration.ofMillis(1));
+
+    assertThat(other.received()).hasSize(1);
   }
 }
