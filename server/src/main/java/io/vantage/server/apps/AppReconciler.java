@@ -225,9 +225,7 @@ final class AppReconciler implements AutoCloseable {
   private void removeForwardingRules(String name, DesiredApp desired) {
     if (desired.run()) {
       cleanChecks.setCount(name, 0);
-    } else if (BuiltInApps.names().contains(name)
-        && BuiltInApps.create(name).isFallbackPacketHandler()
-        && cleanChecks.count(name) < CLEAN_CHECKS) {
+    } else if (BuiltInApps.isForwarder(name) && cleanChecks.count(name) < CLEAN_CHECKS) {
       List<FlowKey> keys =
           view.assignments().keySet().stream()
               .flatMap(dpid -> DesiredRules.rulesOn(view, dpid, rule -> rule.owner().equals(name)))

@@ -75,4 +75,11 @@ public final class BuiltInApps {
                                 + ", which delivers its packets"))
         .findFirst();
   }
+
+  /**
+   * Returns whether an app is a built-in one that forwards. Its rules are removed when it stops.
+   */
+  public static boolean isForwarder(String name) {
+    return BY_NAME.containsKey(name) && BY_NAME.get(name).isFallbackPacketHandler();
+  }
 }

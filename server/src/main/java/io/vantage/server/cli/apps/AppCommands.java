@@ -11,6 +11,7 @@ import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.GroupApi;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.MeterApi;
+import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ReadOptions;
@@ -112,7 +113,7 @@ public final class AppCommands {
       meters.listMeters(Optional.empty(), owned).stream()
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
           .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
-    } else if (!change.json && hasRules.getAsBoolean()) {
+    } else if (!change.json && !BuiltInApps.isForwarder(app) && hasRules.getAsBoolean()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");
     }
   }
