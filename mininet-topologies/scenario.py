@@ -48,12 +48,13 @@ import argparse
 import ipaddress
 import json
 import os
+import select
 import signal
 import subprocess
 import sys
 import time
 from collections.abc import Callable
-from typing import Any, TextIO
+from typing import Any, BinaryIO
 
 from arps import Station, Stopwatch, ask
 from blackouts import BackgroundPings, loss_percent
@@ -67,7 +68,7 @@ from openvswitch import OpenVSwitchError
 from topologies import topology
 
 DEFAULT_DEADLINE_SECONDS = 60.0
-MAX_LINE_CHARACTERS = 1_000_000
+MAX_LINE_BYTES = 1_000_000
 PROTOCOLS = ("OpenFlow10", "OpenFlow13", "OpenFlow14", "OpenFlow10,OpenFlow13")
 END_SIGNALS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 
@@ -280,8 +281,15 @@ def _station(host: Any) -> Station:
     return Station(host.pid, host.defaultIntf().name, host.MAC())
 
 
-def _serve(scenario: Scenario, source: TextIO, respond: Callable[[dict[str, Any]], None]) -> None:
-    while line := source.readline(MAX_LINE_CHARACTERS):
+def _read_line(source: BinaryIO) -> str:
+    """Waits in short steps, because Python would not notice a signal that arrives just before a blocking read."""
+    while not select.select([source], [], [], 0.2)[0]:
+        pass
+    return source.readline(MAX_LINE_BYTES).decode(errors="replace")
+
+
+def _serve(scenario: Scenario, source: BinaryIO, respond: Callable[[dict[str, Any]], None]) -> None:
+    while line := _read_line(source):
         if line.strip():
             answer = scenario.answer(line)
             respond(answer)
@@ -335,7 +343,7 @@ def main(arguments: list[str]) -> int:
         took = round((time.monotonic() - began) * 1000)
         print(f"started in {took} ms", file=sys.stderr)
         respond({"ready": True, "topo": options.topo, **counts, "bringUpMs": took})
-        _serve(scenario, sys.stdin, respond)
+        _serve(scenario, sys.stdin.buffer.raw, respond)
         return 0
     except (CommandError, TopologyError, ClusterError, NetworkBusyError, OpenVSwitchError) as error:
         print(f"error: {error}", file=sys.stderr)
