@@ -38,7 +38,7 @@ def read(case: ElementTree.Element, group: str, name: str, details: Path) -> Res
     """Reads a `testcase` element, which Maven and pytest write alike."""
     faults = case.findall("failure") + case.findall("error")
     lines = [line.strip() for fault in faults for line in (fault.get("message") or fault.text or "").splitlines()]
-    failure = " ".join(filter(None, lines))[:200] if faults else None
+    failure = " ".join(filter(None, lines))[:900] if faults else None
     seconds = float(case.get("time", "0").replace(",", ""))
     return Result(group, name, seconds, failure, case.find("skipped") is not None, details)
 
