@@ -135,8 +135,14 @@ final class ForwardingGraph {
     return shared.contains(port) && !tree.contains(port);
   }
 
+  /**
+   * A link must be known in both directions, as in OSPF (RFC 2328, section 16.1). So the first
+   * report of a failure repairs the paths of both.
+   */
   private boolean isUsable(Link link) {
-    return !isBlocked(link.from()) && !isBlocked(link.to());
+    return !isBlocked(link.from())
+        && !isBlocked(link.to())
+        && topology.links().contains(link.reversed());
   }
 
   /** Returns the switches that get the frames which leave by a port. */

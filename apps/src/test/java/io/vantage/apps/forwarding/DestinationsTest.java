@@ -240,4 +240,14 @@ class DestinationsTest {
 
     assertThat(other.received()).hasSize(1);
   }
+
+  @Test
+  void shouldLeaveALinkAsSoonAsOneOfItsDirectionsIsGone() {
+    List<FakeHost> hosts = announce(fabric, fabric.ring(5));
+
+    fabric.network().apply(new NetworkCommand.RemoveLink(new Link(at(2, 1), at(1, 2))));
+    fabric.advance(Duration.ofMillis(1));
+
+    assertThat(sharesOfFlows(hosts.get(0), hosts.get(1))).containsExactly(40L, 0L);
+  }
 }
