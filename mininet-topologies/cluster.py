@@ -32,6 +32,10 @@ MAX_REPLICAS = 9
 START_DEADLINE_SECONDS = 600
 """This is long, because the first start builds the project."""
 NETWORK_DEADLINE_SECONDS = 30
+PORT_PROBING_SECONDS = 1
+"""The time for which Vantage probes a new port, before it lets broadcasts reach the hosts there."""
+QUIET_SECONDS = 0.5
+RULES_DEADLINE_SECONDS = 10
 _NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 """Ignores `http_proxy`, because a proxy cannot reach the replicas of this machine."""
 _DEGREES = ("latitude", "longitude")
@@ -250,6 +254,20 @@ def await_network(ip: str, switches: int, links: int) -> str | None:
         if time.monotonic() > deadline:
             return missing
         time.sleep(0.1)
+
+
+def await_rules(ip: str) -> None:
+    """Waits until the rules of a network that has just been discovered have stopped changing, for at most 10 s.
+
+    Until then, the spanning tree may lose a first ARP request. Does not wait if the controller is not Vantage.
+    """
+    deadline = time.monotonic() + RULES_DEADLINE_SECONDS
+    quiet_from = time.monotonic() + PORT_PROBING_SECONDS
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
+        while time.monotonic() < min(deadline, quiet_from + QUIET_SECONDS):
+            if request(ip, "flows?state=PENDING_ADD")["flows"]:
+                quiet_from = max(quiet_from, time.monotonic())
+            time.sleep(0.05)
 
 
 def store_locations(ip: str, switches: Any) -> None:
