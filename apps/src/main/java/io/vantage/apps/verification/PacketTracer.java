@@ -226,6 +226,7 @@ public final class PacketTracer {
     private int choicesMade;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
+    private String requestNote = "";
 
     /**
      * Creates a traversal that takes the given buckets in the first select groups, and the first
@@ -252,7 +253,8 @@ public final class PacketTracer {
       while (!pending.isEmpty()) {
         pending.remove().run();
       }
-      String end = arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals);
+      String end =
+          arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals) + requestNote;
       String tieNote =
           steps.stream().flatMap(step -> step.priorityTieNote().stream()).findFirst().orElse("");
       return new Trace(
@@ -331,6 +333,9 @@ public final class PacketTracer {
             .filter(miss -> topology.switches().get(id).version() == OpenFlowVersion.OF_1_0);
       }
       FlowRule rule = matched.get();
+      if (!tables.matching(table, packet).findFirst().equals(matched)) {
+        traversal.requestNote = ", unless an app drops it. One has requested it at " + in;
+      }
       tables.step(in, rule, packet).ifPresent(traversal.steps::add);
       if (rule.gotoTable().isEmpty()) {
         traversal.end(Outcome.DENIED, tables.dropReason(rule));

@@ -4,6 +4,8 @@ import static io.vantage.apps.forwarding.FailStaticTest.announce;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.apps.verification.Expectation;
+import io.vantage.apps.verification.PacketTracer;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.ConnectPoint;
@@ -57,6 +59,12 @@ class PacketRequestsTest {
 
       assertThat(seenAt).containsExactly(at(1, 1), at(1, 1));
       assertThat(server.heardUdp(client, 53)).isEqualTo(1);
+
+      assertThat(
+              Expectation.parse("10.0.0.1 to 10.0.0.2 udp/53: allowed")
+                  .test(PacketTracer.ofDesiredRules(fabric.network().view(), true))
+                  .toString())
+          .contains("unless an app drops it");
 
       fabric.stop(watcher);
       fabric.rest();
