@@ -161,13 +161,31 @@ public final class AppControl implements AutoCloseable {
         BuiltInApps.conflict(run ? Sets.union(others, Set.of(name)) : others);
     if (wasValid && conflict.isPresent()) {
       throw new CommandRejectedException(
-          conflict.get()
-              + ". Use 'vantage app stop' or 'vantage app start' for the other app first");
+          conflict.get() + ". Run '" + remedy(name, others) + "' first");
     }
     String next = app.next(run, reason).text();
     return known.isPresent()
         ? new ReplaceConfiguration(key, known.get(), Optional.of(next))
         : new SetConfiguration(key, next);
+  }
+
+  /** Returns the command that ends the conflict between an app and the others that run. */
+  private static String remedy(String name, Set<String> others) {
+    List<String> missing =
+        BuiltInApps.create(name).requires().stream().filter(app -> !others.contains(app)).toList();
+    if (!missing.isEmpty()) {
+      return "vantage app start " + missing.get(0);
+    }
+    return "vantage app stop "
+        + others.stream()
+            .sorted()
+            .filter(BuiltInApps.names()::contains)
+            .filter(
+                app ->
+                    BuiltInApps.isForwarder(app)
+                        || BuiltInApps.create(app).requires().contains(name))
+            .findFirst()
+            .orElse("APP");
   }
 
   /** Returns all apps by name. */
