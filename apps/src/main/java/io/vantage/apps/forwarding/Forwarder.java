@@ -3,6 +3,7 @@ package io.vantage.apps.forwarding;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import io.vantage.apps.support.ForwardingLayout;
+import io.vantage.apps.support.HeldPackets;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.FailureCause;
@@ -69,6 +70,9 @@ final class Forwarder implements HostRules {
   private final MissedPackets missed;
   private final Neighbours neighbours;
 
+  /** The copies from ports that discovery is still probing. Their senders may never speak again. */
+  private final HeldPackets earlyCopies;
+
   private final CoalescingTask hostTask;
   private final CoalescingTask teachTask;
   private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
@@ -84,6 +88,7 @@ final class Forwarder implements HostRules {
     this.context = context;
     switchesChangedNanos = context.nanoTime();
     neighbours = new Neighbours(context);
+    earlyCopies = new HeldPackets(context);
     demand = new RuleDemand(context);
 
     hostTask = new CoalescingTask(context, this::hostDelay, this::followHosts);
@@ -299,7 +304,15 @@ final class Forwarder implements HostRules {
                   .host(frame.src(), frame.vlan())
                   .filter(host -> host.location().equals(port))
                   .ifPresent(host -> need(port, host));
-              learn(frame, port, from);
+              earlyCopies.sendOrHold(
+                  packet,
+                  isUrgent -> {
+                    boolean isSettled = context.isSettled(port);
+                    if (isSettled) {
+                      learn(frame, port, from);
+                    }
+                    return isSettled;
+                  });
             });
     return true;
   }

@@ -250,4 +250,20 @@ class DestinationsTest {
 
     assertThat(sharesOfFlows(hosts.get(0), hosts.get(1))).containsExactly(40L, 0L);
   }
+
+  /** A new master probes all ports again, while the switch goes on forwarding. */
+  @Test
+  void shouldLearnAHostThatSpeaksOnlyWhileItsPortIsProbed() {
+    List<FakeHost> hosts = fabric.linear(2);
+    announce(fabric, hosts.subList(0, 1));
+    FakeHost late = hosts.get(1);
+    fabric.unsettle(late.location());
+
+    late.tellAll("once");
+    fabric.advance(Duration.ofSeconds(1));
+    fabric.settle(late.location());
+    fabric.rest();
+
+    assertThat(destinationsOn(1)).contains(late.mac());
+  }
 }
