@@ -60,6 +60,7 @@ class PacketRequestsTest {
       assertThat(seenAt).containsExactly(at(1, 1), at(1, 1));
       assertThat(server.heardUdp(client, 53)).isEqualTo(1);
 
+      fabric.desireTableMissRules();
       assertThat(
               Expectation.parse("10.0.0.1 to 10.0.0.2 udp/53: allowed")
                   .test(PacketTracer.ofDesiredRules(fabric.network().view(), true))
