@@ -5,6 +5,13 @@ import java.util.function.IntPredicate;
 
 /** A group (OpenFlow 1.3, section 5.6). Not supported by OpenFlow 1.0. */
 public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, String owner) {
+  /** Identifies a group in the network. */
+  public record Key(DatapathId dpid, int id) {}
+
+  public Key key() {
+    return new Key(dpid, id);
+  }
+
   public Group {
     buckets = List.copyOf(buckets);
   }

@@ -1,6 +1,7 @@
 package io.vantage.northbound;
 
 import io.vantage.model.FlowRule;
+import io.vantage.model.Group;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -37,8 +38,7 @@ public record RuleChanges(DesiredRules missing, DesiredRules stale) {
                 .sorted(BY_PRIORITY)
                 .toList(),
             without(requested.meters(), desired.meters(), each -> List.of(each.dpid(), each.id())),
-            without(
-                requested.groups(), desired.groups(), each -> List.of(each.dpid(), each.id()))));
+            without(requested.groups(), desired.groups(), Group::key)));
   }
 
   private static <T> List<T> without(List<T> all, List<T> others, Function<T, Object> identity) {

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toSet;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -21,10 +20,10 @@ import java.util.function.Predicate;
  * Plans the steps that replace an intent's current flow rules with its new rules, so that no packet
  * is lost meanwhile.
  *
- * <p>The first step adds the new rules that no packet reaches yet. The next steps replace existing
- * rules and add new rules at the ingress, hop by hop, starting at the switch nearest to the egress.
- * So a packet that matches a rule of the new path finds the rest of that path in place. The last
- * step deletes the rules that only the old path needed.
+ * <p>The first steps add the new groups, and then the new rules that no packet reaches yet. The
+ * next steps replace existing rules and add new rules at the ingress, hop by hop, starting at the
+ * switch nearest to the egress. So a packet that matches a rule of the new path finds the rest of
+ * that path in place. The last step deletes the rules that only the old path needed.
  */
 public final class ChangePlan {
   private ChangePlan() {}
@@ -35,17 +34,17 @@ public final class ChangePlan {
    */
   public static List<RuleChanges> between(DesiredRules before, Installed after) {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
-    // An intent has at most one group on each switch.
-    Set<DatapathId> oldGroups = before.groups().stream().map(Group::dpid).collect(toSet());
+    Set<Group.Key> oldGroups = before.groups().stream().map(Group::key).collect(toSet());
     Set<ConnectPoint> ingressPorts =
         after.routes().stream().map(route -> route.path().from()).collect(toSet());
     Predicate<FlowRule> receivesTraffic =
         rule -> oldRules.contains(rule.key()) || ingressPorts.contains(ingress(rule));
-    Predicate<Group> replacesOldGroup = group -> oldGroups.contains(group.dpid());
+    Predicate<Group> replacesOldGroup = group -> oldGroups.contains(group.key());
 
     RuleChanges all = RuleChanges.between(before, after.desired());
     List<RuleChanges> steps = new ArrayList<>();
-    steps.add(stepThatAdds(all.missing(), receivesTraffic.negate(), replacesOldGroup.negate()));
+    steps.add(stepThatAdds(all.missing(), rule -> false, replacesOldGroup.negate()));
+    steps.add(stepThatAdds(all.missing(), receivesTraffic.negate(), group -> false));
     for (List<FlowRule> layer : after.layers()) {
       Set<FlowRule> rules = Set.copyOf(layer);
       steps.add(

@@ -43,8 +43,7 @@ final class Installation {
   private final Runnable onProgress;
   private final Map<FlowKey, FlowRule> rules = new HashMap<>();
 
-  /** The requested groups by switch. An intent has at most one group on each switch. */
-  private final Map<DatapathId, Group> groups = new HashMap<>();
+  private final Map<Group.Key, Group> groups = new HashMap<>();
 
   /**
    * The rules that carry traffic: the rules of the last target that the switches have fully
@@ -155,7 +154,7 @@ final class Installation {
 
   private void addRequested(DesiredRules requested) {
     requested.rules().forEach(rule -> rules.put(rule.key(), rule));
-    requested.groups().forEach(group -> groups.put(group.dpid(), group));
+    requested.groups().forEach(group -> groups.put(group.key(), group));
   }
 
   private DesiredRules requestedRules() {
@@ -310,7 +309,7 @@ final class Installation {
     // Do not wait for deletions, because a disconnected switch would block the installation until
     // it reconnects.
     step.stale().rules().forEach(rule -> rules.remove(rule.key()));
-    step.stale().groups().forEach(group -> groups.remove(group.dpid()));
+    step.stale().groups().forEach(group -> groups.remove(group.key()));
     commit = CompletableFuture.allOf(step.missing().put(context), step.stale().remove(context));
     var unused = commit.whenComplete((done, error) -> onProgress.run());
   }
@@ -327,6 +326,6 @@ final class Installation {
             .filter(rule -> steps.isEmpty() || !rule.equals(inUse.get(rule.key())))
             .toList(),
         List.of(),
-        target.groups().stream().filter(group -> group.equals(groups.get(group.dpid()))).toList());
+        target.groups().stream().filter(group -> group.equals(groups.get(group.key()))).toList());
   }
 }

@@ -14,6 +14,7 @@ import io.vantage.model.Link;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
@@ -29,12 +30,14 @@ import io.vantage.path.Reservations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Compiles intents into rules. The result depends only on the arguments, so it is the same on every
@@ -236,7 +239,7 @@ public final class IntentCompiler {
   private static final class Hop {
     private final Set<ConnectPoint> outputPorts = new TreeSet<>();
     private int linksToEgress;
-    private boolean usesFailoverGroup;
+    private OptionalInt failoverGroup = OptionalInt.empty();
   }
 
   /**
@@ -249,7 +252,7 @@ public final class IntentCompiler {
     SortedMap<ConnectPoint, Hop> hops = new TreeMap<>();
     for (Route route : added) {
       addHops(route.path(), hops);
-      route.backup().ifPresent(backup -> addBackup(route.path(), backup, hops));
+      route.backup().ifPresent(backup -> addBackup(route.path(), backup, selector, hops));
     }
     hops.forEach(
         (in, hop) -> {
@@ -278,24 +281,59 @@ public final class IntentCompiler {
     }
   }
 
-  /**
-   * Adds the hops of a backup path. A fast-failover group on the first switch selects between the
-   * two paths, if the switch supports groups.
-   */
-  private void addBackup(Path path, Path backup, SortedMap<ConnectPoint, Hop> hops) {
+  /** Adds the hops of a backup path. The first switch takes it if the first link is down. */
+  private void addBackup(
+      Path path, Path backup, Match selector, SortedMap<ConnectPoint, Hop> hops) {
     Hop firstHop = hops.get(path.from());
     Set<ConnectPoint> chosen = Set.copyOf(firstHop.outputPorts);
     addHops(backup, hops);
     firstHop.outputPorts.retainAll(chosen);
-    DatapathId dpid = path.from().dpid();
-    if (supportsGroups(dpid)) {
-      firstHop.usesFailoverGroup = true;
+    ConnectPoint toBackup = backup.links().get(0).from();
+    addFailoverGroup(
+        firstHop, path.links().get(0).from(), bucket(toBackup.port(), toBackup.port()));
+    // Only its destination tells a returned packet from the traffic in the opposite direction.
+    if (Stream.of(Field.ETH_DST, Field.IP_DST, Field.IPV6_DST)
+        .flatMap(field -> selector.get(field).stream())
+        .anyMatch(MatchField::isExact)) {
+      addCrankback(path.links(), toBackup, hops);
+    }
+  }
+
+  /**
+   * Makes a later switch whose next link is down send the packets back along the path, until the
+   * first switch puts them on the backup path.
+   */
+  private void addCrankback(
+      List<Link> links, ConnectPoint toBackup, SortedMap<ConnectPoint, Hop> hops) {
+    ConnectPoint wayBack = toBackup;
+    for (int i = 1; i < links.size(); i++) {
+      Link previous = links.get(i - 1);
+      addFailoverGroup(
+          hops.get(previous.to()),
+          links.get(i).from(),
+          bucket(previous.to().port(), PortNumbers.IN_PORT));
+      Hop returning = new Hop();
+      returning.outputPorts.add(wayBack);
+      // These rules come last in a change, because they may replace rules of the old path.
+      returning.linksToEgress = Integer.MAX_VALUE;
+      hops.putIfAbsent(previous.from(), returning);
+      wayBack = previous.to();
+    }
+  }
+
+  /**
+   * Lets a hop use a second bucket while its output port is down, if its switch supports groups.
+   */
+  private void addFailoverGroup(Hop hop, ConnectPoint output, Group.Bucket fallback) {
+    if (supportsGroups(output.dpid())) {
+      int id = intent.id().group(/* isWayBack= */ !routes.isEmpty());
+      hop.failoverGroup = OptionalInt.of(id);
       groups.add(
           new Group(
-              dpid,
-              intent.id().group(),
+              output.dpid(),
+              id,
               Group.Type.FAST_FAILOVER,
-              List.of(bucket(path), bucket(backup)),
+              List.of(bucket(output.port(), output.port()), fallback),
               Intent.OWNER));
     }
   }
@@ -305,17 +343,16 @@ public final class IntentCompiler {
     return sw != null && sw.version() != OpenFlowVersion.OF_1_0;
   }
 
-  private static Group.Bucket bucket(Path path) {
-    int port = path.links().get(0).from().port();
-    return new Group.Bucket(0, port, List.of(new Action.Output(port)));
+  private static Group.Bucket bucket(int watchedPort, int output) {
+    return new Group.Bucket(0, watchedPort, List.of(new Action.Output(output)));
   }
 
   private FlowRule rule(Match selector, ConnectPoint in, Hop hop) {
     List<MatchField> fields = new ArrayList<>(selector.fields());
     fields.add(Field.IN_PORT.is(in.port()));
     List<Action> actions = new ArrayList<>();
-    if (hop.usesFailoverGroup) {
-      actions.add(new Action.ToGroup(intent.id().group()));
+    if (hop.failoverGroup.isPresent()) {
+      actions.add(new Action.ToGroup(hop.failoverGroup.getAsInt()));
     } else {
       hop.outputPorts.forEach(exit -> actions.add(new Action.Output(exit.port())));
     }

@@ -12,19 +12,23 @@ import java.util.Optional;
  */
 public record IntentId(int number) {
   public static final int MAX = 1_000_000_000;
+  private static final int WAY_BACK = 1 << 30;
 
   public IntentId {
     checkArgument(number >= 1 && number <= MAX, "intent number %s is not in 1..%s", number, MAX);
   }
 
-  /** Returns the ID of the intent's group. An intent has at most one group on each switch. */
-  int group() {
-    return TableLayout.INTENT_GROUPS + number;
+  /**
+   * Returns the ID of the intent's groups. Each of its directions has at most one group on each
+   * switch.
+   */
+  int group(boolean isWayBack) {
+    return TableLayout.INTENT_GROUPS + (isWayBack ? WAY_BACK : 0) + number;
   }
 
   /** Returns the intent that owns a group, or empty if the id is not that of an intent. */
   static Optional<IntentId> ofGroup(int group) {
-    return ofCookie(group - TableLayout.INTENT_GROUPS);
+    return ofCookie((group - TableLayout.INTENT_GROUPS) & ~WAY_BACK);
   }
 
   /** Returns the intent that owns a rule, or empty if the cookie is not that of an intent. */

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
@@ -105,8 +106,8 @@ class IntentCompilerTest {
               assertThat(rule.cookie()).isEqualTo(7);
               assertThat(rule.match().get(Field.IN_PORT)).isPresent();
             });
-    assertThat(found.groups()).extracting(Group::owner).containsExactly(Intent.OWNER);
-    assertThat(found.groups()).extracting(Group::id).containsExactly(0x8000_0007);
+    assertThat(found.groups()).extracting(Group::owner).containsOnly(Intent.OWNER);
+    assertThat(found.groups()).extracting(Group::id).containsOnly(0x8000_0007);
   }
 
   @RepeatedTest(100)
@@ -190,8 +191,8 @@ class IntentCompilerTest {
     Installed after = installed(protectedFrom(1, 4), builder.cut(first).build());
     RuleChanges change = ChangePlan.between(before.desired(), after).get(0);
 
-    assertThat(before.groups()).isEmpty();
-    assertThat(before.rules()).hasSize(5);
+    assertThat(before.groups()).extracting(Group::dpid).containsExactly(new DatapathId(2));
+    assertThat(before.rules()).hasSize(6);
     assertThat(walk.send(host(1), PACKET).exits()).isEmpty();
     assertThat(change.missing().rules())
         .as("only the ingress has to change")
@@ -271,7 +272,8 @@ class IntentCompilerTest {
     assertThat(back.backup()).isEqualTo(there.backup().map(Path::reversed)).isPresent();
     assertThat(found.groups())
         .extracting(group -> group.dpid().value())
-        .containsExactly((long) Abilene.SEATTLE, 9L);
+        .hasSize(2 * there.path().links().size())
+        .contains((long) Abilene.SEATTLE, 9L);
     assertThat(walk.send(host(1), packet(1, 2))).isEqualTo(Outcome.leftBy(host(9)));
     assertThat(walk.send(host(9), packet(2, 1))).isEqualTo(Outcome.leftBy(host(1)));
     assertThat(walk.send(host(1), packet(1, 3)).misses()).containsExactly(host(1));
@@ -418,5 +420,28 @@ class IntentCompilerTest {
             () -> multiPoint(Set.of(host(1)), Set.of(host(1), host(2)), Constraints.NONE))
         .hasMessageContaining("must not contain an ingress port");
     assertThatThrownBy(() -> id(0)).hasMessageContaining("not in 1..");
+  }
+
+  @RepeatedTest(100)
+  void shouldKeepProtectedHostsConnectedWhicheverLinkFails(RepetitionInfo repetition) {
+    TopologyBuilder builder = new TopologyBuilder(10);
+    Random random = new Random(repetition.getCurrentRepetition());
+    IntStream.rangeClosed(1, 10).forEach(sw -> builder.link(sw, sw % 10 + 1));
+    random.ints(2, 1, 6).forEach(sw -> builder.link(sw, sw + 2 + random.nextInt(3)));
+    int far = 2 + random.nextInt(9);
+    Topology topology = builder.put(hostAt(1, host(1))).put(hostAt(2, host(far))).build();
+    RuleWalk walk =
+        new RuleWalk(topology)
+            .install(installed(hostToHost(1, 2, Constraints.NONE, true), topology));
+
+    for (Link link : topology.links()) {
+      walk.mend().cut(link);
+      assertThat(walk.send(host(1), packet(1, 2)))
+          .as("without %s", link)
+          .isEqualTo(Outcome.leftBy(host(far)));
+      assertThat(walk.send(host(far), packet(2, 1)))
+          .as("without %s", link)
+          .isEqualTo(Outcome.leftBy(host(1)));
+    }
   }
 }

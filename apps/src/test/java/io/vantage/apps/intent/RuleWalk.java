@@ -9,6 +9,7 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Link;
 import io.vantage.model.MatchField;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.Topology;
 import io.vantage.northbound.RuleChanges;
 import java.util.ArrayDeque;
@@ -185,6 +186,7 @@ final class RuleWalk {
     if (outputs.contains(in)) {
       throw new AssertionError(rule + " sends back where the packet came from");
     }
+    outputs.replaceAll(out -> out.port() == PortNumbers.IN_PORT ? in : out);
     return outputs;
   }
 
