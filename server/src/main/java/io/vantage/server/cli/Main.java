@@ -16,6 +16,7 @@ import io.vantage.server.api.Json;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.cli.base.CliException;
+import io.vantage.server.cli.base.EscapingWriter;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Version;
@@ -213,7 +214,7 @@ public final class Main implements Runnable {
   }
 
   private static int failed(Exception e, CommandLine command) {
-    PrintWriter err = command.getErr();
+    PrintWriter err = EscapingWriter.around(command.getErr());
     String prefix = command.getCommandSpec().qualifiedName() + ": ";
     if (e instanceof BadConfigurationException bad) {
       bad.problems().forEach(problem -> err.println(prefix + problem));

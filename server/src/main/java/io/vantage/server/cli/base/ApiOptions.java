@@ -129,7 +129,11 @@ public class ApiOptions {
   }
 
   public PrintWriter out() {
-    return spec.commandLine().getOut();
+    return EscapingWriter.around(spec.commandLine().getOut());
+  }
+
+  void clearScreen() {
+    spec.commandLine().getOut().print("\u001b[H\u001b[2J");
   }
 
   /** Prints a text, or with {@code --json} the response. */
@@ -158,7 +162,7 @@ public class ApiOptions {
 
   /** Prints a line to standard error, for example about progress. */
   public void note(String text) {
-    spec.commandLine().getErr().println(text);
+    spec.commandLine().getErr().println(EscapingWriter.escape(text));
   }
 
   /** Returns the error for an invalid command line. */

@@ -13,7 +13,6 @@ import picocli.CommandLine.Option;
 /** Adds the options {@code --watch} and {@code --min-index} to a command that only reads. */
 public final class ReadOptions extends ApiOptions {
   private static final double MIN_WATCH_SECONDS = 0.1;
-  private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
   @Option(
       names = "--watch",
@@ -76,11 +75,9 @@ public final class ReadOptions extends ApiOptions {
         if (json) {
           out().println(toJson(jsonForm.apply(response)));
         } else {
-          out()
-              .print(
-                  watch.isPresent() && clearsScreen && System.console() != null
-                      ? CLEAR_SCREEN
-                      : "");
+          if (watch.isPresent() && clearsScreen && System.console() != null) {
+            clearScreen();
+          }
           printer.accept(response);
         }
       } catch (ApiException e) {

@@ -16,7 +16,10 @@ public final class Table {
   }
 
   public Table row(Object... cells) {
-    rows.add(Stream.of(cells).map(String::valueOf).toList());
+    rows.add(
+        Stream.of(cells)
+            .map(cell -> EscapingWriter.escape(String.valueOf(cell).replaceAll("[\\n\\t]", " ")))
+            .toList());
     return this;
   }
 
