@@ -104,6 +104,7 @@ switches() {
     finding ovs-vswitchd limited 'not running' "${sudo}mn $ours starts it, and so does the demo"
   elif version=$(ovs-vsctl --timeout=2 get Open_vSwitch . ovs_version 2>/dev/null); then
     finding ovs-vswitchd good "running, ${version//\"/}"
+    fail_modes
   elif [ -n "$sudo" ]; then # Only root may ask Open vSwitch.
     finding ovs-vswitchd good running
   else
@@ -117,6 +118,16 @@ switches() {
     finding datapath limited 'no kernel module' \
       "Mininet's own switches never connect. Use mn $ours (scripts: docs/guides/mininet.md)"
     program ethtool limited ethtool ethtool --version # for TCP on the userspace datapath
+  fi
+}
+
+# Without its controller, a bridge in the default fail mode deletes its rules and forwards everything.
+fail_modes() {
+  local bridges
+  read -r -d '' -a bridges < <(ovs-vsctl --timeout=2 --bare --columns=name find bridge 'controller!=[]' 'fail_mode!=secure')
+  if [ ${#bridges[@]} -gt 0 ]; then
+    finding 'fail mode' limited "${bridges[*]} would ignore all rules without a controller" \
+      "ovs-vsctl set-fail-mode ${bridges[0]} secure"
   fi
 }
 

@@ -100,4 +100,13 @@ class DoctorTest {
               "mininet-topologies/vantage.py", "--controller vantage", "modprobe openvswitch");
     }
   }
+
+  @Test
+  void shouldWarnOfABridgeThatFailsOpen() throws IOException {
+    install("pgrep", "echo 42");
+    install("ovs-vsctl", "case $* in *fail_mode*) echo br7 ;; *) echo 3.1.0 ;; esac");
+
+    assertThat(finding("fail mode").path("remedy").asText())
+        .isEqualTo("ovs-vsctl set-fail-mode br7 secure");
+  }
 }
