@@ -24,6 +24,7 @@ import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
+import io.vantage.network.StateKey;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
@@ -267,7 +268,7 @@ public final class AppControl implements AutoCloseable {
     AppJar descriptor = AppJar.read(jar);
     jars.put(jar);
     String name = nameOf(descriptor);
-    if (BuiltInApps.names().contains(name)) {
+    if (name.equals(StateKey.CORE) || BuiltInApps.names().contains(name)) {
       throw new BadAppException(
           name + " is the name of a built-in app. Return another one from name()");
     }

@@ -11,6 +11,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.network.StateKey;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.AppStatistics;
 import io.vantage.runtime.Apps;
@@ -119,9 +120,10 @@ final class AppReconciler implements AutoCloseable {
         () -> worker.scheduleWithFixedDelay(this::reconcile, 0, CHECK_SECONDS, TimeUnit.SECONDS));
   }
 
-  /** Returns whether a built-in or installed app has this name. */
+  /** Returns whether the controller itself, or a built-in or installed app, has this name. */
   boolean isKnown(String name) {
-    return BuiltInApps.names().contains(name)
+    return name.equals(StateKey.CORE)
+        || BuiltInApps.names().contains(name)
         || view.configuration().containsKey(DesiredApp.key(name));
   }
 

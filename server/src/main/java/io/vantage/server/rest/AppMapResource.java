@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.StateKey;
 import io.vantage.network.StateMap;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
@@ -39,7 +40,9 @@ record AppMapResource(Network network) implements AppMapApi {
 
   private MapChangeResponse change(
       Key app, Key map, String key, long version, Optional<String> value) {
-    if (BuiltInApps.names().contains(app.name())) {
+    if (app.name().equals(StateKey.CORE)) {
+      throw ApiException.conflict("the maps of the controller itself are read-only");
+    } else if (BuiltInApps.names().contains(app.name())) {
       throw ApiException.conflict("the maps of the built-in app " + app + " are read-only");
     } else if (!Await.commit(
         new StateMap(network, app.name(), map.name()).compareAndSet(key, version, value))) {

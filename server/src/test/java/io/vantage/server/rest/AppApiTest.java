@@ -402,4 +402,15 @@ class AppApiTest {
         .isEqualTo(404);
     assertThat(api.send("POST", "/api/v1/apps", "{}").status()).isEqualTo(415);
   }
+
+  @Test
+  void shouldRefuseChangesToTheMapsOfTheControllerItself() {
+    assertThat(
+            api.send(
+                    "POST",
+                    "/api/v1/apps/core/maps/damped/entries",
+                    "{\"key\":\"note\",\"value\":\"x\"}")
+                .status())
+        .isEqualTo(409);
+  }
 }
