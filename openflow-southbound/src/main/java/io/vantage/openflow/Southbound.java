@@ -22,6 +22,7 @@ import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.gateway.Gateway;
 import io.vantage.openflow.reachability.DuplicateDpids;
+import io.vantage.openflow.reachability.IndirectEcho;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.reachability.SwitchRtt;
@@ -122,7 +123,12 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     this.reachability =
         new Reachability(cluster, timers, this::reconsiderMastership, this::connectedElsewhere);
     this.rtt =
-        new SwitchRtt(settings.echoInterval(), environment.random(), reachability, sessions::size);
+        new SwitchRtt(
+            settings.echoInterval(),
+            environment.random(),
+            reachability,
+            new IndirectEcho(cluster, reachability, this::channel),
+            sessions::size);
     this.mastership = new Mastership(cluster, view, settings.assignment(), reachability);
     ProbeRequests probes =
         new ProbeRequests(
@@ -231,7 +237,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     if (channel.isRelayed()) {
       timers.run(() -> connections.watch(channel.dpid()));
     }
-    session.start();
+    session.start(cluster.isOperational());
   }
 
   /** Returns a future that completes when the switch has a master. */

@@ -101,8 +101,14 @@ final class SwitchSession {
         new SwitchDiscovery(context, services.discovery(), services.probes(), services.hasMaster());
   }
 
-  void start() {
-    if (context.network().view().partitionOf(channel.dpid()).isEmpty()) {
+  /**
+   * Starts the session.
+   *
+   * @param isViewCurrent whether this replica knows all switches. Otherwise, it may take a
+   *     restarted switch for a new one, and let packets pass that its access list denies
+   */
+  void start(boolean isViewCurrent) {
+    if (isViewCurrent && context.network().view().partitionOf(channel.dpid()).isEmpty()) {
       // A new switch sends packets immediately. They wait at this replica until the switch has a
       // master.
       for (FlowRule rule : baseRules) {

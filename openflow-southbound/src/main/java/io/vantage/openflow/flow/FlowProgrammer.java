@@ -272,7 +272,15 @@ public final class FlowProgrammer {
    */
   void repair(List<FlowKey> wrong, List<FlowKey> unwanted) {
     unwanted.forEach(ledger::markPending);
-    wrong.forEach(ledger::repair);
+    // A switch that has restarted drops all packets until its table-miss rules arrive. So these
+    // come
+    // last, and no rule lets a packet pass before the rules that override it are in place.
+    wrong.stream()
+        .sorted(Comparator.comparingInt(FlowKey::priority).reversed())
+        .forEach(ledger::repair);
+    if (wrong.stream().anyMatch(key -> key.priority() == 0)) {
+      ledger.keepOrder();
+    }
     if (!wrong.isEmpty() || !unwanted.isEmpty()) {
       LOG.info(
           "Switch {}: {} missing or changed rules written, {} unwanted ones removed",

@@ -2,6 +2,7 @@ package io.vantage.openflow.reachability;
 
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
@@ -36,6 +37,7 @@ public final class SwitchRtt {
   private final Duration interval;
   private final RandomGenerator random;
   private final Reachability reachability;
+  private final IndirectEcho indirect;
   private final IntSupplier switches;
 
   /**
@@ -48,10 +50,15 @@ public final class SwitchRtt {
    * @param switches returns the number of connected switches
    */
   public SwitchRtt(
-      Duration interval, RandomGenerator random, Reachability reachability, IntSupplier switches) {
+      Duration interval,
+      RandomGenerator random,
+      Reachability reachability,
+      IndirectEcho indirect,
+      IntSupplier switches) {
     this.interval = interval;
     this.random = random;
     this.reachability = reachability;
+    this.indirect = indirect;
     this.switches = switches;
   }
 
@@ -76,7 +83,9 @@ public final class SwitchRtt {
     }
 
     private void sendEcho() {
-      context.whenDone(context.channel().echo(), this::answered, failed -> after(1));
+      CompletableFuture<Duration> echo = context.channel().echo();
+      indirect.watch(context, echo);
+      context.whenDone(echo, this::answered, failed -> after(1));
     }
 
     private void answered(Duration rtt) {
