@@ -207,7 +207,7 @@ public final class RestServer implements AutoCloseable {
         CounterApi.class,
         http -> new CounterResource(switches.counters, switches.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, services.events::serve);
-    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster)));
+    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), switches.access));
     router.add("maps", AppMapApi.class, new AppMapResource(state.network()));
     router.add(
         "replicas", ReplicaApi.class, new ReplicaResource(settings, maintenance, partitions));
