@@ -101,6 +101,11 @@ public interface Cluster extends AutoCloseable {
 
   ClusterMessaging messaging();
 
+  /**
+   * Returns which running replicas cannot reach each other. A cut shows after about three seconds.
+   */
+  Connectivity connectivity();
+
   /** Returns the {@link FeatureLevel} that all partitions have reached on this replica. */
   default FeatureLevel level() {
     return Collections.min(partitions().values().stream().map(PartitionLog::level).toList());

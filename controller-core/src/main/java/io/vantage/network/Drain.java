@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * leadership of the system partition. Apps that serve the whole cluster run on that partition's
  * leader, and would otherwise act on outdated state.
  *
+ * <p>So does a replica that is not among the {@linkplain Connectivity#bestConnected best connected}
+ * ones, with all its partitions. It does not take them back later.
+ *
  * <p>Every replica runs one instance for itself. Thread-safe, and never blocks.
  */
 public final class Drain {
@@ -90,8 +93,13 @@ public final class Drain {
    */
   public void reconcile(boolean isViewCurrent) {
     transferSystemIfStale();
-    if (isViewCurrent) {
-      followDrainState();
+    if (!isViewCurrent && cluster.connectivity().cuts().isEmpty()) {
+      return;
+    }
+    if (mayLead(cluster, network.view()).contains(cluster.local())) {
+      takeBackPartitions();
+    } else {
+      cluster.partitions().values().forEach(this::transferAway);
     }
   }
 
@@ -131,10 +139,12 @@ public final class Drain {
     return network.change(NetworkCommand.LogBarrier::new);
   }
 
-  /** Returns the replicas that are not drained. */
+  /** Returns the best connected of the replicas that are not drained. */
   public static List<ReplicaId> mayLead(Cluster cluster, NetworkView view) {
     List<ReplicaId> drained = view.drainState().drained();
-    return cluster.ids().stream().filter(id -> !drained.contains(id)).toList();
+    return cluster
+        .connectivity()
+        .bestConnected(cluster.ids().stream().filter(id -> !drained.contains(id)).toList());
   }
 
   private void transferSystemIfStale() {
@@ -149,12 +159,9 @@ public final class Drain {
     }
   }
 
-  private void followDrainState() {
-    DrainState state = network.view().drainState();
-    List<PartitionId> formerlyLed = state.formerlyLedBy(cluster.local());
-    if (state.drained().contains(cluster.local())) {
-      cluster.partitions().values().forEach(this::transferAway);
-    } else if (formerlyLed.isEmpty()) {
+  private void takeBackPartitions() {
+    List<PartitionId> formerlyLed = network.view().drainState().formerlyLedBy(cluster.local());
+    if (formerlyLed.isEmpty()) {
       takeBackChecks = 0;
     } else if (takeBackChecks++ % CHECKS_PER_ATTEMPT == 0) {
       boolean isLastAttempt = takeBackChecks > MAX_TAKE_BACK_ATTEMPTS * CHECKS_PER_ATTEMPT;
@@ -164,9 +171,7 @@ public final class Drain {
 
   private void transferAway(PartitionLog log) {
     List<ReplicaId> others =
-        mayLead(cluster, network.view()).stream()
-            .filter(id -> !id.equals(cluster.local()))
-            .toList();
+        cluster.connectivity().nextLeaders(cluster.local(), mayLead(cluster, network.view()));
     if (!others.isEmpty() && log.isUpToDateLeader() && transferring.add(log.id())) {
       ReplicaId target =
           log.preferredSuccessors().stream()

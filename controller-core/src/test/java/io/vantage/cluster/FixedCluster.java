@@ -52,4 +52,9 @@ public interface FixedCluster extends Cluster {
   default CompletableFuture<Void> raiseLevel(FeatureLevel level) {
     return CompletableFuture.completedFuture(null);
   }
+
+  @Override
+  default Connectivity connectivity() {
+    return Connectivity.COMPLETE;
+  }
 }

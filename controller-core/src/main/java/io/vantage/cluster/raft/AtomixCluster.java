@@ -9,6 +9,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.MemberChange;
@@ -56,6 +57,8 @@ public final class AtomixCluster implements Cluster {
   final SortedMap<PartitionId, AtomixPartition> partitions;
   private final FeatureLevelUpdater levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
+  private final ScheduledExecutorService probeTimer = Async.thread("connectivity");
+  private final ConnectivityMonitor connectivity;
   private volatile boolean startCompleted;
   private final MemberRequests memberRequests;
   private boolean closed;
@@ -99,6 +102,7 @@ public final class AtomixCluster implements Cluster {
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
     levels = new FeatureLevelUpdater(this);
+    connectivity = new ConnectivityMonitor(this, messaging);
     sessionThreads =
         new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     DiskGuard disk = new DiskGuard(diskFailed);
@@ -208,12 +212,21 @@ public final class AtomixCluster implements Cluster {
   }
 
   @Override
+  public Connectivity connectivity() {
+    return connectivity.current;
+  }
+
+  @Override
   public CompletableFuture<Void> start() {
     // Start the partitions first, because the engine cannot handle requests before it has its
     // configuration.
     partitions.values().forEach(AtomixPartition::start);
     messaging.open(transport);
     levels.check();
+    long round = ConnectivityMonitor.ROUND.toMillis();
+    var unused =
+        probeTimer.scheduleWithFixedDelay(
+            connectivity::runRound, round, round, TimeUnit.MILLISECONDS);
     return openPartitions
         .follow(diskWatch)
         .thenCompose(ready -> levels.awaitInitialization())
@@ -251,6 +264,7 @@ public final class AtomixCluster implements Cluster {
     closed = true;
     openPartitions.stop();
     diskWatch.shutdownNow();
+    probeTimer.shutdownNow();
     messaging.close();
     try {
       forAllPartitions(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);

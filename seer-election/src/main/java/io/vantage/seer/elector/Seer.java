@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only one replica decides, which is called the elector. It is the leader of the system
  * partition, once that leader has caught up with the log. The elector's transfer requests carry its
- * Raft term, so that the requests of a former elector are refused. The leadership of the system
- * partition itself is transferred only if another replica can reach more replicas than the elector.
+ * Raft term, so that the requests of a former elector are refused. SEER never moves the leader of
+ * the system partition itself.
  *
  * <p>Every replica receives all telemetry, so that it can become the elector. Until then, it
  * processes the telemetry only if the strategy {@linkplain Strategy#learns learns} from a long
@@ -91,7 +91,6 @@ public final class Seer implements AutoCloseable {
   private final OutgoingTransfers outgoingTransfers;
   private final ElectorStateSync electorStateSync;
   private final ManualTransfers manualTransfers = new ManualTransfers();
-  private final ElectorReachability reachability;
 
   private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
@@ -131,7 +130,7 @@ public final class Seer implements AutoCloseable {
             placement,
             task -> execute("completing a transfer", task));
     this.electorStateSync = new ElectorStateSync(cluster, placement, failures);
-    this.reachability = new ElectorReachability(cluster.local());
+
     this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
   }
 
@@ -224,14 +223,6 @@ public final class Seer implements AutoCloseable {
     }
     switchMover.moveNext(placement);
     electorStateSync.broadcast(term.getAsLong(), nowMillis());
-    reachability
-        .betterElector(placement.observations(), Drain.mayLead(cluster, view), nowMillis())
-        .ifPresent(this::transferSystemLeadershipTo);
-  }
-
-  private void transferSystemLeadershipTo(ReplicaId other) {
-    LOG.info("SEER: {} decides from now on, since it reaches more replicas", other);
-    var unused = cluster.partition(PartitionId.SYSTEM).transfer(other, settings.transferTimeout());
   }
 
   /**

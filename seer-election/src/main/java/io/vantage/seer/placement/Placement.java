@@ -286,7 +286,8 @@ public final class Placement {
     }
     return lastSituation.replicas().contains(replica)
         ? candidate
-        : new Candidate(replica, candidate.score(), candidate.parts(), "drained: it may not lead");
+        : new Candidate(
+            replica, candidate.score(), candidate.parts(), "drained or cut off: it may not lead");
   }
 
   /**

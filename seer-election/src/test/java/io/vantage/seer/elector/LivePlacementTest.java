@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @InVirtualTime
 class LivePlacementTest {
@@ -205,25 +204,6 @@ class LivePlacementTest {
       cluster.submit(far, new NetworkCommand.SetConfiguration(ManualTransfers.key(P1), ""));
       await().atMost(PATIENCE).until(() -> !cluster.leader(P1).equals(far));
       assertThat(clients.failures).isEmpty();
-    }
-  }
-
-  /** It needs an elector between the two: each of them knows only its own end. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void shouldLeaveALeaderThatOneReplicaCannotReach(int elector) {
-    ReplicaId one = SeerCluster.id(1);
-    ReplicaId three = SeerCluster.id(3);
-    try (SeerCluster cluster = cluster(5, "vantage")) {
-      cluster.kill(SeerCluster.id(5));
-      cluster.lead(PartitionId.SYSTEM, SeerCluster.id(elector));
-      cluster.lead(P1, three);
-
-      cluster.net.cut(one, three);
-
-      await()
-          .atMost(PATIENCE)
-          .until(() -> SeerCluster.host(cluster.at(one), 1).handle((done, e) -> e == null).join());
     }
   }
 

@@ -60,6 +60,11 @@ public record Alarms(
             id ->
                 alarms.add(
                     alarm(Optional.empty(), AlarmKind.UNREACHABLE, id + " does not answer")));
+    state
+        .cluster()
+        .connectivity()
+        .cuts()
+        .forEach(cut -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREACHABLE, cut.toString())));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));

@@ -55,6 +55,7 @@ public final class ClusterHealth {
   public HealthResponse local() {
     Health health = own.get();
     List<String> warnings = new ArrayList<>(switches.warning().stream().toList());
+    cluster.connectivity().cuts().forEach(cut -> warnings.add(cut.toString()));
     if (cluster.membership().isChanging()) {
       warnings.add("the membership is changing: " + cluster.membership().change());
     }

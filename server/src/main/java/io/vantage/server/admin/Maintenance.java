@@ -13,7 +13,7 @@ import java.util.List;
 /** Drains replicas, and changes the membership of the cluster. */
 public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAccess switches) {
   public boolean isDrained(ReplicaId replica) {
-    return !Drain.mayLead(state.cluster(), state.view()).contains(replica);
+    return state.view().drainState().drained().contains(replica);
   }
 
   /** Begins to move all leadership away from a replica, and returns the risks of stopping it. */

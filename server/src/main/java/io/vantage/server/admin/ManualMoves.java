@@ -1,5 +1,6 @@
 package io.vantage.server.admin;
 
+import com.google.common.base.Joiner;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
@@ -48,8 +49,13 @@ public record ManualMoves(
         .exceptionally(error -> null)
         .completeOnTimeout(null, SYSTEM_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .join();
-    if (!Drain.mayLead(state.cluster(), state.view()).contains(to)) {
+    if (state.view().drainState().drained().contains(to)) {
       throw ApiException.conflict(to + " is drained. Undrain it first");
+    } else if (!Drain.mayLead(state.cluster(), state.view()).contains(to)) {
+      throw ApiException.conflict(
+          to
+              + " may not lead while "
+              + Joiner.on(" and ").join(state.cluster().connectivity().cuts()));
     }
     Duration limit = timeout.orElse(transferTimeout);
     TransferOutcome outcome =
