@@ -1,6 +1,6 @@
 package io.vantage.cluster;
 
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -35,21 +35,20 @@ public record Connectivity(List<ReplicaId> running, List<Cut> cuts) {
   }
 
   /**
-   * Returns those of some replicas that should lead. They reach the most replicas, and they all
-   * reach each other, so that every leader follows every partition. Without a cut, all may lead.
+   * Returns those of some replicas that should lead. They are linked with the most replicas, and
+   * all with the same ones, so that each of those follows every partition. Without a cut, all may
+   * lead.
    */
   public List<ReplicaId> bestConnected(List<ReplicaId> candidates) {
     if (cuts.isEmpty()) {
       return candidates;
     }
-    long most = candidates.stream().mapToLong(this::degree).max().orElse(0);
-    List<ReplicaId> best = new ArrayList<>();
-    for (ReplicaId id : candidates) {
-      if (degree(id) == most && best.stream().allMatch(other -> areLinked(id, other))) {
-        best.add(id);
-      }
-    }
-    return best;
+    List<ReplicaId> most =
+        candidates.stream()
+            .map(this::linkedWith)
+            .max(Comparator.comparingInt(List::size))
+            .orElse(List.of());
+    return candidates.stream().filter(id -> linkedWith(id).equals(most)).toList();
   }
 
   /**
@@ -67,8 +66,8 @@ public record Connectivity(List<ReplicaId> running, List<Cut> cuts) {
             .toList();
   }
 
-  private long degree(ReplicaId id) {
-    return running.stream().filter(other -> areLinked(id, other)).count();
+  private List<ReplicaId> linkedWith(ReplicaId id) {
+    return running.stream().filter(other -> areLinked(id, other)).toList();
   }
 
   private boolean areLinked(ReplicaId one, ReplicaId other) {

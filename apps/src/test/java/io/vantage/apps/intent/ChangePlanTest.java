@@ -231,13 +231,15 @@ class ChangePlanTest {
 
     List<RuleChanges> stages = ChangePlan.between(DesiredRules.NOTHING, found);
 
-    assertThat(stages).hasSize(2);
+    assertThat(stages).hasSize(3);
     assertThat(stages).allMatch(stage -> stage.stale().equals(DesiredRules.NOTHING));
-    DesiredRules first = stages.get(0).missing();
-    assertThat(first.groups()).isEqualTo(found.groups());
-    assertThat(first.rules()).extracting(rule -> rule.dpid().value()).doesNotContain(1L);
-    DesiredRules second = stages.get(1).missing();
-    assertThat(second.rules()).extracting(rule -> rule.dpid().value()).containsExactly(1L);
+    assertThat(stages.get(0).missing().groups()).isEqualTo(found.groups());
+    assertThat(stages.get(1).missing().rules())
+        .extracting(rule -> rule.dpid().value())
+        .doesNotContain(1L);
+    assertThat(stages.get(2).missing().rules())
+        .extracting(rule -> rule.dpid().value())
+        .containsExactly(1L);
     assertThat(ChangePlan.between(found.desired(), Installed.NOTHING))
         .containsExactly(new RuleChanges(DesiredRules.NOTHING, found.desired()));
   }
