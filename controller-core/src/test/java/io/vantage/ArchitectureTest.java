@@ -41,6 +41,10 @@ class ArchitectureTest {
       mayUse("southbound", "model", "cluster");
 
   @ArchTest
+  static final ArchRule SHOULD_KEEP_THE_SWITCH_MODEL_FREE_OF_THE_CONTROLLER =
+      mayUse("datapath", "model..", "southbound");
+
+  @ArchTest
   static final ArchRule SHOULD_BUILD_THE_NETWORK_ON_MODEL_AND_CLUSTER =
       mayUse("network", "model", "cluster", "cluster.codec");
 

@@ -61,6 +61,12 @@ final class ControllerFaults {
         ring.restartSwitch(number);
       }
       case PULL_CABLE -> faults.during(fault, "of " + sw.id(), on -> ring.cable(number, !on));
+      case CUT_CONTROL ->
+          cluster
+              .replica(one)
+              .filter(SimulatedReplica::isReady)
+              .ifPresent(
+                  replica -> faults.during(fault, "of " + one, on -> ring.cutControl(replica, on)));
       case SLOW_SWITCH -> defect(fault, faults, sw, Defect.SLOW);
       case LATE_BARRIERS -> defect(fault, faults, sw, Defect.LATE_BARRIERS);
       case STALLED_SWITCH -> defect(fault, faults, sw, Defect.DEAF);

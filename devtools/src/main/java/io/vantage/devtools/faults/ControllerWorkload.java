@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** Runs whole controllers with apps, a ring of switches with hosts, and clients of the API. */
 final class ControllerWorkload implements Workload {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration SET_UP_TIME = Duration.ofSeconds(2);
 
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -63,6 +64,7 @@ final class ControllerWorkload implements Workload {
   private final ApiClients clients;
   private final BackupChecks backups;
   private final ControllerFaults faults;
+  private final PacketChecks packets;
   private long nextAnnouncementNanos;
 
   ControllerWorkload(World world) {
@@ -74,6 +76,7 @@ final class ControllerWorkload implements Workload {
     clients = new ApiClients(world, ring, checker);
     backups = new BackupChecks(world, ring, checker, clients);
     faults = new ControllerFaults(world, ring, backups);
+    packets = new PacketChecks(world, ring);
   }
 
   @Override
@@ -81,7 +84,13 @@ final class ControllerWorkload implements Workload {
     Consumer<SimulatedReplica> created = checker::watch;
     world.start(
         new World.Processes(Optional.empty(), created.andThen(ring::connect), ring::disconnect));
-    if (awaitService(START_TIMEOUT)) {
+    if (!awaitService(START_TIMEOUT)) {
+      return false;
+    }
+    packets.setUp();
+    simulation.sleep(SET_UP_TIME);
+    if (awaitService(RECOVERY_TIMEOUT) && awaitPackets()) {
+      packets.start();
       world.after(0, () -> sendTraffic(0));
     }
     return history.isClean();
@@ -139,6 +148,13 @@ final class ControllerWorkload implements Workload {
     }
     world.cluster.running().forEach(this::checkDiskAndQueueSizes);
     world.cluster.running().stream().filter(SimulatedReplica::isReady).forEach(this::checkAlarms);
+    if (history.isClean() && awaitPackets()) {
+      new LastingFault(world, ring, packets).check();
+    }
+  }
+
+  private boolean awaitPackets() {
+    return world.awaitNo(packets::problems, RECOVERY_TIMEOUT, POLL_INTERVAL);
   }
 
   private boolean mayAllHaveRestarted() {

@@ -83,6 +83,8 @@ record Fault(
     ADD_PARTITION,
     /** A switch loses its rules and reconnects. */
     RESTART_SWITCH,
+    /** A replica is silently cut off from the switches, but not from the other replicas. */
+    CUT_CONTROL,
     /** A cable between two switches is unplugged, and plugged in again. */
     PULL_CABLE,
     /** A switch makes only 50 changes a second. */

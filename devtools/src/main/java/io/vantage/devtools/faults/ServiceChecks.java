@@ -8,7 +8,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
-import io.vantage.model.Field;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
@@ -126,28 +125,14 @@ final class ServiceChecks {
       }
     }
     unconfirmed.removeIf(entry -> entry.state() == FlowState.ADDED);
-    List<FlowRule> onSwitch =
-        sw.flows().values().stream().filter(rule -> !isFloodRule(rule)).toList();
+
     return Stream.of(
-            difference("rules", onSwitch, rules),
+            difference("rules", sw.flows().values(), rules),
             difference("groups and meters", sw.resources(), resources),
             difference("ports", sw.ports(), view.topology().portsOf(id)),
             unconfirmed.stream().findFirst().map(entry -> "not confirmed: " + entry))
         .flatMap(Optional::stream)
         .toList();
-  }
-
-  /**
-   * Returns whether a rule on a switch is one that floods a multicast stream (ADR 7). Such a rule
-   * is ephemeral, so the replicas do not store it, and it may exist whenever hosts send traffic. It
-   * needs an idle timeout, because it would otherwise outlive its stream. Any other rule that the
-   * replicas do not store is a violation.
-   */
-  static boolean isFloodRule(FlowRule rule) {
-    boolean ephemeral = Cookies.ephemeral(rule).cookie() == rule.cookie();
-    return ephemeral
-        && rule.idleTimeoutSeconds() > 0
-        && rule.match().get(Field.ETH_DST).filter(dst -> dst.mac().isMulticast()).isPresent();
   }
 
   private static boolean lacksGroup(FlowRule rule, NetworkView view) {

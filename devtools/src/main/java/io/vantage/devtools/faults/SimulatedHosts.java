@@ -55,12 +55,15 @@ final class SimulatedHosts {
     this.switches = switches;
     this.random = random;
     this.locations = new ArrayList<>(switches);
-    switches.forEach(sw -> sw.tap(PORT, frame -> onFrame(sw, frame)));
+    switches.forEach(
+        sw ->
+            sw.tap(
+                PORT, bytes -> EthernetFrame.parse(bytes).ifPresent(frame -> onFrame(sw, frame))));
   }
 
   /** Answers ARP requests and neighbour solicitations for the addresses of the hosts. */
-  private void onFrame(PlainSwitch location, byte[] bytes) {
-    EthernetFrame frame = EthernetFrame.parse(bytes).orElseThrow();
+  private void onFrame(PlainSwitch location, EthernetFrame frame) {
+
     if (frame.payload() instanceof Payload.Arp arp && arp.operation() == Payload.Arp.REQUEST) {
       answer(location, frame, arp.targetAddress());
     } else if (frame.payload() instanceof Payload.Ip ip

@@ -1,8 +1,10 @@
 package io.vantage.devtools.faults;
 
+import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
+import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.server.Controller;
 import io.vantage.simulator.Simulation;
@@ -14,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -21,8 +24,8 @@ import java.util.concurrent.ScheduledExecutorService;
 final class SwitchRing {
   private static final int SWITCHES = 4;
   private static final int PORTS = 3;
-  private static final int EAST = 1;
-  private static final int WEST = 2;
+  static final int EAST = 1;
+  static final int WEST = 2;
 
   final List<FaultySwitch> switches = new ArrayList<>();
   final SimulatedHosts hosts;
@@ -37,7 +40,7 @@ final class SwitchRing {
           new MastershipChecker(new DatapathId(number), controllers::get, history::violation);
       Duration distance = Duration.ofNanos(500_000L << random.nextInt(7));
       masters.add(master);
-      switches.add(new FaultySwitch(time, number, PORTS, distance, random, master));
+      switches.add(new FaultySwitch(time, number, PacketChecks.PORT, distance, random, master));
     }
     for (int i = 0; i < SWITCHES; i++) {
       switches.get(i).wire(EAST, next(i), WEST);
@@ -47,6 +50,10 @@ final class SwitchRing {
 
   void connect(SimulatedReplica replica) {
     controllers.put(replica.controller().southbound(), replica.controller());
+    replica
+        .controller()
+        .southbound()
+        .setRelays((dpid, via) -> relay(dpid, replica.controller().southbound(), via));
     switches.forEach(sw -> sw.connect(replica.controller().southbound(), replica.switchLoop()));
   }
 
@@ -54,6 +61,19 @@ final class SwitchRing {
     Southbound southbound = replica.controller().southbound();
     switches.forEach(sw -> sw.disconnect(southbound));
     controllers.remove(southbound);
+  }
+
+  private CompletableFuture<Void> relay(DatapathId dpid, SwitchListener to, ReplicaId via) {
+    return controllers.values().stream()
+        .filter(each -> each.cluster().local().equals(via) && controllers.containsKey(to))
+        .findFirst()
+        .map(relay -> switches.get((int) dpid.value() - 1).relay(to, relay.southbound()))
+        .orElseGet(() -> SwitchRelays.NONE.open(dpid, via));
+  }
+
+  /** Silently cuts a replica off from all switches, or connects it again. */
+  void cutControl(SimulatedReplica replica, boolean isCut) {
+    switches.forEach(sw -> sw.cut(replica.controller().southbound(), isCut));
   }
 
   private FaultySwitch next(int number) {

@@ -80,6 +80,8 @@ final class World {
             Math.max(1, plan.partitions()),
             "seer.strategy",
             simulation.random("strategy").nextBoolean() ? "off" : "vantage",
+            "apps",
+            List.of("forwarding", "router", "acl", "intents"),
             "cluster.proposal-deadline",
             "2s");
     cluster =

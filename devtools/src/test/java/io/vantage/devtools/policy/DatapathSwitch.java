@@ -3,6 +3,9 @@ package io.vantage.devtools.policy;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.collect.Lists;
+import io.vantage.datapath.ControllerRoles;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowCounters;
@@ -20,9 +23,6 @@ import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
-import io.vantage.testbed.emulation.ControllerRoles;
-import io.vantage.testbed.emulation.datapath.Datapath;
-import io.vantage.testbed.emulation.datapath.Frame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -237,13 +237,13 @@ final class DatapathSwitch implements Datapath.Outlet {
 
     @Override
     public CompletableFuture<List<EntryCounters>> groupStatistics() {
-      return ask(datapath::groups)
+      return ask(() -> List.copyOf(datapath.groups().keySet()))
           .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
     }
 
     @Override
     public CompletableFuture<List<EntryCounters>> meterStatistics() {
-      return ask(datapath::meters)
+      return ask(() -> List.copyOf(datapath.meters().keySet()))
           .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
     }
 

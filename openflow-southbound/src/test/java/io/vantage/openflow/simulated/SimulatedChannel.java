@@ -53,7 +53,7 @@ public final class SimulatedChannel extends PlainChannel {
   }
 
   public Role role() {
-    return sw.roles.get(this);
+    return sw.roles.of(this).orElse(null);
   }
 
   public boolean isOpen() {

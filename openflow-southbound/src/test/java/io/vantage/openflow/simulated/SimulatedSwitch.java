@@ -1,5 +1,6 @@
 package io.vantage.openflow.simulated;
 
+import io.vantage.datapath.SwitchErrors;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRemoved;
@@ -34,6 +35,7 @@ public final class SimulatedSwitch extends PlainSwitch {
   private Function<FlowRule, Optional<SwitchError>> refusal = rule -> Optional.empty();
   private UnaryOperator<FlowRule> display = rule -> rule;
   private UnaryOperator<FlowRule> adaptation = rule -> rule;
+  private int maxGroups = Integer.MAX_VALUE;
   private boolean listsRulesOnly;
   private boolean listsNothing;
   private boolean hasNoSlaves;
@@ -110,7 +112,7 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Sets the generation ID, as if another cluster had been master before. */
   public void showGeneration(long value) {
-    this.generation = value;
+    roles.setGeneration(value);
   }
 
   /** Makes the switch report rules in a different form than it received them. */
@@ -151,17 +153,17 @@ public final class SimulatedSwitch extends PlainSwitch {
     if (listsNothing) {
       throw new SwitchRefusedException(SwitchErrors.BAD_MULTIPART);
     }
-    return flows.values().stream()
+    return datapath.rules().stream()
         .map(rule -> new FlowCounters(display.apply(rule), 7, 700, 1000))
         .toList();
   }
 
   public long generation() {
-    return generation;
+    return roles.generation();
   }
 
   public Set<Integer> groups() {
-    return new LinkedHashSet<>(groups.keySet());
+    return new LinkedHashSet<>(datapath.groups().keySet());
   }
 
   /** Returns all requests since the last call. */
@@ -173,19 +175,17 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Returns the roles by connection, in the order of connecting. */
   public List<Role> roles() {
-    return List.copyOf(roles.values());
+    return roles.all().stream().flatMap(each -> roles.of(each).stream()).toList();
   }
 
   /** Deletes all rules, like {@code ovs-ofctl del-flows}. */
   public void deleteAllFlows() {
-    List<FlowRule> gone = List.copyOf(flows.values());
-    flows.clear();
-    gone.forEach(rule -> notifyRemoved(rule, FlowRemoved.Reason.DELETE));
+    flows().keySet().forEach(key -> remove(key, FlowRemoved.Reason.DELETE));
   }
 
   /** Loses a rule without notifying any controller. */
   public void loseFlow(FlowKey key) {
-    flows.remove(key);
+    var unused = datapath.lose(key);
   }
 
   public void expire(FlowKey key) {
@@ -194,11 +194,11 @@ public final class SimulatedSwitch extends PlainSwitch {
 
   /** Removes a rule, if it is there, and claims this reason. */
   public void remove(FlowKey key, FlowRemoved.Reason reason) {
-    Optional.ofNullable(flows.remove(key)).ifPresent(rule -> notifyRemoved(rule, reason));
+    datapath.lose(key).ifPresent(rule -> notifyRemoved(rule, reason));
   }
 
   public void putForeign(FlowRule rule) {
-    flows.put(rule.key(), rule);
+    datapath.execute(new SwitchMessage.FlowMod(SwitchMessage.FlowMod.Command.ADD, rule, true));
   }
 
   @Override
@@ -212,7 +212,14 @@ public final class SimulatedSwitch extends PlainSwitch {
   }
 
   @Override
-  Optional<SwitchError> change(SwitchMessage.FlowMod mod) {
+  Optional<SwitchError> execute(SwitchMessage message) {
+    if (message instanceof SwitchMessage.FlowMod mod) {
+      return change(mod);
+    }
+    return message instanceof SwitchMessage.GroupMod mod ? change(mod) : super.execute(message);
+  }
+
+  private Optional<SwitchError> change(SwitchMessage.FlowMod mod) {
     FlowRule rule = adaptation.apply(mod.rule().withoutOwner());
     requests.add(mod.command() + " " + rule.priority());
     if (mod.command() != SwitchMessage.FlowMod.Command.DELETE) {
@@ -221,12 +228,15 @@ public final class SimulatedSwitch extends PlainSwitch {
         return refused;
       }
     }
-    return super.change(new SwitchMessage.FlowMod(mod.command(), rule, mod.notifyRemoval()));
+    return super.execute(new SwitchMessage.FlowMod(mod.command(), rule, mod.notifyRemoval()));
   }
 
-  @Override
-  Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
+  private Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
     requests.add("group " + mod.command() + " " + mod.group().id());
-    return super.change(mod);
+    boolean isFull =
+        mod.command() == SwitchMessage.Command.ADD
+            && groups().size() == maxGroups
+            && !groups().contains(mod.group().id());
+    return isFull ? Optional.of(SwitchErrors.OUT_OF_GROUPS) : super.execute(mod);
   }
 }

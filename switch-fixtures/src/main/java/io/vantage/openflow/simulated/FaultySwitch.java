@@ -1,13 +1,13 @@
 package io.vantage.openflow.simulated;
 
 import com.google.common.collect.ImmutableSet;
-import io.vantage.model.Action;
+import io.vantage.datapath.Frame;
 import io.vantage.model.FlowRemoved.Reason;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchDescription;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
+import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
@@ -40,6 +40,7 @@ public class FaultySwitch extends PlainSwitch {
   private static final Duration BARRIER_DELAY = Duration.ofSeconds(3);
   private static final Duration RULE_LIFETIME = Duration.ofMillis(30);
   private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration RECONNECT_DELAY = Duration.ofSeconds(1);
 
   /** A fault that the switch can have. */
   public enum Defect {
@@ -83,6 +84,11 @@ public class FaultySwitch extends PlainSwitch {
 
   private boolean busy;
 
+  /** The replicas whose direct connections drop everything. */
+  private final Set<SwitchListener> cutOff = new HashSet<>();
+
+  private Runnable afterEachChange = () -> {};
+
   /**
    * Creates a switch without faults.
    *
@@ -99,6 +105,8 @@ public class FaultySwitch extends PlainSwitch {
     this.oneWayDelay = oneWayDelay;
     this.random = random;
     this.witness = witness;
+    description = new SwitchDescription("", "Emulated switch", "", "", "");
+    time.scheduleWithFixedDelay(() -> datapath.expire(), 1, 1, TimeUnit.SECONDS);
   }
 
   public void set(Defect defect, boolean enabled) {
@@ -114,25 +122,65 @@ public class FaultySwitch extends PlainSwitch {
   /** Returns the connected replicas that are not slaves. */
   public Map<SwitchListener, Role> controllingReplicas() {
     Map<SwitchListener, Role> controlling = new LinkedHashMap<>();
-    listening().forEach(c -> controlling.put(c.listener, roles.get(c)));
+    roles.listening().forEach(c -> controlling.put(c.listener, roles.of(c).orElseThrow()));
     return controlling;
   }
 
   /** Returns the groups and meters. */
   public Set<Object> resources() {
-    return ImmutableSet.builder().addAll(groups.values()).addAll(meters.values()).build();
+    return ImmutableSet.builder()
+        .addAll(datapath.groups().values())
+        .addAll(datapath.meters().values())
+        .build();
   }
 
   @Override
   public void connect(SwitchListener listener, ScheduledExecutorService loop) {
-    attach(new FaultyChannel(listener, loop));
+    FaultyChannel channel = new FaultyChannel(listener, loop, /* isRelayed= */ false);
+    if (cutOff.contains(listener)) {
+      channel.open = false;
+      byListener.put(listener, channel);
+    } else {
+      attach(channel);
+    }
+  }
+
+  /** Silently drops all messages between this switch and a replica, or connects them again. */
+  public void cut(SwitchListener replica, boolean isCut) {
+    if (isCut) {
+      cutOff.add(replica);
+    } else if (cutOff.remove(replica)) {
+      Optional.ofNullable(byListener.get(replica)).ifPresent(this::reconnect);
+    }
+  }
+
+  private void reconnect(PlainChannel old) {
+    disconnect(old.listener);
+    connect(old.listener, old.loop);
+  }
+
+  /**
+   * Stands in for a relay to a replica that is cut off, as a connection of its own. The future
+   * completes when that ends.
+   */
+  public CompletableFuture<Void> relay(SwitchListener replica, SwitchListener via) {
+    if (!cutOff.contains(replica) || cutOff.contains(via) || byListener.get(replica).open) {
+      return CompletableFuture.failedFuture(new SwitchGoneException("no relay"));
+    }
+    FaultyChannel channel =
+        new FaultyChannel(replica, byListener.get(replica).loop, /* isRelayed= */ true);
+    attach(channel);
+    return channel.ended;
+  }
+
+  /** Runs a check in every state that the rules, groups and meters pass through. */
+  public void afterEachChange(Runnable check) {
+    afterEachChange = check;
   }
 
   @Override
-  public void receive(int port, byte[] frame) {
-    Action toController = new Action.Output(PortNumbers.CONTROLLER);
-    if (!silentPorts.contains(port)
-        && flows.values().stream().anyMatch(r -> r.actions().contains(toController))) {
+  protected void receive(int port, Frame frame) {
+    if (!silentPorts.contains(port)) {
       super.receive(port, frame);
     }
   }
@@ -141,7 +189,8 @@ public class FaultySwitch extends PlainSwitch {
   Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
     Optional<SwitchError> error = super.execute(from, message);
     if (error.isEmpty() && isChange(message)) {
-      witness.changes(from.listener, roles.get(from), message);
+      witness.changes(from.listener, roles.of(from).orElseThrow(), message);
+      afterEachChange.run();
       if (defects.contains(Defect.FORGETFUL)) {
         after(RULE_LIFETIME, () -> forget(message));
       }
@@ -157,12 +206,14 @@ public class FaultySwitch extends PlainSwitch {
     if (message instanceof SwitchMessage.GroupMod mod) {
       deleteGroup(mod.group().id());
     } else if (message instanceof SwitchMessage.MeterMod mod) {
-      meters.remove(mod.meter().id());
+      datapath.execute(new SwitchMessage.MeterMod(SwitchMessage.Command.DELETE, mod.meter()));
     } else if (message instanceof SwitchMessage.FlowMod mod) {
-      FlowRule gone = flows.remove(mod.rule().key());
-      if (gone != null && random.nextInt(4) > 0) {
-        notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT);
-      }
+      datapath
+          .lose(mod.rule().key())
+          .filter(gone -> random.nextInt(4) > 0)
+          .ifPresent(
+              gone ->
+                  notifyRemoved(gone, random.nextBoolean() ? Reason.DELETE : Reason.IDLE_TIMEOUT));
     }
   }
 
@@ -194,17 +245,48 @@ public class FaultySwitch extends PlainSwitch {
     private final Queue<Request> inbox = new ArrayDeque<>();
     private CompletableFuture<?> lastBarrier = CompletableFuture.completedFuture(null);
 
-    FaultyChannel(SwitchListener listener, ScheduledExecutorService loop) {
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final boolean isRelayed;
+
+    FaultyChannel(SwitchListener listener, ScheduledExecutorService loop, boolean isRelayed) {
       super(FaultySwitch.this, listener, loop);
+      this.isRelayed = isRelayed;
       oneWayNanos = oneWayDelay.toNanos();
     }
 
     @Override
+    public boolean isRelayed() {
+      return isRelayed;
+    }
+
+    private boolean isCut() {
+      return !isRelayed && cutOff.contains(listener);
+    }
+
+    @Override
+    public void close(String reason) {
+      super.close(reason);
+      ended.complete(null);
+      after(
+          RECONNECT_DELAY,
+          () -> {
+            if (byListener.get(listener) == this) {
+              reconnect(this);
+            }
+          });
+    }
+
+    @Override
     void run(Runnable task) {
-      loop.schedule(() -> ifOpen(task), oneWayNanos, TimeUnit.NANOSECONDS);
+      if (!isCut()) {
+        loop.schedule(() -> ifOpen(task), oneWayNanos, TimeUnit.NANOSECONDS);
+      }
     }
 
     private void write(boolean isChange, Runnable task) {
+      if (isCut()) {
+        return;
+      }
       after(
           oneWayDelay,
           () -> {

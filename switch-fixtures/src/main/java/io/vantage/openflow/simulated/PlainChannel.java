@@ -139,13 +139,13 @@ class PlainChannel implements SwitchChannel {
 
   @Override
   public CompletableFuture<List<EntryCounters>> groupStatistics() {
-    return ask(0, () -> sw.listed(sw.groups))
+    return ask(0, () -> sw.listed(sw.datapath.groups()))
         .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
   }
 
   @Override
   public CompletableFuture<List<EntryCounters>> meterStatistics() {
-    return ask(0, () -> sw.listed(sw.meters))
+    return ask(0, () -> sw.listed(sw.datapath.meters()))
         .thenApply(ids -> Lists.transform(ids, EntryCounters::unsupported));
   }
 

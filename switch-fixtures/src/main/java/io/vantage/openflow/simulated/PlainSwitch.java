@@ -1,21 +1,23 @@
 package io.vantage.openflow.simulated;
 
-import io.vantage.model.Action;
+import com.google.common.collect.Maps;
+import io.vantage.datapath.ControllerRoles;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
+import io.vantage.datapath.SwitchErrors;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Meter;
+import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
-import io.vantage.southbound.SwitchChannel.Role;
+import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
@@ -26,41 +28,30 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * An in-memory OpenFlow 1.3 switch with a flow table, groups, meters, controller roles, and ports
- * that can be wired to other switches.
+ * Gives a {@link Datapath} in-memory connections to replicas, and cables to other switches. Its
+ * rules do not expire by themselves.
  */
 public class PlainSwitch {
+  private static final int MAX_TABLES = 254;
+
   record Cable(PlainSwitch peer, int port) {}
 
   final ScheduledExecutorService time;
-  int tables = 254;
-  int maxGroups = Integer.MAX_VALUE;
-  final Map<Integer, Group> groups = new TreeMap<>();
-  final Map<Integer, Meter> meters = new TreeMap<>();
+  int tables = MAX_TABLES;
+  SwitchDescription description = SwitchDescription.UNKNOWN;
+  Datapath datapath;
   final Map<Integer, Cable> cables = new HashMap<>();
-
-  /** The role of each connected controller, in the order in which they connected. */
-  final Map<PlainChannel, Role> roles = new LinkedHashMap<>();
-
-  /** The latest generation ID, or -1 if no controller has sent one. */
-  long generation = -1;
-
-  final Map<FlowKey, FlowRule> flows = new LinkedHashMap<>();
+  final ControllerRoles<PlainChannel> roles = new ControllerRoles<>();
   final Map<SwitchListener, PlainChannel> byListener = new LinkedHashMap<>();
   private final DatapathId id;
-  private final Map<Integer, Port> ports = new TreeMap<>();
   private final Map<Integer, Consumer<byte[]>> taps = new HashMap<>();
+  private Consumer<byte[]> onLoop = frame -> {};
 
   /**
    * Creates a switch.
@@ -71,9 +62,13 @@ public class PlainSwitch {
   public PlainSwitch(ScheduledExecutorService time, long id, int ports) {
     this.time = time;
     this.id = new DatapathId(id);
-    for (int number = 1; number <= ports; number++) {
-      this.ports.put(number, port(number, true));
-    }
+    this.datapath =
+        emptyDatapath(
+            IntStream.rangeClosed(1, ports).mapToObj(number -> port(number, true)).toList());
+  }
+
+  private Datapath emptyDatapath(List<Port> ports) {
+    return new Datapath(id, MAX_TABLES, ports, System::nanoTime, new Wiring());
   }
 
   public DatapathId id() {
@@ -84,8 +79,9 @@ public class PlainSwitch {
     return new ConnectPoint(id, port);
   }
 
+  /** Returns a copy of the rules. */
   public Map<FlowKey, FlowRule> flows() {
-    return flows;
+    return Maps.uniqueIndex(datapath.rules(), FlowRule::key);
   }
 
   /** Returns the counters of the ports that have any. */
@@ -94,7 +90,7 @@ public class PlainSwitch {
   }
 
   public List<Port> ports() {
-    return List.copyOf(ports.values());
+    return datapath.ports();
   }
 
   private Port port(int number, boolean up) {
@@ -113,10 +109,15 @@ public class PlainSwitch {
     taps.put(port, observer);
   }
 
+  /** Passes the frames that this switch drops because they circle to an observer. */
+  public void onLoop(Consumer<byte[]> observer) {
+    onLoop = observer;
+  }
+
   public void setPort(int number, boolean up) {
     Port port = port(number, up);
-    ports.put(number, port);
-    roles.keySet().forEach(c -> c.run(() -> c.listener.portChanged(c, port)));
+    datapath.addPort(port);
+    roles.all().forEach(c -> c.run(() -> c.listener.portChanged(c, port)));
   }
 
   // ---- connections
@@ -131,12 +132,12 @@ public class PlainSwitch {
   }
 
   void attach(PlainChannel channel) {
-    roles.put(channel, Role.EQUAL);
+    if (channel.version() == OpenFlowVersion.OF_1_0) {
+      datapath.sendMissesToController();
+    }
+    roles.add(channel);
     byListener.put(channel.listener, channel);
-    channel.run(
-        () ->
-            channel.listener.connected(
-                channel, SwitchDescription.UNKNOWN, tables, List.copyOf(ports.values())));
+    channel.run(() -> channel.listener.connected(channel, description, tables, ports()));
   }
 
   /** Ends the connection to a replica, if there is one. */
@@ -148,10 +149,8 @@ public class PlainSwitch {
   public void restart() {
     List<PlainChannel> before = List.copyOf(byListener.values());
     before.forEach(channel -> disconnect(channel.listener));
-    flows.clear();
-    groups.clear();
-    meters.clear();
-    generation = -1;
+    datapath = emptyDatapath(ports());
+    roles.setGeneration(-1);
     before.forEach(channel -> connect(channel.listener, channel.loop));
   }
 
@@ -167,128 +166,35 @@ public class PlainSwitch {
   }
 
   RoleReply changeRole(PlainChannel from, RoleReply requested) {
-    Role role = requested.role();
-    if (role == Role.MASTER || role == Role.SLAVE) {
-      if (generation != -1 && requested.generation() - generation < 0) {
-        throw new SwitchRefusedException(SwitchErrors.STALE);
-      }
-      generation = requested.generation();
-    }
-    if (role == Role.MASTER) {
-      roles.replaceAll((other, before) -> before == Role.MASTER ? Role.SLAVE : before);
-    }
-    if (role != Role.NO_CHANGE) {
-      roles.put(from, role);
-    }
-    return new RoleReply(roles.getOrDefault(from, Role.EQUAL), generation);
-  }
-
-  /** Returns the controllers that are not slaves. Only they receive asynchronous messages. */
-  List<PlainChannel> listening() {
-    return roles.keySet().stream().filter(each -> roles.get(each) != Role.SLAVE).toList();
+    return roles.change(from, requested);
   }
 
   Optional<SwitchError> execute(PlainChannel from, SwitchMessage message) {
-    if (roles.get(from) == Role.SLAVE) {
-      return Optional.of(SwitchErrors.IS_SLAVE);
-    }
-    if (message instanceof SwitchMessage.FlowMod mod) {
-      return change(mod);
-    } else if (message instanceof SwitchMessage.GroupMod mod) {
-      return change(mod);
-    } else if (message instanceof SwitchMessage.MeterMod mod) {
-      return change(mod);
-    } else if (message instanceof SwitchMessage.PacketOut out) {
-      out.actions().forEach(action -> emit(((Action.Output) action).port(), out.data()));
-    } else if (message instanceof SwitchMessage.ClearCookies clear) {
-      flows.values().removeIf(rule -> (rule.cookie() & clear.mask()) == clear.cookie());
-    } else {
-      throw new UnsupportedOperationException(message.toString());
-    }
-    return Optional.empty();
+    return roles.isSlave(from) ? Optional.of(SwitchErrors.IS_SLAVE) : execute(message);
   }
 
-  Optional<SwitchError> change(SwitchMessage.FlowMod mod) {
-    FlowRule rule = mod.rule().withoutOwner();
-    if (mod.command() != SwitchMessage.FlowMod.Command.DELETE) {
-      if (!groups.keySet().containsAll(groupsIn(rule.actions().stream()))) {
-        return Optional.of(SwitchErrors.BAD_OUT_GROUP);
-      }
-      flows.put(rule.key(), rule);
-    } else if (flows.containsKey(rule.key())) {
-      notifyRemoved(flows.remove(rule.key()), FlowRemoved.Reason.DELETE);
+  /**
+   * Executes a message as it would arrive over the wire, which has no room for the owner of a rule.
+   */
+  Optional<SwitchError> execute(SwitchMessage message) {
+    try {
+      datapath.execute(
+          message instanceof SwitchMessage.FlowMod mod
+              ? new SwitchMessage.FlowMod(
+                  mod.command(), mod.rule().withoutOwner(), mod.notifyRemoval())
+              : message);
+      return Optional.empty();
+    } catch (SwitchRefusedException refused) {
+      return Optional.of(refused.error());
     }
-    return Optional.empty();
-  }
-
-  Optional<SwitchError> change(SwitchMessage.GroupMod mod) {
-    int number = mod.group().id();
-    switch (mod.command()) {
-      case ADD -> {
-        if (groups.size() == maxGroups && !groups.containsKey(number)) {
-          return Optional.of(SwitchErrors.OUT_OF_GROUPS);
-        }
-        if (!groups.keySet().containsAll(usedBy(mod.group()))) {
-          return Optional.of(SwitchErrors.BAD_OUT_GROUP);
-        }
-        return groups.putIfAbsent(number, mod.group()) == null
-            ? Optional.empty()
-            : Optional.of(SwitchErrors.GROUP_EXISTS);
-      }
-      case MODIFY -> {
-        return groups.replace(number, mod.group()) == null
-            ? Optional.of(SwitchErrors.UNKNOWN_GROUP)
-            : Optional.empty();
-      }
-      case DELETE -> {
-        if (groups.values().stream().anyMatch(group -> usedBy(group).contains(number))) {
-          return Optional.of(SwitchErrors.CHAINED_GROUP);
-        }
-        deleteGroup(number);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static Set<Integer> usedBy(Group group) {
-    return groupsIn(group.buckets().stream().flatMap(bucket -> bucket.actions().stream()));
-  }
-
-  private static Set<Integer> groupsIn(Stream<Action> actions) {
-    return actions
-        .filter(Action.ToGroup.class::isInstance)
-        .map(action -> ((Action.ToGroup) action).group())
-        .collect(Collectors.toSet());
   }
 
   /** Deletes a group and the rules that use it. */
   public void deleteGroup(int number) {
-    groups.remove(number);
-    Action used = new Action.ToGroup(number);
-    removeUsers(rule -> rule.actions().contains(used), FlowRemoved.Reason.GROUP_DELETE);
-  }
-
-  private void removeUsers(Predicate<FlowRule> which, FlowRemoved.Reason reason) {
-    for (FlowRule rule : flows.values().stream().filter(which).toList()) {
-      notifyRemoved(flows.remove(rule.key()), reason);
-    }
-  }
-
-  private Optional<SwitchError> change(SwitchMessage.MeterMod mod) {
-    int number = mod.meter().id();
-    switch (mod.command()) {
-      case ADD -> {
-        return meters.putIfAbsent(number, mod.meter()) == null
-            ? Optional.empty()
-            : Optional.of(SwitchErrors.METER_EXISTS);
-      }
-      case MODIFY -> meters.put(number, mod.meter());
-      case DELETE -> {
-        meters.remove(number);
-        removeUsers(rule -> rule.meter().equals(OptionalInt.of(number)), FlowRemoved.Reason.DELETE);
-      }
-    }
-    return Optional.empty();
+    Optional.ofNullable(datapath.groups().get(number))
+        .ifPresent(
+            group ->
+                datapath.execute(new SwitchMessage.GroupMod(SwitchMessage.Command.DELETE, group)));
   }
 
   /** Returns the IDs of the groups or meters that the switch lists. */
@@ -298,32 +204,61 @@ public class PlainSwitch {
 
   void notifyRemoved(FlowRule rule, FlowRemoved.Reason reason) {
     FlowRemoved removed = new FlowRemoved(new FlowCounters(rule, 0, 0, 0), reason);
-    listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
+    roles.listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
   }
 
   List<FlowCounters> statistics() {
-    return flows.values().stream().map(rule -> new FlowCounters(rule, 7, 700, 1000)).toList();
+    return datapath.flowStatistics();
   }
 
   // ---- frames
 
-  private void emit(int port, byte[] frame) {
-    if (port == PortNumbers.TABLE) {
-      receive(PortNumbers.CONTROLLER, frame);
-    }
-    taps.getOrDefault(port, unobserved -> {}).accept(frame);
-    Cable cable = cables.get(port);
-    if (cable != null && ports.get(port).up()) {
-      time.schedule(() -> cable.peer().receive(cable.port(), frame), 1, TimeUnit.MILLISECONDS);
+  /** Receives a frame from a host, and treats it as the rules say. */
+  public void receive(int port, byte[] frame) {
+    receive(port, Frame.of(frame));
+  }
+
+  protected void receive(int port, Frame frame) {
+    if (datapath.isUp(port)) {
+      datapath.receive(port, frame);
     }
   }
 
-  /** Receives a frame and sends it to the master, as the base rules do with probes. */
-  public void receive(int port, byte[] frame) {
-    if (port != PortNumbers.CONTROLLER && !ports.get(port).up()) {
-      return;
+  /** Sends a packet-in to the controllers that are not slaves. */
+  protected void send(PacketIn packet) {
+    roles.listening().forEach(c -> c.run(() -> c.listener.packetIn(c, packet)));
+  }
+
+  private final class Wiring implements Datapath.Outlet {
+    @Override
+    public void transmit(int port, Frame frame) {
+      taps.getOrDefault(port, unobserved -> {}).accept(frame.bytes());
+      Cable cable = cables.get(port);
+      if (frame.isLooping()) {
+        onLoop.accept(frame.bytes());
+      } else if (cable != null) {
+        Frame crossed = frame.afterHop();
+        time.schedule(() -> cable.peer().receive(cable.port(), crossed), 1, TimeUnit.MILLISECONDS);
+      }
     }
-    PacketIn packet = new PacketIn(id, port, PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame);
-    listening().forEach(c -> c.run(() -> c.listener.packetIn(c, packet)));
+
+    @Override
+    public void packetIn(PacketIn packet) {
+      send(
+          new PacketIn(
+              id,
+              packet.inPort(),
+              packet.bufferId(),
+              packet.reason(),
+              packet.table(),
+              Cookies.withoutTag(packet.cookie()),
+              packet.context(),
+              packet.data()));
+    }
+
+    @Override
+    public void flowRemoved(FlowRemoved removed) {
+      roles.listening().forEach(c -> c.run(() -> c.listener.flowRemoved(c, removed)));
+    }
   }
 }

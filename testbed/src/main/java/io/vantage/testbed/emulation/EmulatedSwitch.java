@@ -16,6 +16,9 @@ import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.vantage.datapath.ControllerRoles;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowRemoved;
@@ -36,11 +39,10 @@ import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
-import io.vantage.testbed.emulation.datapath.Datapath;
-import io.vantage.testbed.emulation.datapath.Frame;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -134,8 +136,8 @@ final class EmulatedSwitch implements Datapath.Outlet {
         });
   }
 
-  private static List<EntryCounters> withoutCounters(List<Integer> ids) {
-    return ids.stream().map(EntryCounters::unsupported).toList();
+  private static List<EntryCounters> withoutCounters(Map<Integer, ?> byId) {
+    return byId.keySet().stream().map(EntryCounters::unsupported).toList();
   }
 
   /** Returns the parts of the reply to a multipart request. It runs on the event loop. */

@@ -2,6 +2,8 @@ package io.vantage.testbed.simulated;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
+import io.vantage.datapath.ControllerRoles;
+import io.vantage.datapath.Datapath;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
@@ -19,8 +21,6 @@ import io.vantage.southbound.SwitchGoneException;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
-import io.vantage.testbed.emulation.ControllerRoles;
-import io.vantage.testbed.emulation.datapath.Datapath;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

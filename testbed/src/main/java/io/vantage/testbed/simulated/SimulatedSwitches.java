@@ -1,14 +1,14 @@
 package io.vantage.testbed.simulated;
 
+import io.vantage.datapath.ControllerRoles;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.simulator.Simulation;
-import io.vantage.testbed.emulation.ControllerRoles;
 import io.vantage.testbed.emulation.EmulatedNetwork;
-import io.vantage.testbed.emulation.datapath.Datapath;
-import io.vantage.testbed.emulation.datapath.Frame;
 import io.vantage.testbed.topology.TopologySpec;
 import java.time.Duration;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.vantage.datapath.Frame;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
@@ -30,7 +31,6 @@ import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.Command;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchRefusedException;
-import io.vantage.testbed.emulation.datapath.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
 import io.vantage.network.DampedPort;
@@ -83,9 +84,9 @@ class LinkFaultsTest {
       switches.add(
           new FaultySwitch(time, id, ports, delay, random, NOBODY) {
             @Override
-            public void receive(int port, byte[] frame) {
+            protected void send(PacketIn packet) {
               if (random.nextDouble() >= packetInsLost) {
-                super.receive(port, frame);
+                super.send(packet);
               }
             }
 

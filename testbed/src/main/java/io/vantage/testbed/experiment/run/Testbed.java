@@ -1,6 +1,6 @@
 package io.vantage.testbed.experiment.run;
 
-import io.vantage.testbed.emulation.datapath.Datapath;
+import io.vantage.datapath.Datapath;
 import io.vantage.testbed.topology.TopologySpec;
 import io.vantage.testbed.wan.Wan;
 import java.util.Map;

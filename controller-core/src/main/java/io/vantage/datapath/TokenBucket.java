@@ -1,4 +1,4 @@
-package io.vantage.testbed.emulation.datapath;
+package io.vantage.datapath;
 
 import io.vantage.model.Meter;
 
@@ -7,7 +7,7 @@ import io.vantage.model.Meter;
  * vSwitch.
  */
 final class TokenBucket {
-  private final Meter meter;
+  final Meter meter;
   private final long capacity;
   private double tokens;
   private long filledNanos;

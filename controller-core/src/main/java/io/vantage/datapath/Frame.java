@@ -1,4 +1,4 @@
-package io.vantage.testbed.emulation.datapath;
+package io.vantage.datapath;
 
 import java.util.concurrent.atomic.AtomicInteger;
 

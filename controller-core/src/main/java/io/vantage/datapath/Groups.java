@@ -1,15 +1,18 @@
-package io.vantage.testbed.emulation.datapath;
+package io.vantage.datapath;
 
+import io.vantage.model.Action;
 import io.vantage.model.Group;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Fragment;
 import io.vantage.model.packet.Payload;
 import io.vantage.southbound.SwitchMessage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The group table of a switch. */
 final class Groups {
@@ -22,12 +25,24 @@ final class Groups {
   void change(SwitchMessage.GroupMod mod) {
     int number = mod.group().id();
     if (mod.command() == SwitchMessage.Command.DELETE) {
+      Datapath.check(
+          groups.values().stream().flatMap(Groups::usedBy).noneMatch(used -> used == number),
+          SwitchErrors.CHAINED_GROUP);
       groups.remove(number);
       return;
     }
     boolean add = mod.command() == SwitchMessage.Command.ADD;
-    Datapath.check(has(number) != add, add ? "OFPGMFC_GROUP_EXISTS" : "OFPGMFC_UNKNOWN_GROUP");
+    Datapath.check(
+        has(number) != add, add ? SwitchErrors.GROUP_EXISTS : SwitchErrors.UNKNOWN_GROUP);
+    Datapath.check(usedBy(mod.group()).allMatch(this::has), SwitchErrors.BAD_OUT_GROUP);
     groups.put(number, mod.group());
+  }
+
+  private static Stream<Integer> usedBy(Group group) {
+    return group.buckets().stream()
+        .flatMap(bucket -> bucket.actions().stream())
+        .filter(Action.ToGroup.class::isInstance)
+        .map(action -> ((Action.ToGroup) action).group());
   }
 
   /**
@@ -49,7 +64,7 @@ final class Groups {
         : header.payload().hashCode();
   }
 
-  List<Integer> ids() {
-    return List.copyOf(groups.keySet());
+  Map<Integer, Group> all() {
+    return Collections.unmodifiableMap(groups);
   }
 }

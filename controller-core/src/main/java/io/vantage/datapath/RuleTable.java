@@ -1,4 +1,4 @@
-package io.vantage.testbed.emulation.datapath;
+package io.vantage.datapath;
 
 import com.google.common.primitives.Longs;
 import io.vantage.model.Field;
@@ -9,7 +9,7 @@ import io.vantage.model.TableCounters;
 import io.vantage.model.packet.PacketFields;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -86,7 +86,7 @@ final class RuleTable {
         return subtable;
       }
     }
-    Subtable added = new Subtable(rule.priority(), masks, new HashMap<>());
+    Subtable added = new Subtable(rule.priority(), masks, new LinkedHashMap<>());
     subtables.add(added);
     subtables.sort(Comparator.comparingInt(Subtable::priority).reversed());
     return added;

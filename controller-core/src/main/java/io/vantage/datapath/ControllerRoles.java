@@ -1,12 +1,12 @@
-package io.vantage.testbed.emulation;
+package io.vantage.datapath;
 
-import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchRefusedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tracks the controllers that are connected to a switch, and their roles (OpenFlow 1.3, section
@@ -20,6 +20,20 @@ public final class ControllerRoles<C> {
 
   /** The latest generation ID, or -1 if there is none. It stays after its sender disconnects. */
   private long generation = -1;
+
+  public long generation() {
+    return generation;
+  }
+
+  /** Sets the generation ID, as a restart or the master of another cluster would. */
+  public void setGeneration(long id) {
+    generation = id;
+  }
+
+  /** Returns the role of a controller, or empty if it is not connected. */
+  public Optional<Role> of(C controller) {
+    return Optional.ofNullable(roles.get(controller));
+  }
 
   /** Adds a controller with the role EQUAL. */
   public void add(C controller) {
@@ -54,7 +68,7 @@ public final class ControllerRoles<C> {
     if (role == Role.MASTER || role == Role.SLAVE) {
       // The difference is signed, so that the counter may wrap around.
       if (generation != -1 && target.generation() - generation < 0) {
-        throw new SwitchRefusedException(Errors.named("OFPRRFC_STALE"));
+        throw new SwitchRefusedException(SwitchErrors.STALE);
       }
       generation = target.generation();
     }

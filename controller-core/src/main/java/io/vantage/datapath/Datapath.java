@@ -1,13 +1,16 @@
-package io.vantage.testbed.emulation.datapath;
+package io.vantage.datapath;
 
+import com.google.common.collect.Maps;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Field;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.MatchField;
+import io.vantage.model.Meter;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortCounters;
@@ -15,11 +18,12 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.TableCounters;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Pipeline;
-import io.vantage.openflow.protocol.Errors;
+import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -29,13 +33,13 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Implements the forwarding part of a switch: ports, flow tables, groups and meters. All state is
  * confined to the event loop of the switch.
  */
 public final class Datapath {
+  /** The usual number of flow tables. */
   public static final int TABLES = 16;
 
   /** Receives the output of a datapath, on the event loop of the switch. */
@@ -64,8 +68,10 @@ public final class Datapath {
   private final LongSupplier clock;
   private final Outlet outlet;
   private final Map<Integer, CountedPort> countedPorts = new TreeMap<>();
-  private final List<RuleTable> tables;
+  private final int tableCount;
+  private final Map<Integer, RuleTable> tables = new TreeMap<>();
   private final Groups groups = new Groups();
+  private Optional<FlowRule> implicitMiss = Optional.empty();
   private Observer observer = new Observer() {};
   private final Map<Integer, TokenBucket> meters = new TreeMap<>();
 
@@ -75,15 +81,30 @@ public final class Datapath {
    * @param clock a monotonic clock in nanoseconds
    */
   public Datapath(DatapathId dpid, List<Port> ports, LongSupplier clock, Outlet outlet) {
+    this(dpid, TABLES, ports, clock, outlet);
+  }
+
+  /** Creates a datapath with another number of flow tables. */
+  public Datapath(
+      DatapathId dpid, int tableCount, List<Port> ports, LongSupplier clock, Outlet outlet) {
     this.dpid = dpid;
     this.clock = clock;
     this.outlet = outlet;
-    this.tables = Stream.generate(RuleTable::new).limit(TABLES).toList();
-    ports.forEach(
-        port ->
-            countedPorts.put(
-                port.number(),
-                new CountedPort(port, new LongSummaryStatistics(), new LongSummaryStatistics())));
+    this.tableCount = tableCount;
+    ports.forEach(this::addPort);
+  }
+
+  /** Adds a port, or replaces the one with the same number. */
+  public void addPort(Port port) {
+    countedPorts.put(
+        port.number(),
+        new CountedPort(port, new LongSummaryStatistics(), new LongSummaryStatistics()));
+  }
+
+  /** Sends the frames that match no rule to the controller, as OpenFlow 1.0 does. */
+  public void sendMissesToController() {
+    implicitMiss =
+        Optional.of(FlowRule.on(dpid).priority(0).output(PortNumbers.CONTROLLER).build());
   }
 
   public void observe(Observer newObserver) {
@@ -115,7 +136,7 @@ public final class Datapath {
     return port;
   }
 
-  private boolean isUp(int port) {
+  public boolean isUp(int port) {
     return countedPorts.containsKey(port) && countedPorts.get(port).port.up();
   }
 
@@ -141,10 +162,9 @@ public final class Datapath {
 
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
-      Optional<RuleTable.Entry> found =
-          table < TABLES ? tables.get(table).lookup(packet) : Optional.empty();
+      Optional<RuleTable.Entry> found = table(table).lookup(packet);
       found.ifPresent(entry -> entry.count(packet.frame().length, clock.getAsLong()));
-      return found.map(entry -> entry.rule);
+      return found.map(entry -> entry.rule).or(() -> implicitMiss);
     }
 
     @Override
@@ -219,38 +239,37 @@ public final class Datapath {
   }
 
   /** Rejects the current message with the given OpenFlow error code, unless the condition holds. */
-  static void check(boolean condition, String errorCode) {
+  static void check(boolean condition, SwitchError error) {
     if (!condition) {
-      throw new SwitchRefusedException(Errors.named(errorCode));
+      throw new SwitchRefusedException(error);
     }
   }
 
   private void change(SwitchMessage.FlowMod mod) {
     FlowRule rule = mod.rule();
     int highestTable = Math.max(rule.table(), rule.gotoTable().orElse(0));
-    check(highestTable < tables.size(), "OFPFMFC_BAD_TABLE_ID");
+    check(highestTable < tableCount, SwitchErrors.BAD_TABLE_ID);
     if (mod.command() == SwitchMessage.FlowMod.Command.DELETE) {
-      tables
-          .get(rule.table())
+      table(rule.table())
           .remove(rule)
           .ifPresent(removed -> notifyRemoved(removed, FlowRemoved.Reason.DELETE));
       return;
     }
-    rule.meter().ifPresent(meter -> check(meters.containsKey(meter), "OFPMMFC_UNKNOWN_METER"));
+    rule.meter().ifPresent(meter -> check(meters.containsKey(meter), SwitchErrors.UNKNOWN_METER));
     check(rule.allActions().toList(), /* packetOut= */ false);
     checkFields(rule);
-    tables.get(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
+    table(rule.table()).put(new RuleTable.Entry(rule, mod.notifyRemoval(), clock.getAsLong()));
     observer.ruleAdded(rule);
   }
 
   private void check(List<Action> actions, boolean packetOut) {
     for (Action action : actions) {
       if (action instanceof Action.Output output) {
-        check(isValidOutputPort(output.port(), packetOut), "OFPBAC_BAD_OUT_PORT");
+        check(isValidOutputPort(output.port(), packetOut), SwitchErrors.BAD_OUT_PORT);
       } else if (action instanceof Action.ToGroup to) {
-        check(groups.has(to.group()), "OFPBAC_BAD_OUT_GROUP");
+        check(groups.has(to.group()), SwitchErrors.BAD_OUT_GROUP);
       }
-      check(!(action instanceof Action.Conntrack), "OFPBAC_BAD_EXP_TYPE");
+      check(!(action instanceof Action.Conntrack), SwitchErrors.BAD_EXP_TYPE);
     }
   }
 
@@ -280,7 +299,7 @@ public final class Datapath {
       }
       check(
           action.writtenField().flatMap(field -> field.protocol().missingFrom(known)).isEmpty(),
-          "OFPBAC_MATCH_INCONSISTENT");
+          SwitchErrors.MATCH_INCONSISTENT);
     }
   }
 
@@ -289,11 +308,11 @@ public final class Datapath {
     boolean known = meters.containsKey(number);
     switch (mod.command()) {
       case ADD -> {
-        check(!known, "OFPMMFC_METER_EXISTS");
+        check(!known, SwitchErrors.METER_EXISTS);
         meters.put(number, new TokenBucket(mod.meter(), clock.getAsLong()));
       }
       case MODIFY -> {
-        check(known, "OFPMMFC_UNKNOWN_METER");
+        check(known, SwitchErrors.UNKNOWN_METER);
         meters.put(number, new TokenBucket(mod.meter(), clock.getAsLong()));
       }
       case DELETE -> {
@@ -306,7 +325,7 @@ public final class Datapath {
 
   /** Removes expired rules. */
   public void expire() {
-    if (tables.stream().noneMatch(table -> table.mayExpire)) {
+    if (tables.values().stream().noneMatch(table -> table.mayExpire)) {
       return;
     }
     long now = clock.getAsLong();
@@ -315,7 +334,7 @@ public final class Datapath {
   }
 
   private void removeIf(Predicate<RuleTable.Entry> condition, FlowRemoved.Reason reason) {
-    for (RuleTable table : tables) {
+    for (RuleTable table : List.copyOf(tables.values())) {
       table.removeIf(condition).forEach(removed -> notifyRemoved(removed, reason));
     }
   }
@@ -330,12 +349,15 @@ public final class Datapath {
 
   public List<FlowCounters> flowStatistics() {
     long now = clock.getAsLong();
-    return tables.stream().flatMap(RuleTable::rules).map(rule -> rule.statistics(now)).toList();
+    return tables.values().stream()
+        .flatMap(RuleTable::rules)
+        .map(rule -> rule.statistics(now))
+        .toList();
   }
 
   public List<TableCounters> tableStatistics() {
-    return IntStream.range(0, TABLES)
-        .mapToObj(number -> tables.get(number).statistics(number))
+    return IntStream.range(0, tableCount)
+        .mapToObj(number -> table(number).statistics(number))
         .toList();
   }
 
@@ -350,13 +372,29 @@ public final class Datapath {
         at.port.number(), in.getCount(), out.getCount(), in.getSum(), out.getSum(), 0, 0, 0, 0);
   }
 
-  /** Returns the IDs of the groups. */
-  public List<Integer> groups() {
-    return groups.ids();
+  /** Returns a live view of the groups by their IDs. */
+  public Map<Integer, Group> groups() {
+    return groups.all();
   }
 
-  /** Returns the IDs of the meters. */
-  public List<Integer> meters() {
-    return List.copyOf(meters.keySet());
+  /** Returns a live view of the meters by their IDs. */
+  public Map<Integer, Meter> meters() {
+    return Maps.transformValues(Collections.unmodifiableMap(meters), bucket -> bucket.meter);
+  }
+
+  /** Returns the rules, by table and then by descending priority. */
+  public List<FlowRule> rules() {
+    return tables.values().stream().flatMap(RuleTable::rules).map(entry -> entry.rule).toList();
+  }
+
+  /** Removes a rule without a flow-removed message, as a faulty switch might. */
+  public Optional<FlowRule> lose(FlowKey key) {
+    return table(key.table())
+        .remove(FlowRule.on(dpid).priority(key.priority()).match(key.match()).build())
+        .map(entry -> entry.rule);
+  }
+
+  private RuleTable table(int number) {
+    return tables.computeIfAbsent(number, first -> new RuleTable());
   }
 }
