@@ -143,8 +143,8 @@ public record Backups(
   private DesiredState withoutInternals(DesiredState state) {
     return new DesiredState(
         state.switches(),
-        state.meters(),
-        state.groups(),
+        state.meters().stream().filter(meter -> !isInternalOwner.test(meter.owner())).toList(),
+        state.groups().stream().filter(group -> !isInternalOwner.test(group.owner())).toList(),
         state.flows().stream().filter(rule -> !isInternalOwner.test(rule.owner())).toList(),
         Maps.filterKeys(
             state.entries(), key -> !isInternalOwner.test(key.app()) && !isIntentStatus(key)),
