@@ -45,7 +45,8 @@ import picocli.CommandLine.Option;
       "Runs fault-injection tests in deterministic simulation.",
       "The Raft layer alone, or whole replicas with apps and switches, go through crashes, wiped disks,"
           + " network cuts, frozen processes, faulty switches and leader transfers. The"
-          + " seed determines everything that happens. docs/development/simulation.md lists the checks."
+          + " seed determines everything that happens. docs/development/simulation.md lists the checks.",
+      "For real processes and Open vSwitch, see 'scripts/devtools fault-test --live --help'."
     },
     footer = {
       "",
