@@ -35,8 +35,11 @@ final class PathRtt {
   /** A path with up to this many spikes in its samples is treated as a path without spikes. */
   private static final int TOLERATED_SPIKES = 1;
 
-  /** A response that is overdue for this long raises the estimate even before it arrives. */
-  private static final double OVERDUE_MILLIS = 700;
+  /**
+   * A response that is overdue for this long raises the estimate even before it arrives. A shorter
+   * stall would be over before the leader had moved.
+   */
+  private static final double OVERDUE_MILLIS = 2_000;
 
   /**
    * A replica that is starved of CPU time waits for this many samples of a new path, because the

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @InVirtualTime
 class LivePlacementTest {
@@ -131,10 +132,13 @@ class LivePlacementTest {
   }
 
   /** It ends by itself; and only the leader could hand over. */
-  @Test
-  void shouldNotMoveALeaderThatStallsOnce() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void shouldNotMoveALeaderThatStallsOnce(int elector) throws InterruptedException {
     try (SeerCluster cluster = cluster(3, "vantage");
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(50))) {
+      cluster.lead(PartitionId.SYSTEM, SeerCluster.id(elector));
+      cluster.lead(P1, SeerCluster.id(1));
       cluster.roundTrips(new int[][] {{}, {10}, {10, 10}});
       Thread.sleep(20_000);
       long moves = cluster.moves();
@@ -143,8 +147,7 @@ class LivePlacementTest {
       Thread.sleep(900);
       cluster.roundTrips(aroundTheLeader(cluster, 10));
       Thread.sleep(10_000);
-
-      assertThat(cluster.moves()).isEqualTo(moves);
+      assertThat(cluster.moves()).as("%s", explanation(cluster)).isEqualTo(moves);
       assertThat(clients.failures).isEmpty();
     }
   }

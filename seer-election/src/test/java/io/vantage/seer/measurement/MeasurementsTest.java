@@ -178,10 +178,10 @@ class MeasurementsTest {
   void shouldSeeThatAnAnswerIsOverdueBeforeItComes() {
     settleAt(20);
 
-    measurements.replicaWaiting(PEER, now, 600);
+    measurements.replicaWaiting(PEER, now, 1_900);
     assertThat(rtt()).isCloseTo(20, within(1.0));
-    measurements.replicaWaiting(PEER, now, 800);
-    assertThat(rtt()).isEqualTo(800);
+    measurements.replicaWaiting(PEER, now, 2_100);
+    assertThat(rtt()).isEqualTo(2_100);
     ping(850);
     assertThat(rtt()).isEqualTo(850);
     ping(20);
@@ -191,9 +191,9 @@ class MeasurementsTest {
 
   @Test
   void shouldReportAPeerThatHasNeverAnswered() {
-    measurements.replicaWaiting(PEER, 0, 1_000);
+    measurements.replicaWaiting(PEER, 0, 3_000);
 
-    assertThat(rtt()).isEqualTo(1_000);
+    assertThat(rtt()).isEqualTo(3_000);
   }
 
   @Test
