@@ -387,6 +387,10 @@ public final class Datapath {
     return tables.values().stream().flatMap(RuleTable::rules).map(entry -> entry.rule).toList();
   }
 
+  public int ruleCount() {
+    return tables.values().stream().mapToInt(RuleTable::size).sum();
+  }
+
   /** Removes a rule without a flow-removed message, as a faulty switch might. */
   public Optional<FlowRule> lose(FlowKey key) {
     return table(key.table())

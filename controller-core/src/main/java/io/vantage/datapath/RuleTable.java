@@ -34,7 +34,11 @@ final class RuleTable {
   private long matches;
 
   TableCounters statistics(int number) {
-    return new TableCounters(number, rules().count(), lookups, matches);
+    return new TableCounters(number, size(), lookups, matches);
+  }
+
+  int size() {
+    return subtables.stream().mapToInt(subtable -> subtable.rules.size()).sum();
   }
 
   Stream<Entry> rules() {

@@ -52,7 +52,7 @@ class FlowRepairTest {
     assertThat(requests).doesNotContain("DELETE 7");
 
     sw.deleteAllFlows();
-    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
+    assertThat(scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES))
         .isLessThan(Duration.ofMillis(100));
   }
 
@@ -63,7 +63,7 @@ class FlowRepairTest {
 
     for (int i = 0; i < 10; i++) {
       sw.deleteAllFlows();
-      assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
+      assertThat(scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES))
           .isLessThan(Duration.ofSeconds(1));
       scenario.pass(Duration.ofMillis(50));
     }
@@ -96,7 +96,7 @@ class FlowRepairTest {
 
     assertThat(scenario.replica(2).rulesOn(sw.id())).isEmpty();
     sw.loseFlow(rule.key());
-    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
+    assertThat(scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES))
         .isLessThan(FlowReconciler.INTERVAL);
   }
 
@@ -144,7 +144,7 @@ class FlowRepairTest {
 
     scenario.cluster().elect(scenario.partitionOf(sw), 1);
 
-    assertThat(scenario.until(() -> sw.flows().size() == 1 + BASE_RULES))
+    assertThat(scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES))
         .isLessThan(Duration.ofMillis(100));
   }
 

@@ -95,7 +95,7 @@ class FlowTest {
     scenario.until(() -> scenario.allFlowsAdded(sw, 2 + BASE_RULES));
 
     sw.deleteAllFlows();
-    Duration took = scenario.until(() -> sw.flows().size() == 2 + BASE_RULES);
+    Duration took = scenario.until(() -> sw.ruleCount() == 2 + BASE_RULES);
 
     assertThat(took).isLessThan(Duration.ofMillis(100));
     assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
@@ -111,7 +111,7 @@ class FlowTest {
     sw.loseFlow(lost.key());
     sw.putForeign(Cookies.replicated(other));
 
-    scenario.time().until(() -> sw.flows().size() == 2 + BASE_RULES, Duration.ofSeconds(6));
+    scenario.time().until(() -> sw.ruleCount() == 2 + BASE_RULES, Duration.ofSeconds(6));
     scenario.pass(Duration.ofMillis(10));
 
     assertThat(sw.flows().get(changed.key()).actions())
@@ -162,7 +162,7 @@ class FlowTest {
     sw.restart();
     scenario.until(() -> scenario.masters(sw).size() == 1);
 
-    scenario.until(() -> sw.flows().size() == 2 + BASE_RULES);
+    scenario.until(() -> sw.ruleCount() == 2 + BASE_RULES);
     assertThat(scenario.allFlowsAdded(sw, 2 + BASE_RULES)).isTrue();
   }
 
@@ -233,12 +233,12 @@ class FlowTest {
     FlowRule[] rules =
         IntStream.range(0, 3000).mapToObj(n -> rule(sw, 1000 + n)).toArray(FlowRule[]::new);
     scenario.desire(sw, rules);
-    assertThat(sw.flows().size()).as("still under way").isBetween(100, 2999 + BASE_RULES);
+    assertThat(sw.ruleCount()).as("still under way").isBetween(100, 2999 + BASE_RULES);
 
     scenario.cluster().elect(scenario.partitionOf(sw), 3);
 
     scenario.until(() -> scenario.allFlowsAdded(sw, 3000 + BASE_RULES));
-    assertThat(sw.flows().size()).isEqualTo(3000 + BASE_RULES);
+    assertThat(sw.ruleCount()).isEqualTo(3000 + BASE_RULES);
   }
 
   @Test
@@ -248,7 +248,7 @@ class FlowTest {
         sw, IntStream.range(0, 10_000).mapToObj(n -> rule(sw, 1000 + n)).toArray(FlowRule[]::new));
     scenario.until(() -> scenario.allFlowsAdded(sw, 10_000 + BASE_RULES));
     sw.deleteAllFlows();
-    scenario.until(() -> sw.flows().size() == 10_000 + BASE_RULES);
+    scenario.until(() -> sw.ruleCount() == 10_000 + BASE_RULES);
 
     assertThat(master.mostOnTheWay()).isLessThanOrEqualTo(SimulatedChannel.QUEUE);
     scenario.pass(Duration.ofSeconds(6));

@@ -190,7 +190,7 @@ public final class Scenario {
   }
 
   public boolean allFlowsAdded(SimulatedSwitch sw, int count) {
-    if (sw.flows().size() < count) {
+    if (sw.ruleCount() < count) {
       return false;
     }
     List<FlowEntry> entries = view(1).flows(sw.id());

@@ -158,6 +158,10 @@ public final class SimulatedSwitch extends PlainSwitch {
         .toList();
   }
 
+  public int ruleCount() {
+    return datapath.ruleCount();
+  }
+
   public long generation() {
     return roles.generation();
   }
