@@ -1,6 +1,7 @@
 package io.vantage.network;
 
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
