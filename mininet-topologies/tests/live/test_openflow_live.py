@@ -89,8 +89,9 @@ def test_should_install_the_same_rules_as_ofctl(ovs, protocol, dpid, count):
     ovs.ofctl("del-flows", ours, f"cookie={FIRST}/0xffff")
     eventually(lambda: FIRST in dump(ovs, ours), "the rule is repaired")
     vantage.add_flow(dpid, "arp", "drop", table=100)
-    elapsed = time.monotonic() - start
-    assert sum(age < elapsed for age in ages(ovs, ours)) == 2
+    found = ages(ovs, ours)
+    elapsed = time.monotonic() - start  # The ages include the time until the switch has listed the rules.
+    assert sum(age < elapsed for age in found) == 2
 
 
 def test_should_refuse_what_ofctl_refuses(ovs):
