@@ -99,7 +99,8 @@ class Command:
 
 
 def _lines(text: str) -> list[str]:
-    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+    """Leaves out the notes with which a command shows progress after two seconds, as it may on a slow machine."""
+    return [" ".join(line.split()) for line in text.splitlines() if line.strip() and not line.startswith("waiting: ")]
 
 
 def _line_pattern(line: str, variable: str) -> str:

@@ -74,6 +74,7 @@ def test_should_fail_on_other_output_and_correct_it_on_request(tmp_path: Path) -
         ("r1 leads", "varies", "r1 follows", False),
         ("first\n...\nlast ...", "", "first\na\nb\nlast one", True),
         ("first", "", "first\nsecond", False),
+        ("done", "", "waiting: r2 is joining\ndone", True),
     ],
 )
 def test_should_let_only_the_marked_parts_differ(shown: str, markers: str, output: str, same: bool) -> None:
