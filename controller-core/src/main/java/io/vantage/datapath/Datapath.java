@@ -1,5 +1,7 @@
 package io.vantage.datapath;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Maps;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -35,8 +37,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Implements the forwarding part of a switch: ports, flow tables, groups and meters. All state is
- * confined to the event loop of the switch.
+ * Implements the forwarding part of a switch: ports, flow tables, groups, meters and connection
+ * tracking. All state is confined to the event loop of the switch.
  */
 public final class Datapath {
   /** The usual number of flow tables. */
@@ -71,6 +73,7 @@ public final class Datapath {
   private final int tableCount;
   private final Map<Integer, RuleTable> tables = new TreeMap<>();
   private final Groups groups = new Groups();
+  private final ConnectionTracker connections = new ConnectionTracker();
   private Optional<FlowRule> implicitMiss = Optional.empty();
   private Observer observer = new Observer() {};
   private final Map<Integer, TokenBucket> meters = new TreeMap<>();
@@ -131,6 +134,7 @@ public final class Datapath {
   /** Brings a port up or down, and returns it. */
   public Port setPortState(int number, boolean up) {
     CountedPort old = countedPorts.get(number);
+    checkArgument(old != null, "switch %s has no port %s", dpid, number);
     Port port = new Port(dpid, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
     countedPorts.put(number, new CountedPort(port, old.received, old.sent));
     return port;
@@ -183,6 +187,11 @@ public final class Datapath {
     }
 
     @Override
+    public Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
+      return Optional.of(connections.track(action, packet, clock.getAsLong()));
+    }
+
+    @Override
     public Collection<Integer> ports() {
       return countedPorts.keySet();
     }
@@ -195,7 +204,7 @@ public final class Datapath {
     @Override
     public void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet) {
       int table = rule.map(FlowRule::table).orElse(0);
-      long cookie = rule.map(FlowRule::cookie).orElse(0L);
+      long cookie = rule.map(FlowRule::cookie).orElse(PacketIn.NO_COOKIE);
       outlet.packetIn(
           new PacketIn(
               dpid,
@@ -269,7 +278,6 @@ public final class Datapath {
       } else if (action instanceof Action.ToGroup to) {
         check(groups.has(to.group()), SwitchErrors.BAD_OUT_GROUP);
       }
-      check(!(action instanceof Action.Conntrack), SwitchErrors.BAD_EXP_TYPE);
     }
   }
 
@@ -323,12 +331,13 @@ public final class Datapath {
     }
   }
 
-  /** Removes expired rules. */
+  /** Removes expired rules and connections. */
   public void expire() {
+    long now = clock.getAsLong();
+    connections.expire(now);
     if (tables.values().stream().noneMatch(table -> table.mayExpire)) {
       return;
     }
-    long now = clock.getAsLong();
     removeIf(each -> each.hasReachedHardTimeout(now), FlowRemoved.Reason.HARD_TIMEOUT);
     removeIf(each -> each.isIdle(now), FlowRemoved.Reason.IDLE_TIMEOUT);
   }

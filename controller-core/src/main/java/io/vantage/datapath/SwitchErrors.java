@@ -24,8 +24,6 @@ public final class SwitchErrors {
   public static final SwitchError METER_EXISTS =
       new SwitchError(12, 1, "OFPET_METER_MOD_FAILED/OFPMMFC_METER_EXISTS", Kind.ALREADY_EXISTS);
 
-  static final SwitchError BAD_EXP_TYPE =
-      new SwitchError(2, 3, "OFPET_BAD_ACTION/OFPBAC_BAD_EXP_TYPE", Kind.OTHER);
   static final SwitchError BAD_OUT_PORT =
       new SwitchError(2, 4, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_PORT", Kind.BAD_PORT);
   static final SwitchError MATCH_INCONSISTENT =

@@ -6,8 +6,8 @@ package io.vantage.model;
  * @param bufferId the buffer in which the switch keeps the whole packet, or {@link #NO_BUFFER}
  * @param reason {@link #NO_MATCH}, {@link #ACTION} or {@link #INVALID_TTL} (OpenFlow 1.3, section
  *     A.4.1)
- * @param cookie the cookie that the owner chose for the rule that sent the packet. It is -1 if
- *     unknown, as always in OpenFlow 1.0.
+ * @param cookie the cookie that the owner chose for the rule that sent the packet. It is {@link
+ *     #NO_COOKIE} if unknown, as always in OpenFlow 1.0.
  * @param context the fields that are not in the frame, such as the metadata and the tunnel ID.
  *     Those that are 0 are missing.
  * @param data the frame, starting with its Ethernet header. It must not be modified.
@@ -23,6 +23,7 @@ public record PacketIn(
     Match context,
     byte[] data) {
   public static final int NO_BUFFER = -1;
+  public static final long NO_COOKIE = -1;
   public static final int NO_MATCH = 0;
   public static final int ACTION = 1;
 

@@ -47,9 +47,9 @@ public record SwitchInfo(
     return hasAllTables() && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
   }
 
-  /** Returns whether the switch has the connection tracking of Open vSwitch. */
+  /** Returns whether the switch tracks connections, as Open vSwitch and the emulated switch do. */
   public boolean tracksConnections() {
-    return canResubmit() && description.hardware().equals("Open vSwitch");
+    return canResubmit();
   }
 
   /** Returns the number of the flow table for a {@link Stage}. */

@@ -89,6 +89,11 @@ public final class PacketFields {
     return field.protocol() == Protocol.NONE || offsets.of(field) != FieldOffsets.ABSENT;
   }
 
+  /** Returns the position of a field in the frame, which is negative if it is not there. */
+  int bitOffset(Field field) {
+    return offsets.of(field);
+  }
+
   /** Returns the low 64 bits of a field, or 0 if the packet does not have it. */
   public long low(Field field) {
     int at = offsets.of(field);
@@ -217,7 +222,7 @@ public final class PacketFields {
     return changed;
   }
 
-  private PacketFields withFrame(byte[] changed) {
+  PacketFields withFrame(byte[] changed) {
     return new PacketFields(changed, offsets.maxTags, inPort, context);
   }
 

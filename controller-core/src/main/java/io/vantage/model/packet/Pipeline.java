@@ -53,9 +53,7 @@ public final class Pipeline {
      *
      * @return the packet with its {@link Field#CT_STATE}, or empty if its way ends here
      */
-    default Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
-      return Optional.empty();
-    }
+    Optional<PacketFields> track(Action.Conntrack action, PacketFields packet);
 
     /** Called when the frame is dropped, because rules or groups refer to each other in a loop. */
     default void looped() {}
@@ -175,7 +173,7 @@ public final class Pipeline {
   }
 
   /** Returns the packet after an action that only changes it. */
-  private static PacketFields rewrite(PacketFields packet, Action action) {
+  public static PacketFields rewrite(PacketFields packet, Action action) {
     if (action instanceof Action.SetField set) {
       return packet.with(set.field());
     } else if (action instanceof Action.WriteMetadata write) {
