@@ -4,6 +4,8 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.VirtualTime;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -13,10 +15,8 @@ import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortCounters;
-import io.vantage.model.Stage;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
-import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand;
@@ -43,7 +43,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Simulated switches, links and hosts under the real dispatcher and replicated network of one
@@ -91,7 +90,7 @@ public final class Fabric implements AutoCloseable {
   private final Replicas replicas;
   private final VirtualTime loop = time.another(this::failed);
   private final Map<DatapathId, FakeSwitch> switches = new HashMap<>();
-  private final Map<DatapathId, PlainSwitch> plainSwitches = new HashMap<>();
+  private final Map<DatapathId, UnmanagedSwitch> unmanagedSwitches = new HashMap<>();
   private final Map<ConnectPoint, ConnectPoint> wires = new HashMap<>();
   private final Map<ConnectPoint, FakeHost> hosts = new HashMap<>();
   private Optional<Throwable> failure = Optional.empty();
@@ -204,12 +203,7 @@ public final class Fabric implements AutoCloseable {
   /** Puts the table-miss rules, which these switches have by themselves, into the desired state. */
   public void desireTableMissRules() {
     for (FakeSwitch sw : switches.values()) {
-      PacketFields any = new PacketFields(0, 0, new byte[0]);
-      List<FlowRule> rules =
-          IntStream.rangeClosed(0, sw.description().table(Stage.DESTINATIONS))
-              .mapToObj(table -> sw.baseRule(table, any))
-              .toList();
-      network.apply(new NetworkCommand.AddFlows(sw.dpid(), rules));
+      network.apply(new NetworkCommand.AddFlows(sw.dpid(), sw.tableMissRules()));
     }
   }
 
@@ -224,10 +218,15 @@ public final class Fabric implements AutoCloseable {
 
   /** Mends a cut link: both ports come up. */
   public void mend(ConnectPoint a, ConnectPoint b) {
-    for (ConnectPoint end : List.of(a, b)) {
-      network.apply(TestNetwork.updatePort(TestNetwork.port(end.dpid(), end.port(), true)));
-    }
+    plugIn(a);
+    plugIn(b);
     connect(a, b);
+  }
+
+  /** Brings a port up again after {@link #unplug}. */
+  public void plugIn(ConnectPoint port) {
+    setCarrier(port, true);
+    network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), true)));
   }
 
   /** Adds a switch of OpenFlow 1.3 of which the leader is master. */
@@ -242,7 +241,7 @@ public final class Fabric implements AutoCloseable {
     switches.put(id, sw);
     network.apply(
         new NetworkCommand.AssignSwitch(id, PartitionId.data(1 + (int) (number % PARTITIONS))),
-        new NetworkCommand.ConnectSwitch(sw.description(), sw.initialPorts()));
+        new NetworkCommand.ConnectSwitch(sw.description(), sw.datapath.ports()));
     master(number);
   }
 
@@ -290,7 +289,7 @@ public final class Fabric implements AutoCloseable {
    */
   public void join(long number, int ports, ConnectPoint... joined) {
     DatapathId id = new DatapathId(number);
-    plainSwitches.put(id, new PlainSwitch(id, ports, this));
+    unmanagedSwitches.put(id, new UnmanagedSwitch(id, ports, this));
     for (int i = 0; i < joined.length; i++) {
       wire(joined[i], new ConnectPoint(id, i + 1));
       shared.add(joined[i]);
@@ -306,6 +305,14 @@ public final class Fabric implements AutoCloseable {
   public void wire(ConnectPoint a, ConnectPoint b) {
     wires.put(a, b);
     wires.put(b, a);
+    setCarrier(a, true);
+    setCarrier(b, true);
+  }
+
+  /** Brings a port up or down on its switch. The controller is not told. */
+  private void setCarrier(ConnectPoint port, boolean up) {
+    Optional.ofNullable(switches.get(port.dpid()))
+        .ifPresent(sw -> sw.datapath.setPortState(port.port(), up));
   }
 
   /** Cuts a link: both ports go down. */
@@ -316,13 +323,17 @@ public final class Fabric implements AutoCloseable {
 
   /** Has one port go down, and nothing pass there any more. */
   public void unplug(ConnectPoint port) {
-    Optional.ofNullable(wires.remove(port)).ifPresent(wires::remove);
+    Optional<ConnectPoint> peer = Optional.ofNullable(wires.remove(port));
+    peer.ifPresent(wires::remove);
+    peer.ifPresent(end -> setCarrier(end, false));
+    setCarrier(port, false);
     network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), false)));
   }
 
   public FakeHost addHost(int number, ConnectPoint place) {
     FakeHost host = new FakeHost(this, number, place);
     hosts.put(place, host);
+    setCarrier(place, true);
     return host;
   }
 
@@ -344,6 +355,7 @@ public final class Fabric implements AutoCloseable {
   public void move(FakeHost host, ConnectPoint to) {
     hosts.remove(host.location());
     hosts.put(to, host);
+    setCarrier(to, true);
     host.moveTo(to);
   }
 
@@ -360,12 +372,12 @@ public final class Fabric implements AutoCloseable {
   }
 
   public Collection<Group> groups(long dpid) {
-    return switches.get(new DatapathId(dpid)).groups();
+    return switches.get(new DatapathId(dpid)).datapath.groups().values();
   }
 
-  /** True if something is attached there. */
-  boolean isLive(ConnectPoint place) {
-    return wires.containsKey(place) || hosts.containsKey(place);
+  /** Returns the switch itself, with all its rules, including the table-miss rules. */
+  public Datapath datapath(long dpid) {
+    return switches.get(new DatapathId(dpid)).datapath;
   }
 
   /** Sets what a switch tells of a port when it is asked for its counters. */
@@ -375,7 +387,7 @@ public final class Fabric implements AutoCloseable {
 
   /** What the ports of a switch have counted. */
   public Collection<PortCounters> counters(long dpid) {
-    return switches.get(new DatapathId(dpid)).counters.values();
+    return switches.get(new DatapathId(dpid)).counters();
   }
 
   public TestNetwork network() {
@@ -413,9 +425,10 @@ public final class Fabric implements AutoCloseable {
 
   /** Returns the number of frames that a port has sent. */
   public long sent(ConnectPoint port) {
-    return Optional.ofNullable(switches.get(port.dpid()).counters.get(port.port()))
-        .map(PortCounters::sentPackets)
-        .orElse(0L);
+    return counters(port.dpid().value()).stream()
+        .filter(each -> each.port() == port.port())
+        .mapToLong(PortCounters::sentPackets)
+        .sum();
   }
 
   /** Runs a check after each rule that a switch gets or loses. */
@@ -497,11 +510,11 @@ public final class Fabric implements AutoCloseable {
   }
 
   void receive(ConnectPoint place, byte[] frame) {
-    PlainSwitch plain = plainSwitches.get(place.dpid());
-    if (plain != null) {
-      plain.receive(place.port(), frame);
+    UnmanagedSwitch unmanaged = unmanagedSwitches.get(place.dpid());
+    if (unmanaged != null) {
+      unmanaged.receive(place.port(), frame);
     } else {
-      switches.get(place.dpid()).receive(place.port(), frame);
+      switches.get(place.dpid()).datapath.receive(place.port(), Frame.of(frame));
     }
   }
 

@@ -137,11 +137,9 @@ class FabricTest {
       })
   void shouldEndATestThatNeedsWhatItCannotDo(String port, String reason) {
     fabric.addSwitch(1, 2);
-    install(new Action.Output(PortNumbers.parse(port)));
 
-    host(1).sendUdp(host(2), 80);
-
-    assertThatThrownBy(fabric::rest).hasMessageContaining(reason);
+    assertThatThrownBy(() -> install(new Action.Output(PortNumbers.parse(port))))
+        .hasMessageContaining(reason);
   }
 
   @Test

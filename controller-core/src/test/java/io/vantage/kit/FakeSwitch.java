@@ -1,12 +1,18 @@
 package io.vantage.kit;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.Action;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.MatchField;
+import io.vantage.model.Meter;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
@@ -15,17 +21,12 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.packet.EthernetFrame;
-import io.vantage.model.packet.PacketFields;
-import io.vantage.model.packet.Pipeline;
 import io.vantage.network.TestNetwork;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchMessage;
-import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
-import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -34,96 +35,133 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A switch with a table for each stage, or with one if it speaks OpenFlow 1.0; with the base rules,
- * though they are not among its rules. It counts bytes at its ports. Meters and queues do not
- * limit.
+ * Connects a {@link Datapath} to a {@link Fabric}. The switch has a table for each stage, or only
+ * one if it speaks OpenFlow 1.0. It has the table-miss rules from the start, and does not list
+ * them.
  */
-final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
-  /** Of a packet that no rule sent. */
-  static final long NO_COOKIE = -1;
-
+final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
+  private static final int TABLES = 254;
+  private static final long EXPIRY_PERIOD_MILLIS = 100;
   private static final SwitchDescription OPEN_VSWITCH =
       new SwitchDescription("Nicira, Inc.", "Open vSwitch", "", "", "");
 
+  final Datapath datapath;
   private final DatapathId id;
   private final OpenFlowVersion version;
-  private final int ports;
   private final Fabric fabric;
-  private final FlowTable table;
-  private final Map<Integer, Group> groups = new TreeMap<>();
-  final Map<Integer, PortCounters> counters = new TreeMap<>();
+  private final Map<FlowKey, FlowRule> baseRules;
 
-  /** One with ports 1 to {@code ports}. */
+  /** The counters that a test has set. They replace the real ones of their ports. */
+  private final Map<Integer, PortCounters> givenCounters = new TreeMap<>();
+
+  /** Creates a switch with the ports 1 to {@code ports}, which are all up. */
   FakeSwitch(DatapathId id, OpenFlowVersion version, int ports, Fabric fabric) {
     this.id = id;
     this.version = version;
-    this.ports = ports;
     this.fabric = fabric;
-    this.table = new FlowTable(fabric.time(), fabric::expired);
+    List<Port> all =
+        IntStream.rangeClosed(1, ports).mapToObj(port -> TestNetwork.port(id, port, true)).toList();
+    datapath = new Datapath(id, TABLES, all, fabric.time()::nanoTime, this);
+    baseRules =
+        Maps.uniqueIndex(
+            Iterables.concat(tableMissRules(), priorityTagRule().stream().toList()), FlowRule::key);
+    baseRules.values().forEach(rule -> program(rule, true));
+    fabric
+        .loop()
+        .scheduleWithFixedDelay(
+            datapath::expire, EXPIRY_PERIOD_MILLIS, EXPIRY_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   SwitchInfo description() {
-    return new SwitchInfo(id, version, OPEN_VSWITCH, 254, true);
+    return new SwitchInfo(id, version, OPEN_VSWITCH, TABLES, true);
   }
 
-  IntStream portNumbers() {
-    return IntStream.rangeClosed(1, ports);
+  /** Returns the rules that pass a frame from table to table, and at last to the controller. */
+  List<FlowRule> tableMissRules() {
+    int last = description().table(Stage.DESTINATIONS);
+    return IntStream.rangeClosed(0, last)
+        .mapToObj(
+            table ->
+                table == last
+                    ? baseRule(table).output(PortNumbers.CONTROLLER).build()
+                    : baseRule(table).gotoTable(table + 1).build())
+        .toList();
   }
 
-  /** As they are at first, all up. */
-  List<Port> initialPorts() {
-    return portNumbers().mapToObj(port -> TestNetwork.port(id, port, true)).toList();
+  private Optional<FlowRule> priorityTagRule() {
+    int table = Stage.SEGMENTS.ordinal();
+    return Optional.of(
+            baseRule(table)
+                .priority(1)
+                .match(MatchField.PRIORITY_TAGGED)
+                .actions(new Action.PopVlan())
+                .gotoTable(table + 1)
+                .build())
+        .filter(rule -> description().supportsPolicyTables());
+  }
+
+  private FlowRule.Builder baseRule(int table) {
+    return FlowRule.on(id).table(table).priority(0).owner("core");
   }
 
   Collection<FlowRule> rules() {
-    return table.rules();
+    return datapath.rules().stream().filter(this::isListed).toList();
   }
 
+  private boolean isListed(FlowRule rule) {
+    return !rule.equals(baseRules.get(rule.key()));
+  }
+
+  /** Adds or removes a rule. A table-miss rule returns when the rule that has replaced it goes. */
   void program(FlowRule rule, boolean present) {
+    for (int port : List.of(PortNumbers.NORMAL, PortNumbers.LOCAL)) {
+      if (rule.allActions().anyMatch(new Action.Output(port)::equals)) {
+        throw new AssertionError("the test kit has no port '" + PortNumbers.text(port) + "'");
+      }
+    }
     if (present && refusal(rule).isEmpty()) {
-      table.put(rule);
+      datapath.execute(new FlowMod(FlowMod.Command.ADD, rule, /* notifyRemoval= */ true));
+    } else if (baseRules.containsKey(rule.key())) {
+      program(baseRules.get(rule.key()), true);
     } else {
-      table.remove(rule.key());
+      var unused = datapath.lose(rule.key());
     }
   }
 
   void program(Group group, boolean present) {
-    if (present) {
-      groups.put(group.id(), group);
-    } else {
-      groups.remove(group.id());
-    }
+    datapath.execute(
+        new SwitchMessage.GroupMod(
+            command(datapath.groups().containsKey(group.id()), present), group));
   }
 
-  Collection<Group> groups() {
-    return groups.values();
+  void program(Meter meter, boolean present) {
+    datapath.execute(
+        new SwitchMessage.MeterMod(
+            command(datapath.meters().containsKey(meter.id()), present), meter));
+  }
+
+  private static SwitchMessage.Command command(boolean exists, boolean shouldExist) {
+    if (!shouldExist) {
+      return SwitchMessage.Command.DELETE;
+    }
+    return exists ? SwitchMessage.Command.MODIFY : SwitchMessage.Command.ADD;
   }
 
   void count(PortCounters now) {
-    counters.put(now.port(), now);
+    givenCounters.put(now.port(), now);
   }
 
-  /** Counts what came in by a port or left by it. */
-  private void count(int port, int received, int sent) {
-    var had = counters.getOrDefault(port, new PortCounters(port, 0, 0, 0, 0, 0, 0, 0, 0));
-    counters.put(
-        port,
-        new PortCounters(
-            port,
-            had.receivedPackets() + (received > 0 ? 1 : 0),
-            had.sentPackets() + (sent > 0 ? 1 : 0),
-            had.receivedBytes() + received,
-            had.sentBytes() + sent,
-            had.receivedDropped(),
-            had.sentDropped(),
-            had.receivedErrors(),
-            had.sentErrors()));
+  List<PortCounters> counters() {
+    return datapath.portStatistics().stream()
+        .map(real -> givenCounters.getOrDefault(real.port(), real))
+        .toList();
   }
 
-  /** Why the switch does not take a rule, if so. */
+  /** Returns why the switch would refuse a rule, or empty if it accepts the rule. */
   Optional<String> refusal(FlowRule rule) {
     boolean plain =
         rule.table() == 0
@@ -135,97 +173,37 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
         : Optional.of("OpenFlow 1.0 has one table, no meters and no groups");
   }
 
-  /** A frame came in by a port. */
-  void receive(int port, byte[] frame) {
-    count(port, frame.length, 0);
-    new Pipeline(this, port, frame).run();
-  }
-
-  /** Counts the packet at the rule that it meets. */
   @Override
-  public Optional<FlowRule> lookup(int number, PacketFields packet) {
-    return table.meet(number, packet).or(() -> Optional.of(baseRule(number, packet)));
-  }
-
-  /**
-   * Passes a frame on, after the segments without a priority tag, and at last to the controller.
-   */
-  FlowRule baseRule(int number, PacketFields packet) {
-    FlowRule.Builder rule = FlowRule.on(id).table(number).priority(0).owner("core");
-    int last = description().table(Stage.DESTINATIONS);
-    if (number >= last) {
-      return number == last ? rule.output(PortNumbers.CONTROLLER).build() : rule.build();
-    }
-    if (number == Stage.SEGMENTS.ordinal() && packet.meets(MatchField.PRIORITY_TAGGED)) {
-      rule.actions(new Action.PopVlan());
-    }
-    return rule.gotoTable(number + 1).build();
-  }
-
-  /** One bucket for each connection, the first that is live in a fast-failover group, or all. */
-  @Override
-  public List<Group.Bucket> buckets(int number, byte[] frame) {
-    Group group =
-        Optional.ofNullable(groups.get(number))
-            .orElseThrow(() -> new AssertionError("switch " + id + " has no group " + number));
-    return group.bucketsFor(
-        EthernetFrame.parse(frame).orElseThrow().payload().hashCode(),
-        port -> fabric.isLive(new ConnectPoint(id, port)));
+  public void transmit(int port, Frame frame) {
+    fabric.emit(id, port, frame.bytes());
   }
 
   @Override
-  public Optional<Integer> member(Action.Bundle bundle, PacketFields packet) {
-    return packet.memberOf(bundle, port -> fabric.isLive(new ConnectPoint(id, port)));
-  }
-
-  @Override
-  public Collection<Integer> ports() {
-    return portNumbers().boxed().toList();
-  }
-
-  @Override
-  public void transmit(int port, PacketFields packet) {
-    byte[] frame = packet.frame();
-    if (!PortNumbers.isOrdinary(port)) {
-      throw new AssertionError("the test kit has no port '" + PortNumbers.text(port) + "'");
-    }
-    count(port, 0, frame.length);
-    fabric.emit(id, port, frame);
-  }
-
-  /** OpenFlow 1.0 tells no cookie. */
-  @Override
-  public void packetIn(Optional<FlowRule> rule, int reason, PacketFields packet) {
+  public void packetIn(PacketIn packet) {
+    // The packet-ins of OpenFlow 1.0 have no cookie.
     long cookie =
-        rule.filter(any -> version != OpenFlowVersion.OF_1_0)
-            .map(met -> Cookies.withoutTag(met.cookie()))
-            .orElse(NO_COOKIE);
-    int number = rule.map(FlowRule::table).orElse(0);
-    fabric.packetIn(
-        this,
-        new PacketIn(
-            id,
-            packet.inPort(),
-            PacketIn.NO_BUFFER,
-            reason,
-            number,
-            cookie,
-            packet.context(),
-            packet.frame()));
+        version == OpenFlowVersion.OF_1_0
+            ? PacketIn.NO_COOKIE
+            : Cookies.withoutTag(packet.cookie());
+    fabric.packetIn(this, packet.withCookie(cookie));
+  }
+
+  @Override
+  public void flowRemoved(FlowRemoved removed) {
+    if (removed.reason() == FlowRemoved.Reason.IDLE_TIMEOUT
+        || removed.reason() == FlowRemoved.Reason.HARD_TIMEOUT) {
+      fabric.expired(removed.flow().rule());
+    }
   }
 
   @Override
   public boolean send(SwitchMessage message) {
     fabric.execute(
         () -> {
-          if (message instanceof PacketOut out) {
-            new Pipeline(this, out.inPort(), out.data()).apply(out.actions());
-          } else if (message instanceof FlowMod mod) {
+          if (message instanceof FlowMod mod) {
             program(mod.rule(), mod.command() == FlowMod.Command.ADD);
-          } else if (message instanceof ClearCookies clear) {
-            table.removeIf(rule -> (rule.cookie() & clear.mask()) == clear.cookie());
           } else {
-            throw new AssertionError("unexpected " + message);
+            datapath.execute(message);
           }
         });
     return true;
@@ -264,12 +242,13 @@ final class FakeSwitch implements SwitchChannel, Pipeline.Tables {
 
   @Override
   public CompletableFuture<List<FlowCounters>> flowStatistics() {
-    return CompletableFuture.completedFuture(table.statistics());
+    return CompletableFuture.completedFuture(
+        datapath.flowStatistics().stream().filter(each -> isListed(each.rule())).toList());
   }
 
   @Override
   public CompletableFuture<List<PortCounters>> portStatistics() {
-    return CompletableFuture.completedFuture(List.copyOf(counters.values()));
+    return CompletableFuture.completedFuture(counters());
   }
 
   /** The reply to every echo request. */

@@ -98,6 +98,9 @@ final class Programming {
 
   void follow(NetworkEvent.MeterChanged changed) {
     MeterEntry entry = changed.entry();
+    boolean wanted =
+        changed.change() == NetworkEvent.Change.PUT && entry.state() != FlowState.PENDING_REMOVE;
+    switches.apply(entry.meter().dpid()).program(entry.meter(), wanted);
     if (confirming && changed.change() == NetworkEvent.Change.PUT) {
       report(entry.meter().id(), entry.revision(), entry.state(), Optional.empty())
           .ifPresent(each -> network.submit(new ReportMeters(entry.meter().dpid(), List.of(each))));

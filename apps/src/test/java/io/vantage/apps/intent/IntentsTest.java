@@ -272,9 +272,7 @@ class IntentsTest {
     fabric.mend(at(4, 2), at(5, 1));
     assertThat(hearing("it is back")).containsExactly(4, 5);
 
-    fabric
-        .network()
-        .apply(TestNetwork.updatePort(TestNetwork.port(third.dpid(), third.port(), true)));
+    fabric.plugIn(third);
     awaitState("a", State.INSTALLED);
     assertThat(hearing("all are back")).containsExactly(3, 4, 5);
   }

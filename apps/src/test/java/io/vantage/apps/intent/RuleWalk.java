@@ -1,18 +1,31 @@
 package io.vantage.apps.intent;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.net.InetAddresses;
+import io.vantage.datapath.Datapath;
+import io.vantage.datapath.Frame;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
 import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.MatchField;
-import io.vantage.model.PortNumbers;
+import io.vantage.model.PacketIn;
+import io.vantage.model.Stage;
+import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.TcpSegment;
 import io.vantage.network.Topology;
 import io.vantage.northbound.RuleChanges;
-import java.util.ArrayDeque;
+import io.vantage.southbound.SwitchMessage;
+import io.vantage.southbound.SwitchMessage.FlowMod;
+import io.vantage.southbound.SwitchMessage.GroupMod;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,22 +33,52 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Switches on paper: follows a packet, given as the fields that it has, through rules and groups.
- * Fails if a packet circles, if two rules of one priority match it, if a group is missing, or if a
- * switch would send it back where it came from.
+ * Follows a packet through the switches of a topology, which have no controller. It fails if the
+ * packet circles, if two rules of one priority match it, or if a rule's group is missing.
  */
 final class RuleWalk {
-  private static final int MAX_HOPS = 2_000;
+  private static final int MAX_HOPS = 200;
 
+  private final Topology topology;
   private final Map<ConnectPoint, ConnectPoint> wires = new HashMap<>();
   private final Set<ConnectPoint> dead = new HashSet<>();
-  private final Map<FlowKey, FlowRule> rules = new HashMap<>();
-  private final Map<DatapathId, Map<Integer, Group>> groups = new HashMap<>();
+  private final Map<DatapathId, Datapath> switches = new HashMap<>();
+
+  /** What the switch has done with the latest packet. */
+  private final Map<Integer, Frame> transmitted = new HashMap<>();
+
+  private boolean missed;
+  private final Set<FlowKey> removedWithGroup = new HashSet<>();
 
   RuleWalk(Topology topology) {
+    this.topology = topology;
     topology.links().forEach(link -> wires.put(link.from(), link.to()));
+    for (DatapathId dpid : topology.switches().keySet()) {
+      Datapath datapath =
+          new Datapath(dpid, List.copyOf(topology.portsOf(dpid)), () -> 0, new Recorder());
+      datapath.sendMissesToController();
+      switches.put(dpid, datapath);
+    }
+  }
+
+  private final class Recorder implements Datapath.Outlet {
+    @Override
+    public void transmit(int port, Frame frame) {
+      assertThat(transmitted.put(port, frame)).as("an earlier copy at port %d", port).isNull();
+    }
+
+    @Override
+    public void packetIn(PacketIn packet) {
+      missed = true;
+    }
+
+    @Override
+    public void flowRemoved(FlowRemoved removed) {
+      removedWithGroup.add(removed.key());
+    }
   }
 
   /**
@@ -43,11 +86,11 @@ final class RuleWalk {
    *
    * @param exits where it left the network
    * @param misses where it met no rule
-   * @param lost where it was sent to a dead port, or to a group without a live one
+   * @param lost where it entered a switch that had a rule, but sent it nowhere
    */
   record Outcome(List<ConnectPoint> exits, List<ConnectPoint> misses, List<ConnectPoint> lost) {
     static Outcome leftBy(ConnectPoint... ports) {
-      return new Outcome(List.of(ports), List.of(), List.of());
+      return leftBy(List.of(ports));
     }
 
     static Outcome leftBy(Collection<ConnectPoint> ports) {
@@ -55,14 +98,15 @@ final class RuleWalk {
     }
   }
 
-  /** Cuts a cable: both of its ports go down. */
+  /** Cuts a cable, so that both of its ports go down. */
   RuleWalk cut(Link link) {
-    dead.add(link.from());
-    dead.add(link.to());
+    dead.addAll(List.of(link.from(), link.to()));
+    dead.forEach(port -> switches.get(port.dpid()).setPortState(port.port(), false));
     return this;
   }
 
   RuleWalk mend() {
+    dead.forEach(port -> switches.get(port.dpid()).setPortState(port.port(), true));
     dead.clear();
     return this;
   }
@@ -74,29 +118,27 @@ final class RuleWalk {
   }
 
   void put(FlowRule rule) {
-    for (Action action : rule.actions()) {
-      if (action instanceof Action.ToGroup to) {
-        group(rule.dpid(), to.group());
-      }
-    }
-    rules.put(rule.key(), rule);
+    switches.get(rule.dpid()).execute(new FlowMod(FlowMod.Command.ADD, rule, true));
   }
 
   void put(Group group) {
-    groups.computeIfAbsent(group.dpid(), d -> new HashMap<>()).put(group.id(), group);
+    Datapath datapath = switches.get(group.dpid());
+    boolean exists = datapath.groups().containsKey(group.id());
+    datapath.execute(
+        new GroupMod(exists ? SwitchMessage.Command.MODIFY : SwitchMessage.Command.ADD, group));
   }
 
   void remove(FlowKey key) {
-    if (rules.remove(key) == null) {
-      throw new AssertionError("no rule to remove: " + key);
-    }
+    assertThat(removedWithGroup.remove(key) || switches.get(key.dpid()).lose(key).isPresent())
+        .as("the rule %s exists", key)
+        .isTrue();
   }
 
   void remove(Group group) {
-    groups.get(group.dpid()).remove(group.id());
+    switches.get(group.dpid()).execute(new GroupMod(SwitchMessage.Command.DELETE, group));
   }
 
-  /** The single steps of a stage, in the stage's order. */
+  /** Returns the single steps of a stage, in the stage's order. */
   List<Runnable> steps(RuleChanges stage) {
     List<Runnable> steps = new ArrayList<>();
     stage.missing().groups().forEach(group -> steps.add(() -> put(group)));
@@ -107,109 +149,58 @@ final class RuleWalk {
   }
 
   Set<FlowRule> rules() {
-    return Set.copyOf(rules.values());
+    return switches.values().stream()
+        .flatMap(datapath -> datapath.rules().stream())
+        .collect(Collectors.toSet());
   }
 
   Set<Group> groups() {
-    Set<Group> all = new HashSet<>();
-    groups.values().forEach(some -> all.addAll(some.values()));
-    return all;
+    return switches.values().stream()
+        .flatMap(datapath -> datapath.groups().values().stream())
+        .collect(Collectors.toSet());
   }
 
-  /** Sends a packet in by a port and follows all of its copies. */
+  /** Sends a packet with these fields into a port, and follows all of its copies. */
   Outcome send(ConnectPoint ingress, MatchField... fields) {
-    Set<MatchField> packet = Set.of(fields);
-    List<ConnectPoint> exits = new ArrayList<>();
-    List<ConnectPoint> misses = new ArrayList<>();
-    List<ConnectPoint> lost = new ArrayList<>();
-    ArrayDeque<ConnectPoint> copies = new ArrayDeque<>(List.of(ingress));
-    for (int hops = 0; !copies.isEmpty(); hops++) {
-      if (hops > MAX_HOPS) {
-        throw new AssertionError("a packet that came in by " + ingress + " circles");
-      }
-      ConnectPoint in = copies.remove();
-      FlowRule rule = match(in, packet);
-      if (rule == null) {
-        misses.add(in);
-        continue;
-      }
-      for (ConnectPoint out : outputs(rule, in, lost)) {
-        ConnectPoint next = wires.get(out);
-        if (dead.contains(out) || (next != null && dead.contains(next))) {
-          lost.add(out);
-        } else if (next == null) {
-          exits.add(out);
-        } else {
-          copies.add(next);
-        }
-      }
+    InetAddress other = InetAddresses.forString("192.0.2.1");
+    MacAddress mac = MacAddress.parse("02:00:00:00:00:00");
+    PacketFields packet =
+        new PacketFields(
+            0, 0, Frames.tcp(mac, mac, 0, other, other, new TcpSegment(1, 2, 0, 0, 0)));
+    for (MatchField field : fields) {
+      packet = packet.meets(field) ? packet : packet.with(field);
     }
-    exits.sort(ConnectPoint::compareTo);
-    return new Outcome(exits, misses, lost);
+    Outcome outcome = new Outcome(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    follow(ingress, packet.frame(), 0, outcome);
+    outcome.exits.sort(ConnectPoint::compareTo);
+    return outcome;
   }
 
-  private FlowRule match(ConnectPoint in, Set<MatchField> packet) {
-    List<FlowRule> matching =
-        rules.values().stream()
-            .filter(rule -> rule.dpid().equals(in.dpid()))
-            .filter(rule -> matches(rule, in.port(), packet))
-            .sorted((a, b) -> b.priority() - a.priority())
-            .toList();
-    if (matching.size() > 1 && matching.get(0).priority() == matching.get(1).priority()) {
-      throw new AssertionError("ambiguous at " + in + ": " + matching);
+  private void follow(ConnectPoint in, byte[] frame, int hops, Outcome outcome) {
+    assertThat(hops).as("the hops of a packet at %s", in).isLessThan(MAX_HOPS);
+    Datapath datapath = switches.get(in.dpid());
+    PacketFields packet = new PacketFields(in.port(), 0, frame);
+    assertThat(datapath.rules().stream().filter(rule -> packet.meets(rule.match())).limit(2))
+        .as("the two best rules at %s", in)
+        .extracting(FlowRule::priority)
+        .doesNotHaveDuplicates();
+    transmitted.clear();
+    missed = false;
+    Action start = new Action.Resubmit(topology.switches().get(in.dpid()).table(Stage.FORWARDING));
+    datapath.execute(
+        new SwitchMessage.PacketOut(PacketIn.NO_BUFFER, in.port(), List.of(start), frame));
+    if (transmitted.isEmpty()) {
+      (missed ? outcome.misses : outcome.lost).add(in);
     }
-    return matching.isEmpty() ? null : matching.get(0);
-  }
-
-  private static boolean matches(FlowRule rule, int inPort, Set<MatchField> packet) {
-    return rule.match().fields().stream()
-        .allMatch(
-            field ->
-                field.field() == Field.IN_PORT ? field.number() == inPort : packet.contains(field));
-  }
-
-  private List<ConnectPoint> outputs(FlowRule rule, ConnectPoint in, List<ConnectPoint> lost) {
-    List<ConnectPoint> outputs = new ArrayList<>();
-    for (Action action : rule.actions()) {
-      if (action instanceof Action.Output output) {
-        outputs.add(new ConnectPoint(rule.dpid(), output.port()));
-      } else if (action instanceof Action.ToGroup to) {
-        List<ConnectPoint> chosen = chosen(group(rule.dpid(), to.group()));
-        outputs.addAll(chosen);
-        if (chosen.isEmpty()) {
-          lost.add(in);
-        }
-      } else {
-        throw new AssertionError("unexpected " + action);
-      }
-    }
-    if (outputs.contains(in)) {
-      throw new AssertionError(rule + " sends back where the packet came from");
-    }
-    outputs.replaceAll(out -> out.port() == PortNumbers.IN_PORT ? in : out);
-    return outputs;
-  }
-
-  /** Ports of the first bucket whose port is live. */
-  private List<ConnectPoint> chosen(Group group) {
-    if (group.type() != Group.Type.FAST_FAILOVER) {
-      throw new AssertionError("unexpected " + group);
-    }
-    for (Group.Bucket bucket : group.buckets()) {
-      if (!dead.contains(new ConnectPoint(group.dpid(), bucket.watchPort()))) {
-        return bucket.actions().stream()
-            .map(action -> new ConnectPoint(group.dpid(), ((Action.Output) action).port()))
-            .toList();
-      }
-    }
-    return List.of();
-  }
-
-  private Group group(DatapathId dpid, int id) {
-    Group group = groups.getOrDefault(dpid, Map.of()).get(id);
-    if (group == null) {
-      throw new AssertionError("switch " + dpid + " has no group " + id);
-    }
-    return group;
+    Map.copyOf(transmitted)
+        .forEach(
+            (port, copy) -> {
+              ConnectPoint out = new ConnectPoint(in.dpid(), port);
+              if (wires.containsKey(out)) {
+                follow(wires.get(out), copy.bytes(), hops + 1, outcome);
+              } else {
+                outcome.exits.add(out);
+              }
+            });
   }
 }

@@ -46,7 +46,7 @@ class LearningSwitchTest {
   }
 
   private List<FakeHost> oneSwitch(int hosts, OpenFlowVersion version) {
-    fabric.addSwitch(1, hosts + 1, version);
+    fabric.addSwitch(1, hosts + 2, version);
     List<FakeHost> all = new ArrayList<>();
     for (int port = 1; port <= hosts; port++) {
       all.add(fabric.addHost(port, at(1, port)));

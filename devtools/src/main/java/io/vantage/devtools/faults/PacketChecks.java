@@ -191,7 +191,7 @@ final class PacketChecks {
                 switches
                     .get(host)
                     .afterEachChange(
-                        () -> send(new Datagram(host, (host + 2) % switches.size(), DENIED))));
+                        change -> send(new Datagram(host, (host + 2) % switches.size(), DENIED))));
     world.after(0, this::stream);
   }
 

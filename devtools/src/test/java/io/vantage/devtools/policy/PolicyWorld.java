@@ -13,7 +13,6 @@ import io.vantage.apps.support.Neighbours;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.datapath.Frame;
 import io.vantage.devtools.policy.Model.Audience;
 import io.vantage.devtools.policy.Model.Header;
 import io.vantage.devtools.policy.Model.Lines;
@@ -33,9 +32,12 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
+import io.vantage.openflow.simulated.FaultySwitch;
+import io.vantage.openflow.simulated.FaultySwitch.Witness;
 import io.vantage.path.Constraints;
 import io.vantage.runtime.Apps;
 import io.vantage.simulator.Simulation;
+import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.net.InetAddress;
@@ -52,6 +54,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -64,6 +67,7 @@ final class PolicyWorld {
   private static final int ROUNDS = 6;
   private static final int EAST = 3;
   private static final int WEST = 4;
+  private static final int PORTS = 5;
   private static final long SPACING_MILLIS = 10;
   private static final Duration GLANCE = Duration.ofMillis(100);
   private static final Duration QUIET = Duration.ofMillis(1200);
@@ -83,7 +87,7 @@ final class PolicyWorld {
   private final SplittableRandom traffic = simulation.random("packets");
   private final boolean learns = random.nextInt(4) == 0;
   private final SimulatedCluster cluster;
-  private final List<DatapathSwitch> switches = new ArrayList<>();
+  private final List<FaultySwitch> switches = new ArrayList<>();
   private final List<Packet> packets = new ArrayList<>();
   private final List<String> story = new ArrayList<>();
 
@@ -115,13 +119,38 @@ final class PolicyWorld {
                   cluster.network().delay(one, other, Duration.ofMillis(random.nextInt(1, 15))));
     }
     for (int number = 1; number <= Model.SWITCHES; number++) {
-      int dpid = number;
-      long ruleNanos = pick(random, List.of(100_000L, 1_000_000L, 5_000_000L));
-      switches.add(
-          new DatapathSwitch(
-              dpid, 5, time, ruleNanos, (port, frame) -> carry(dpid, port, frame), this::send));
+      switches.add(createSwitch(number));
+    }
+    for (int i = 0; i < Model.SWITCHES; i++) {
+      switches.get(i).wire(EAST, switches.get((i + 1) % Model.SWITCHES), WEST);
     }
     tell("apps: " + apps);
+  }
+
+  private FaultySwitch createSwitch(int dpid) {
+    FaultySwitch sw =
+        new FaultySwitch(
+            time,
+            dpid,
+            PORTS,
+            Duration.ofNanos(500_000),
+            simulation.random("switch " + dpid),
+            Witness.NONE);
+    sw.setTimePerChange(Duration.ofNanos(pick(random, List.of(100_000, 1_000_000, 5_000_000))));
+    // A packet can cause a rule with a timeout, so such a rule must not cause another packet.
+    sw.afterEachChange(
+        change -> {
+          if (!(change instanceof FlowMod mod && mod.rule().hasTimeout())) {
+            send();
+          }
+        });
+    IntStream.rangeClosed(1, PORTS)
+        .forEach(port -> sw.tap(port, frame -> onOutput(dpid, port, frame)));
+    sw.onLoop(
+        frame -> {
+          throw new AssertionError("a frame loops");
+        });
+    return sw;
   }
 
   Outcome live() {
@@ -331,33 +360,31 @@ final class PolicyWorld {
   }
 
   private void inject(Station from, byte[] frame) {
-    time.execute(() -> enter(from.dpid(), from.port(), Frame.of(frame)));
+    time.execute(
+        () -> {
+          noteEntry(from.dpid(), frame);
+          switches.get(from.dpid() - 1).receive(from.port(), frame);
+        });
   }
 
-  private Optional<Packet> seen(Frame frame) {
-    Optional<Packet> packet = Packet.numberOf(frame.bytes()).map(packets::get);
+  private Optional<Packet> seen(byte[] frame) {
+    Optional<Packet> packet = Packet.numberOf(frame).map(packets::get);
     packet.ifPresent(known -> known.lastSeenNanos = simulation.now());
     return packet;
   }
 
-  private void enter(int dpid, int port, Frame frame) {
+  private void noteEntry(int dpid, byte[] frame) {
     seen(frame).ifPresent(packet -> packet.switches.add(dpid));
-    switches.get(dpid - 1).datapath.receive(port, frame);
   }
 
-  private void carry(int dpid, int port, Frame frame) {
-    if (frame.isLooping()) {
-      throw new AssertionError("a frame loops");
-    } else if (port == EAST || port == WEST) {
-      int next = 1 + Math.floorMod(dpid - 1 + (port == EAST ? 1 : -1), Model.SWITCHES);
-      time.schedule(() -> enter(next, EAST + WEST - port, frame.afterHop()), 1, MILLISECONDS);
+  private void onOutput(int dpid, int port, byte[] frame) {
+    if (port == EAST || port == WEST) {
+      noteEntry(1 + Math.floorMod(dpid - 1 + (port == EAST ? 1 : -1), Model.SWITCHES), frame);
     }
     for (Station station : Model.STATIONS) {
       if (station.dpid() == dpid && station.port() == port) {
         seen(frame)
-            .ifPresentOrElse(
-                packet -> packet.arrive(station, frame.bytes()),
-                () -> answer(station, frame.bytes()));
+            .ifPresentOrElse(packet -> packet.arrive(station, frame), () -> answer(station, frame));
       }
     }
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.datapath.Frame;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRemoved;
@@ -16,6 +15,7 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.northbound.Refusal;
+import io.vantage.openflow.simulated.PlainSwitch;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
 import io.vantage.server.remote.SwitchCommand;
@@ -253,7 +253,7 @@ class RemoteAppsTest {
 
     private final Simulation simulation;
     private final SimulatedCluster cluster;
-    private final List<DatapathSwitch> switches = new ArrayList<>();
+    private final List<PlainSwitch> switches = new ArrayList<>();
     private final List<Departure> departures = new ArrayList<>();
     private int injected;
     private int deadlineMillis = 1000;
@@ -265,7 +265,9 @@ class RemoteAppsTest {
       cluster = new SimulatedCluster(simulation, shape, directory);
       ScheduledExecutorService time = Executors.newSingleThreadScheduledExecutor();
       for (int number = 1; number <= 3; number++) {
-        switches.add(new DatapathSwitch(number, 3, time, 100_000, this::depart, () -> {}));
+        PlainSwitch sw = new PlainSwitch(time, number, 3);
+        IntStream.rangeClosed(1, 3).forEach(port -> sw.tap(port, frame -> depart(port, frame)));
+        switches.add(sw);
       }
       for (ReplicaId id : cluster.ids()) {
         cluster.launch(
@@ -283,9 +285,9 @@ class RemoteAppsTest {
       simulation.sleep(Duration.ofSeconds(4));
     }
 
-    private void depart(int port, Frame frame) {
-      if (EthernetHeader.type(frame.bytes()) == TYPE) {
-        int number = ByteBuffer.wrap(frame.bytes()).getInt(EthernetHeader.LENGTH);
+    private void depart(int port, byte[] frame) {
+      if (EthernetHeader.type(frame) == TYPE) {
+        int number = ByteBuffer.wrap(frame).getInt(EthernetHeader.LENGTH);
         departures.add(new Departure(port, number));
       }
     }
@@ -330,7 +332,7 @@ class RemoteAppsTest {
 
     void inject(int count) {
       for (int i = 0; i < count; i++, injected++) {
-        switches.get(injected % 3).datapath.receive(1, Frame.of(frame(injected)));
+        switches.get(injected % 3).receive(1, frame(injected));
         simulation.sleep(Duration.ofMillis(10));
       }
     }

@@ -36,7 +36,7 @@ import java.util.random.RandomGenerator;
  * from a former master may be processed last.
  */
 public class FaultySwitch extends PlainSwitch {
-  private static final Duration TIME_PER_CHANGE = Duration.ofMillis(20);
+  private static final Duration SLOW_TIME_PER_CHANGE = Duration.ofMillis(20);
   private static final Duration BARRIER_DELAY = Duration.ofSeconds(3);
   private static final Duration RULE_LIFETIME = Duration.ofMillis(30);
   private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(5);
@@ -61,14 +61,19 @@ public class FaultySwitch extends PlainSwitch {
    * Observes role requests and changes, so that a test can check which replica controls the switch.
    */
   public interface Witness {
+    /** Observes nothing. */
+    Witness NONE = new Witness() {};
+
     /**
      * Called on a replica's thread when it requests MASTER. The returned task is run if the request
      * is granted.
      */
-    Runnable claims(SwitchListener replica);
+    default Runnable claims(SwitchListener replica) {
+      return () -> {};
+    }
 
     /** Called when the switch accepts a change. */
-    void changes(SwitchListener replica, Role role, SwitchMessage change);
+    default void changes(SwitchListener replica, Role role, SwitchMessage change) {}
   }
 
   private record Request(boolean isChange, Runnable task) {}
@@ -87,7 +92,8 @@ public class FaultySwitch extends PlainSwitch {
   /** The replicas whose direct connections drop everything. */
   private final Set<SwitchListener> cutOff = new HashSet<>();
 
-  private Runnable afterEachChange = () -> {};
+  private Consumer<SwitchMessage> afterEachChange = change -> {};
+  private Duration timePerChange = Duration.ZERO;
 
   /**
    * Creates a switch without faults.
@@ -112,6 +118,11 @@ public class FaultySwitch extends PlainSwitch {
   public void set(Defect defect, boolean enabled) {
     var unused = enabled ? defects.add(defect) : defects.remove(defect);
     time.execute(this::processRequests);
+  }
+
+  /** Makes each change take some time, so that frames can meet every intermediate state. */
+  public void setTimePerChange(Duration duration) {
+    timePerChange = duration;
   }
 
   /** Sets whether a port receives nothing although it is up. */
@@ -174,7 +185,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   /** Runs a check in every state that the rules, groups and meters pass through. */
-  public void afterEachChange(Runnable check) {
+  public void afterEachChange(Consumer<SwitchMessage> check) {
     afterEachChange = check;
   }
 
@@ -190,7 +201,7 @@ public class FaultySwitch extends PlainSwitch {
     Optional<SwitchError> error = super.execute(from, message);
     if (error.isEmpty() && isChange(message)) {
       witness.changes(from.listener, roles.of(from).orElseThrow(), message);
-      afterEachChange.run();
+      afterEachChange.accept(message);
       if (defects.contains(Defect.FORGETFUL)) {
         after(RULE_LIFETIME, () -> forget(message));
       }
@@ -225,9 +236,10 @@ public class FaultySwitch extends PlainSwitch {
         readable.remove(channel);
       }
       next.task().run();
-      if (next.isChange() && defects.contains(Defect.SLOW)) {
+      Duration pause = defects.contains(Defect.SLOW) ? SLOW_TIME_PER_CHANGE : timePerChange;
+      if (next.isChange() && !pause.isZero()) {
         busy = true;
-        after(TIME_PER_CHANGE, this::resume);
+        after(pause, this::resume);
       }
     }
   }

@@ -5,14 +5,14 @@ import io.vantage.model.packet.EthernetHeader;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A switch of others, which no controller knows: it learns where addresses are, and floods. */
-final class PlainSwitch {
+/** A learning switch that no controller knows. */
+final class UnmanagedSwitch {
   private final DatapathId id;
   private final int ports;
   private final Fabric fabric;
   private final Map<Long, Integer> learned = new HashMap<>();
 
-  PlainSwitch(DatapathId id, int ports, Fabric fabric) {
+  UnmanagedSwitch(DatapathId id, int ports, Fabric fabric) {
     this.id = id;
     this.ports = ports;
     this.fabric = fabric;
