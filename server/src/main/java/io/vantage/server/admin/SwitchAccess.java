@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.SwitchInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -49,36 +48,6 @@ public record SwitchAccess(
                 single.get(0),
                 names(of(single.get(0)).connected()),
                 setControllerCommand()));
-  }
-
-  /**
-   * Returns a warning if a change cannot take effect on some switches now, because they have no
-   * master.
-   */
-  public Optional<String> whyNotInForce() {
-    List<DatapathId> waiting =
-        state.topology().switches().values().stream()
-            .filter(sw -> !sw.connected() || !hasLeader(sw.id()))
-            .map(SwitchInfo::id)
-            .sorted()
-            .toList();
-    return waiting.stream()
-        .findFirst()
-        .map(
-            first ->
-                waiting.size() == 1
-                    ? "not yet in force on switch %s, because it has no master".formatted(first)
-                    : "not yet in force on switch %s and %d more, because they have no master"
-                        .formatted(first, waiting.size() - 1));
-  }
-
-  private boolean hasLeader(DatapathId dpid) {
-    return state
-        .view()
-        .partitionOf(dpid)
-        .map(state.cluster().partitions()::get)
-        .flatMap(log -> log.leadership().leader())
-        .isPresent();
   }
 
   /** Returns how many switches of a partition a replica reaches only through other replicas. */

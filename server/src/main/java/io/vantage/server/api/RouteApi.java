@@ -50,7 +50,8 @@ public interface RouteApi {
 
   @Description("The result of a change of routes.")
   record RouteChangeResponse(
-      @Description("Number of dynamic routes after the change.") int routes) {}
+      @Description("Number of dynamic routes after the change.") int routes,
+      @Description(Json.WARNINGS) List<String> warnings) {}
 
   @Route(value = "GET routes", large = true)
   @Description("Lists the router's subnets and routes")

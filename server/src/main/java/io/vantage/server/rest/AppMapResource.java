@@ -1,22 +1,20 @@
 package io.vantage.server.rest;
 
-import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.PutState;
-import io.vantage.network.StateKey;
 import io.vantage.network.StateMap;
+import io.vantage.server.admin.AppMaps;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.AppMapApi;
 import io.vantage.server.api.Key;
-import io.vantage.server.apps.BuiltInApps;
 import java.util.List;
 import java.util.Optional;
 
 /** Serves the replicated maps of apps. */
-record AppMapResource(Network network) implements AppMapApi {
+record AppMapResource(AppMaps maps) implements AppMapApi {
   @Override
   public List<MapEntryResponse> listEntries(Key app, Key map, Optional<String> key) {
-    StateMap entries = new StateMap(network, app.name(), map.name());
+    StateMap entries = maps.forReading(app.name(), map.name());
     return key.map(one -> entries.get(one).stream())
         .orElseGet(() -> entries.all().values().stream())
         .map(entry -> new MapEntryResponse(entry.key().key(), entry.value(), entry.version()))
@@ -40,12 +38,7 @@ record AppMapResource(Network network) implements AppMapApi {
 
   private MapChangeResponse change(
       Key app, Key map, String key, long version, Optional<String> value) {
-    if (app.name().equals(StateKey.CORE)) {
-      throw ApiException.conflict("the maps of the controller itself are read-only");
-    } else if (BuiltInApps.names().contains(app.name())) {
-      throw ApiException.conflict("the maps of the built-in app " + app + " are read-only");
-    } else if (!Await.commit(
-        new StateMap(network, app.name(), map.name()).compareAndSet(key, version, value))) {
+    if (!Await.commit(maps.forWriting(app.name(), map.name()).compareAndSet(key, version, value))) {
       throw ApiException.preconditionFailed("entry " + key + " does not have version " + version);
     }
     return new MapChangeResponse(key);

@@ -3,11 +3,10 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
-import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.vantage.network.Receipt;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.Await;
-import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.AppApi;
 import io.vantage.server.api.Commit;
@@ -26,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves the operations on apps. */
-record AppResource(AppControl apps, AppLogs logs, SwitchAccess switches) implements AppApi {
+record AppResource(AppControl apps, AppLogs logs, ReplicatedState state) implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -118,7 +117,7 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess switches) impleme
       } else if (!findLocal(app).run()) {
         warnings.add("app " + app + " is stopped. The settings take effect when it starts");
       } else {
-        switches.whyNotInForce().ifPresent(warnings::add);
+        return new CommitResponse(commit, state.withWarningIfNotInForce(warnings));
       }
       return new CommitResponse(commit, warnings);
     } catch (IllegalArgumentException e) {

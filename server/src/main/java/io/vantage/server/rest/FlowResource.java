@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import static io.vantage.model.InvalidFieldException.checkField;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
@@ -127,7 +128,12 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
         wait.isPresent() || timeoutMs.isEmpty(), "timeoutMs", "is allowed only with wait=ADDED");
     FlowRules.Added added =
         flows.add(rules, wait.map(any -> Duration.ofMillis(timeoutMs.orElse(DEFAULT_WAIT_MILLIS))));
-    return toResponse(dpid, rules.size(), added.commits(), wait, added.warnings());
+    return toResponse(
+        dpid,
+        rules.size(),
+        added.commits(),
+        wait,
+        state.withWarningIfNotInForce(added.warnings(), Lists.transform(rules, FlowRule::dpid)));
   }
 
   @Override
@@ -179,7 +185,12 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
   }
 
   private FlowChangeResponse remove(Optional<DatapathId> dpid, List<FlowKey> keys) {
-    return toResponse(dpid, keys.size(), flows.remove(keys), Optional.empty(), List.of());
+    return toResponse(
+        dpid,
+        keys.size(),
+        flows.remove(keys),
+        Optional.empty(),
+        state.withWarningIfNotInForce(List.of(), Lists.transform(keys, FlowKey::dpid)));
   }
 
   /** Converts the items of a body. Each belongs to the switch in the path, or else to its own. */

@@ -56,7 +56,9 @@ record GroupResource(ReplicatedState state, SwitchRequests requests) implements 
     Group group = definition.toGroup(dpid, (int) id);
     Commit commit = state.commit(version, new NetworkCommand.PutGroup(group));
     return new CommitResponse(
-        commit, state.warnings(List.of(commit), missing -> missing.warnings(group)));
+        commit,
+        state.withWarningIfNotInForce(
+            state.warnings(List.of(commit), missing -> missing.warnings(group)), List.of(dpid)));
   }
 
   @Override

@@ -54,7 +54,7 @@ record MeterResource(ReplicatedState state, SwitchRequests requests) implements 
       DatapathId dpid, int id, Optional<ETag> version, MeterRequest definition) {
     return new CommitResponse(
         state.commit(version, new NetworkCommand.PutMeter(definition.toMeter(dpid, id))),
-        List.of());
+        state.withWarningIfNotInForce(List.of(), List.of(dpid)));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.vantage.path.Paths;
 import io.vantage.seer.elector.Seer;
 import io.vantage.server.admin.Alarms;
 import io.vantage.server.admin.AppLogs;
+import io.vantage.server.admin.AppMaps;
 import io.vantage.server.admin.AuditLog;
 import io.vantage.server.admin.ClusterHealth;
 import io.vantage.server.admin.Delays;
@@ -196,7 +197,7 @@ public final class RestServer implements AutoCloseable {
     router.add("groups", GroupApi.class, new GroupResource(state, switches.requests));
     router.add("meters", MeterApi.class, new MeterResource(state, switches.requests));
     router.add("intents", IntentApi.class, new IntentResource(new IntentStore(state), hosts, apps));
-    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps));
+    router.add("routes", RouteApi.class, new RouteResource(state, apps));
     router.add(
         "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
     Alarms alarms =
@@ -207,8 +208,8 @@ public final class RestServer implements AutoCloseable {
         CounterApi.class,
         http -> new CounterResource(switches.counters, switches.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, services.events::serve);
-    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), switches.access));
-    router.add("maps", AppMapApi.class, new AppMapResource(state.network()));
+    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), state));
+    router.add("maps", AppMapApi.class, new AppMapResource(new AppMaps(state.network())));
     router.add(
         "replicas", ReplicaApi.class, new ReplicaResource(settings, maintenance, partitions));
     router.add("partitions", PartitionApi.class, partitions);

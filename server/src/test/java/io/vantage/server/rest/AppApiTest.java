@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -412,5 +413,33 @@ class AppApiTest {
                     "{\"key\":\"note\",\"value\":\"x\"}")
                 .status())
         .isEqualTo(409);
+  }
+
+  @Test
+  void shouldSayOfEveryKindOfChangeThatItIsNotYetInForceOnASwitchWithoutAMaster() {
+    String s1 = "/api/v1/switches/" + TestApi.S1;
+    assertThat(api.send("PUT", "/api/v1/apps/acl/state", "{\"state\":\"running\"}").status())
+        .isEqualTo(200);
+    await().until(() -> here("acl").path("state").asText().equals("running"));
+    Supplier<Stream<Answer>> changes =
+        () ->
+            Stream.of(
+                api.send("PUT", "/api/v1/apps/acl/settings", "{\"rules\":[\"deny\"]}"),
+                api.send("POST", "/api/v1/routes", "{\"withdraw\":[\"10.9.0.0/16\"]}"),
+                api.send("POST", s1 + "/flows", "{\"priority\":7,\"actions\":[]}"),
+                api.send("DELETE", s1 + "/flows?priority=7", ""),
+                api.send("PUT", s1 + "/groups/1", "{\"type\":\"all\",\"buckets\":[]}"),
+                api.send("PUT", s1 + "/meters/1", "{\"unit\":\"kbps\",\"rate\":1000}"));
+    assertThat(changes.get())
+        .allSatisfy(answer -> assertThat(answer.toString()).doesNotContain("in force"));
+
+    api.submit(new NetworkCommand.DisconnectSwitch(TestApi.S1));
+
+    assertThat(changes.get())
+        .allSatisfy(
+            answer ->
+                assertThat(answer.body().path("warnings").toString())
+                    .as(answer.toString())
+                    .contains("not yet in force on switch " + TestApi.S1));
   }
 }

@@ -66,6 +66,7 @@ public final class RouteCommands {
 
   private static void change(ApiOptions api, RouteChangeRequest request) {
     RouteChangeResponse response = api.of(RouteApi.class).changeRoutes(request);
+    api.warn(response.warnings());
     api.print(response, "dynamic routes: " + response.routes());
   }
 }
