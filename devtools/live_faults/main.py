@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import argparse
 import dataclasses
+import itertools
 import json
 import os
 import random
@@ -28,7 +29,7 @@ def print_timeline(vantage: Vantage, options: argparse.Namespace) -> int:
     trial, violations = Trial(vantage, options.seed), 0
     if not options.json:
         print(ROW.format("TIME", "STRATEGY", "FAULT", "LOST", "LEAKED", "CHANGE", "VERDICT"))
-    for each in trial.episodes():
+    for each in itertools.islice(trial.episodes(), options.faults):
         violations += len(each.violations)
         change = "-" if each.change_seconds is None else f"{each.change_seconds:.1f} s"
         results = f"{each.lost} of {each.sent}", each.passed_although_denied, change, ", ".join(each.violations) or "ok"
@@ -69,6 +70,7 @@ def main() -> int:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("--minutes", type=float, default=3, help="how long to start new faults (default: 3)")
+    parser.add_argument("--faults", type=int, help="ends after this many faults, even if there is time left")
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="chooses the faults and victims")
     parser.add_argument("--write-pauses", action="store_true", help="compares the pauses of writes with etcd instead")
     parser.add_argument("--json", action="store_true", help="prints a JSON object for each fault, one per line")
