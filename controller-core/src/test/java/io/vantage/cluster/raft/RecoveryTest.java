@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -175,6 +176,27 @@ class RecoveryTest {
       Awaitility.await().atMost(AT_ONCE).until(() -> cluster.at(replica).isOperational());
       cluster.log(replica, P1).propose(RecordingMachine.update("alive")).join();
       assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void shouldServeNoReadFromASnapshotThatItCouldNotOpen() throws IOException {
+    try (LocalCluster cluster = cluster().start()) {
+      compact(cluster);
+      ReplicaId replica = cluster.follower(P1);
+      cluster.stop(replica);
+      cluster.launch(replica);
+      for (Path snapshot : snapshots(replica)) {
+        Files.deleteIfExists(snapshot);
+      }
+
+      CompletableFuture<List<String>> read =
+          cluster
+              .log(replica, P1)
+              .awaitApplied(10, SOON)
+              .thenApply(done -> cluster.machine(replica, P1).applied());
+
+      assertThat(read.join()).startsWith("u0");
     }
   }
 

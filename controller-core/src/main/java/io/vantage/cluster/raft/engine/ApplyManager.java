@@ -94,7 +94,7 @@ public final class ApplyManager extends RaftServiceManager {
     if (before == null || before.index() != entry.index() - 1) {
       return super.apply(entry);
     }
-    executor().execute(service::takeRestored);
+    executor().execute(() -> service.awaitsSnapshot = true);
     CompletableFuture<T> applied = super.apply(entry); // restores the snapshot first
     executor().execute(() -> requireRestored(before));
     return applied;
@@ -105,12 +105,15 @@ public final class ApplyManager extends RaftServiceManager {
    * it cannot open.
    */
   private void requireRestored(Snapshot snapshot) {
-    if (!service.takeRestored()
-        && replica.getSnapshotStore().getCurrentSnapshot() == snapshot
-        && !isEmpty(snapshot)) {
+    if (!service.awaitsSnapshot) {
+      return;
+    }
+    if (replica.getSnapshotStore().getCurrentSnapshot() == snapshot && !isEmpty(snapshot)) {
       service.stop(
           new IllegalStateException("the snapshot at " + snapshot.index() + " cannot be read"));
     }
+    service.awaitsSnapshot = false;
+    replica.observer.applied(replica.getLastApplied());
   }
 
   private static boolean isEmpty(Snapshot snapshot) {

@@ -70,7 +70,7 @@ public final class RaftReplica extends RaftContext {
   final DiskGuard disk;
   public final ReplicatedService service;
   final ApplyManager manager;
-  private final Observer observer;
+  final Observer observer;
   private final VoteGuard guard;
   private final LoadMonitor load;
   final WipingLogWriter writer;
@@ -251,7 +251,8 @@ public final class RaftReplica extends RaftContext {
    */
   public long visibleIndex() {
     long applied = getLastApplied();
-    if (retired || recovery.lost) {
+    // The service stops before it gives up waiting, so this order of the reads leaves no gap.
+    if (service.awaitsSnapshot || retired || recovery.lost) {
       return service.stateIndex;
     }
     return applied > snapshotIndex() ? applied : Math.max(service.stateIndex, 0);

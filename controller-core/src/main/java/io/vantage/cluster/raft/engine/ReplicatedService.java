@@ -74,7 +74,9 @@ public class ReplicatedService implements PrimitiveService {
   /** The reason why this service stopped, or null if it is running. */
   volatile Throwable stopped;
 
-  private boolean restored;
+  /** Whether the next entry needs a snapshot that has not been restored. Thread-safe. */
+  volatile boolean awaitsSnapshot;
+
   private Executor backups = Runnable::run;
 
   /**
@@ -129,6 +131,8 @@ public class ReplicatedService implements PrimitiveService {
   public byte[] apply(Commit<byte[]> commit) {
     if (stopped != null) {
       throw new IllegalStateException("stopped", stopped);
+    } else if (awaitsSnapshot) {
+      throw new IllegalStateException("the snapshot before this entry was not restored");
     }
     timeMillis = Math.max(timeMillis, commit.wallClockTime().unixTimestamp());
     try {
@@ -198,13 +202,6 @@ public class ReplicatedService implements PrimitiveService {
     }
   }
 
-  /** Returns whether the engine has restored a snapshot since the last call. */
-  boolean takeRestored() {
-    boolean wasRestored = restored;
-    restored = false;
-    return wasRestored;
-  }
-
   /** Resets this service before a snapshot is restored. */
   public void forget() {
     stopped = null;
@@ -267,12 +264,12 @@ public class ReplicatedService implements PrimitiveService {
 
   @Override
   public void restore(BackupInput input) {
-    restored = true;
     if (stopped != null) {
       return;
     }
     try {
       SnapshotFormat.read(input, this::restore);
+      awaitsSnapshot = false;
     } catch (RuntimeException | Error e) {
       stop(e);
       throw e;
