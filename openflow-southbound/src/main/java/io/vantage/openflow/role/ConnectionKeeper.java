@@ -119,6 +119,9 @@ public final class ConnectionKeeper {
     final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
     boolean waiting;
     int stableSweeps;
+
+    /** The replica of the latest attempt. */
+    Optional<ReplicaId> via = Optional.empty();
   }
 
   /**
@@ -242,7 +245,7 @@ public final class ConnectionKeeper {
    * @return false if no replica can relay the switch
    */
   private boolean openRelay(DatapathId id, SwitchState state) {
-    Optional<ReplicaId> relay = nearest(id);
+    Optional<ReplicaId> relay = nearest(id, state.attempts.via);
     if (relay.isEmpty()) {
       state.attempts = new Attempts();
       return false;
@@ -262,6 +265,7 @@ public final class ConnectionKeeper {
     if (!attempts.waiting) {
       attempts.stableSweeps = 0;
       attempts.waiting = true;
+      attempts.via = relay;
       Duration pause = attempts.backoff.next();
       relays
           .get()
@@ -283,17 +287,21 @@ public final class ConnectionKeeper {
   /**
    * Returns the nearest replica that is connected to the switch. That may be this replica, if it
    * relays its connection to another one.
+   *
+   * @param previous the replica whose relay has just ended or failed. It comes last, because it may
+   *     be frozen, and would then let the next attempt time out.
    */
-  private Optional<ReplicaId> nearest(DatapathId id) {
+  private Optional<ReplicaId> nearest(DatapathId id, Optional<ReplicaId> previous) {
     ReplicaId local = mastership.cluster().local();
     Map<ReplicaId, Duration> roundTrips = reachability.roundTrips(id);
     return reachability.live(id).stream()
         .min(
-            comparing(
-                from ->
-                    from.equals(local)
-                        ? Duration.ZERO
-                        : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
+            comparing((ReplicaId from) -> !from.equals(local) && previous.equals(Optional.of(from)))
+                .thenComparing(
+                    from ->
+                        from.equals(local)
+                            ? Duration.ZERO
+                            : roundTrips.getOrDefault(from, UNKNOWN_RTT)));
   }
 
   private void considerMove(
