@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
 public abstract class LocalCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec;
 
-  /** Returns standard output. It is flushed after each line. */
+  /** Returns standard output. It escapes control characters, and is flushed after each line. */
   protected final PrintWriter out() {
-    return spec.commandLine().getOut();
+    return EscapingWriter.around(spec.commandLine().getOut());
   }
 
   protected final PrintWriter err() {

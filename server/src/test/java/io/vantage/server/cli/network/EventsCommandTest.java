@@ -8,7 +8,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.vantage.model.FlowRule;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Port;
 import io.vantage.network.NetworkCommand.AddFlows;
+import io.vantage.network.TestNetwork;
 import io.vantage.server.cli.Run;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.http.HttpServer;
@@ -93,6 +96,28 @@ class EventsCommandTest {
         .contains("0000000000000001/2 -> 0000000000000002/1")
         .contains("0000000000000001/1 eth1 up")
         .contains("0000000000000001 to p1");
+  }
+
+  @Test
+  void shouldNotLetTheNameOfAPortCommandTheTerminal() {
+    try (TestApi own = new TestApi()) {
+      own.submit(
+          TestNetwork.updatePort(new Port(TestApi.S1, 7, "e\033[31m", MacAddress.ZERO, true, 0)));
+
+      Run run =
+          Run.execute(
+              "events",
+              "--from",
+              "p1:0",
+              "--types",
+              "port-changed",
+              "--count",
+              "3",
+              "--url",
+              own.url());
+
+      assertThat(run.out()).contains("e\\u001b[31m").doesNotContain("\033");
+    }
   }
 
   @Test
