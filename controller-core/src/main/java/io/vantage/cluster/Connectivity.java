@@ -66,6 +66,21 @@ public record Connectivity(List<ReplicaId> running, List<Cut> cuts) {
             .toList();
   }
 
+  /**
+   * Returns whether the cuts would leave the other replicas without a leader if one stopped.
+   *
+   * @param members the number of replicas in the cluster, including those that are down
+   */
+  public boolean isNeededAsBridge(ReplicaId replica, int members) {
+    return !cuts.isEmpty()
+        && running.stream()
+            .filter(leader -> !leader.equals(replica))
+            .noneMatch(
+                leader ->
+                    2 * linkedWith(leader).stream().filter(id -> !id.equals(replica)).count()
+                        > members);
+  }
+
   private List<ReplicaId> linkedWith(ReplicaId id) {
     return running.stream().filter(other -> areLinked(id, other)).toList();
   }

@@ -1,5 +1,6 @@
 package io.vantage.server.admin;
 
+import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -16,8 +17,17 @@ public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAcc
     return state.view().drainState().drained().contains(replica);
   }
 
-  /** Begins to move all leadership away from a replica, and returns the risks of stopping it. */
+  /**
+   * Begins to move all leadership away from a replica, and returns the risks of stopping it. It
+   * refuses if the other replicas are cut apart, and would have no majority.
+   */
   public DrainResponse drain(ReplicaId replica) {
+    Connectivity connectivity = state.cluster().connectivity();
+    if (connectivity.isNeededAsBridge(replica, state.cluster().ids().size())) {
+      throw ApiException.conflict(
+          "the other replicas have no majority without %s, because %s. Repair that connection first"
+              .formatted(replica, connectivity.cuts().get(0)));
+    }
     Await.commit(Drain.begin(replica, state.cluster(), state.network()));
     List<ReplicaHealth> all = health.ofAll();
     List<ReplicaId> down =
