@@ -109,7 +109,7 @@ public final class ReplicaServer implements AutoCloseable {
             cluster.messaging(), southbound::leaderOf, southbound::channel, southbound::rulesOn);
     RestServer.Switches switchParts =
         new RestServer.Switches(
-            new SwitchAccess(state, this::connectivity, settings.openflow().port()),
+            new SwitchAccess(state, this::connectivity, settings.openflow()),
             new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
             new Queues(
                 cluster.messaging(),
@@ -200,7 +200,8 @@ public final class ReplicaServer implements AutoCloseable {
         reachability.live(dpid),
         reachability.lost(dpid),
         reachability.relay(dpid),
-        controller.southbound().duplicates.alarm(dpid));
+        controller.southbound().duplicates.alarm(dpid),
+        reachability.isUnresponsive(dpid));
   }
 
   /**

@@ -17,7 +17,8 @@ import java.util.function.Function;
  * Motivala, DSN 2002). If a switch does not answer an echo request of this replica, the other
  * replicas send one. If the switch answers them, this replica closes its connection, so that a
  * relay can take its place. A switch that answers nobody keeps its connections until their own,
- * much longer timeout. Thread-safe.
+ * much longer timeout, but counts as {@linkplain Reachability#isUnresponsive unresponsive} after
+ * three seconds. Thread-safe.
  */
 public final class IndirectEcho {
   /** The time that a switch gets to answer before the others are asked. */
@@ -62,17 +63,25 @@ public final class IndirectEcho {
 
   /** Watches an echo request that has just been sent. */
   void watch(SwitchContext sw, CompletableFuture<?> echo) {
+    watch(sw, echo, /* isSuspected= */ false);
+  }
+
+  private void watch(SwitchContext sw, CompletableFuture<?> echo, boolean isSuspected) {
     sw.pacer()
         .after(
             SUSPECT_AFTER,
             sw,
             () -> {
-              if (!echo.isDone()) {
-                reachability.live(sw.dpid()).stream()
-                    .filter(id -> !id.equals(cluster.local()))
-                    .forEach(other -> ask(other, sw, echo));
-                watch(sw, echo);
+              if (echo.isDone()) {
+                return;
               }
+              if (isSuspected) {
+                reachability.overdue(sw.dpid());
+              }
+              reachability.live(sw.dpid()).stream()
+                  .filter(id -> !id.equals(cluster.local()))
+                  .forEach(other -> ask(other, sw, echo));
+              watch(sw, echo, /* isSuspected= */ true);
             });
   }
 

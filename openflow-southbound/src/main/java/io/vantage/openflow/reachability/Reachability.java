@@ -12,6 +12,7 @@ import io.vantage.openflow.session.SwitchLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -61,6 +62,9 @@ public final class Reachability {
 
   private static final long UNMEASURED = -1;
 
+  /** Stands for the round-trip time while the switch does not answer on a connection. */
+  private static final long OVERDUE = -2;
+
   /**
    * A direct connection between a replica and a switch.
    *
@@ -77,7 +81,7 @@ public final class Reachability {
      * changes that must be reported at once. The round-trip time changes too often for that.
      */
     ConnectionInfo withoutRtt() {
-      return new ConnectionInfo(isMeasured() ? 0 : UNMEASURED, relayed);
+      return new ConnectionInfo(Math.min(nanos, 0), relayed);
     }
   }
 
@@ -175,6 +179,23 @@ public final class Reachability {
         && !before.isMeasured()) {
       onLocalChange(dpid);
     }
+  }
+
+  /** Records that a switch has stopped answering this replica, until the next measurement. */
+  void overdue(DatapathId dpid) {
+    ConnectionInfo before = localConnections.get(dpid);
+    if (before != null
+        && before.nanos() != OVERDUE
+        && localConnections.replace(dpid, before, new ConnectionInfo(OVERDUE, before.relayed()))) {
+      onLocalChange(dpid);
+    }
+  }
+
+  /** Returns whether a switch still has connections, but answers on none of them. */
+  public boolean isUnresponsive(DatapathId dpid) {
+    Collection<ConnectionInfo> live =
+        Maps.filterKeys(connections(dpid), id -> !isSilent(id)).values();
+    return !live.isEmpty() && live.stream().allMatch(connection -> connection.nanos() == OVERDUE);
   }
 
   /** Records whether this replica relays a switch's connection to another replica. */

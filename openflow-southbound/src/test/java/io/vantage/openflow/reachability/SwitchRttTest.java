@@ -10,6 +10,7 @@ import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SwitchRttTest {
@@ -61,6 +62,25 @@ class SwitchRttTest {
     scenario.time().advance(Duration.ofSeconds(4));
 
     assertThat(samples.measured).hasSizeBetween(320, 480);
+  }
+
+  @Test
+  void shouldCallASwitchUnresponsiveOnlyWhileItAnswersNoReplica() {
+    Scenario three = new Scenario(3, 1);
+    SimulatedSwitch sw = three.newSwitch(1, OpenFlowVersion.OF_1_3, 1);
+    List<SimulatedChannel> channels =
+        IntStream.rangeClosed(1, 3).mapToObj(number -> sw.connect(three.replica(number))).toList();
+    Reachability observer = three.replica(2).reachability();
+    three.time().advance(Duration.ofSeconds(2));
+
+    channels.forEach(channel -> channel.beAway(Duration.ofSeconds(10)));
+    three.time().advance(Duration.ofSeconds(2));
+    assertThat(observer.isUnresponsive(sw.id())).isFalse();
+    three.time().advance(Duration.ofSeconds(3));
+    assertThat(observer.isUnresponsive(sw.id())).isTrue();
+
+    channels.forEach(channel -> channel.beAway(Duration.ZERO));
+    three.until(() -> !observer.isUnresponsive(sw.id()));
   }
 
   private static final class Samples {

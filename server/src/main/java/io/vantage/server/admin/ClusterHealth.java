@@ -54,7 +54,7 @@ public final class ClusterHealth {
   /** Returns the health of this replica, without waiting for anything. */
   public HealthResponse local() {
     Health health = own.get();
-    List<String> warnings = new ArrayList<>(switches.warning().stream().toList());
+    List<String> warnings = new ArrayList<>(switches.warnings());
     cluster.connectivity().cuts().forEach(cut -> warnings.add(cut.toString()));
     if (cluster.membership().isChanging()) {
       warnings.add("the membership is changing: " + cluster.membership().change());

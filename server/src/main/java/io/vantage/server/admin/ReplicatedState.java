@@ -17,14 +17,12 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.ETag;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Reads and changes the replicated state on behalf of an operator. */
 public record ReplicatedState(Cluster cluster, Network network) {
@@ -133,35 +131,6 @@ public record ReplicatedState(Cluster cluster, Network network) {
     }
     commits.forEach(commit -> applied(commit, CATCH_UP_TIMEOUT).exceptionally(e -> null).join());
     return finder.apply(new MissingReferences(view()));
-  }
-
-  /**
-   * Adds a warning if a change cannot take effect on some of its switches now, because they have no
-   * master.
-   */
-  public List<String> withWarningIfNotInForce(
-      List<String> warnings, Collection<DatapathId> changed) {
-    Set<DatapathId> connected = topology().connected();
-    List<DatapathId> waiting =
-        changed.stream()
-            .distinct()
-            .filter(dpid -> !connected.contains(dpid) || masterOf(dpid).isEmpty())
-            .sorted()
-            .toList();
-    if (waiting.isEmpty()) {
-      return warnings;
-    }
-    String warning =
-        waiting.size() == 1
-            ? "not yet in force on switch %s, because it has no master".formatted(waiting.get(0))
-            : "not yet in force on switch %s and %d more, because they have no master"
-                .formatted(waiting.get(0), waiting.size() - 1);
-    return Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-  }
-
-  /** Does the same for a change that concerns all switches. */
-  public List<String> withWarningIfNotInForce(List<String> warnings) {
-    return withWarningIfNotInForce(warnings, topology().switches().keySet());
   }
 
   /** Removes a switch, and the links to it, which belong to the partitions of its neighbours. */

@@ -5,27 +5,37 @@ import static java.util.stream.Collectors.joining;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.server.config.ReplicaSettings.OpenFlowOptions;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds switches that are connected to too few replicas, and says how to fix that.
  *
- * @param openflowPort the port for switches, which is assumed to be the same on all replicas
+ * @param openflow the options for switches, which are assumed to be the same on all replicas
  */
 public record SwitchAccess(
     ReplicatedState state,
     Function<DatapathId, SwitchConnectivity> connectivity,
-    int openflowPort) {
+    OpenFlowOptions openflow) {
 
   public SwitchConnectivity of(DatapathId dpid) {
     return connectivity.apply(dpid);
   }
 
-  /** Returns why a switch is unreachable, if all replicas that it was connected to are down. */
+  /**
+   * Returns why a switch is unreachable, if it has stopped answering, or if all replicas that it
+   * was connected to are down.
+   */
   public Optional<String> whyUnreachable(DatapathId dpid) {
+    if (of(dpid).isUnresponsive()) {
+      return Optional.of("connected, but has not answered any replica for some seconds");
+    }
     List<ReplicaId> lost = of(dpid).lost();
     return lost.isEmpty() || !of(dpid).connected().isEmpty()
         ? Optional.empty()
@@ -34,8 +44,54 @@ public record SwitchAccess(
                 .formatted(names(lost), lost.size() == 1 ? "is" : "are", setControllerCommand()));
   }
 
+  /** Returns the warnings about switches for the health of a replica. */
+  List<String> warnings() {
+    Optional<String> uncontrolled =
+        describeUncontrolled(state.topology().switches().keySet())
+            .map("no change can take effect on "::concat);
+    return Stream.concat(singleReplicaWarning().stream(), uncontrolled.stream()).toList();
+  }
+
+  /** Adds a warning if a change cannot take effect on some of its switches now. */
+  public List<String> withWarningIfNotInForce(
+      List<String> warnings, Collection<DatapathId> changed) {
+    return Stream.concat(
+            warnings.stream(),
+            describeUncontrolled(changed).map("not yet in force on "::concat).stream())
+        .toList();
+  }
+
+  /** Does the same for a change that concerns all switches. */
+  public List<String> withWarningIfNotInForce(List<String> warnings) {
+    return withWarningIfNotInForce(warnings, state.topology().switches().keySet());
+  }
+
+  /** Names the first of some switches that no replica controls, with the reason. */
+  private Optional<String> describeUncontrolled(Collection<DatapathId> switches) {
+    Set<DatapathId> connected = state.topology().connected();
+    Predicate<DatapathId> hasMaster =
+        dpid -> connected.contains(dpid) && state.masterOf(dpid).isPresent();
+    List<DatapathId> uncontrolled =
+        switches.stream()
+            .distinct()
+            .filter(dpid -> !hasMaster.test(dpid) || of(dpid).isUnresponsive())
+            .sorted()
+            .toList();
+    return uncontrolled.stream()
+        .findFirst()
+        .map(
+            first ->
+                "switch %s, because it %s%s"
+                    .formatted(
+                        first,
+                        hasMaster.test(first) ? "does not answer" : "has no master",
+                        uncontrolled.size() == 1
+                            ? ""
+                            : ", and on " + (uncontrolled.size() - 1) + " more"));
+  }
+
   /** Returns a warning if some switches have only ever been connected to a single replica. */
-  Optional<String> warning() {
+  private Optional<String> singleReplicaWarning() {
     List<DatapathId> single =
         switches(each -> each.connected().size() == 1 && each.lost().isEmpty());
     if (single.isEmpty() || state.cluster().members().size() == 1) {
@@ -72,7 +128,12 @@ public record SwitchAccess(
 
   private String setControllerCommand() {
     return state.cluster().members().stream()
-        .map(replica -> "tcp:" + replica.host() + ":" + openflowPort)
+        .map(
+            replica ->
+                (openflow.tls().isPresent() ? "ssl:" : "tcp:")
+                    + replica.host()
+                    + ":"
+                    + openflow.port())
         .collect(joining(" ", "ovs-vsctl set-controller BRIDGE ", ""));
   }
 

@@ -89,7 +89,7 @@ public interface AppApi {
 
   @Route("PUT apps/{app}/state")
   @Description("Starts or stops an app")
-  Commit setStateOfApp(@Description(APP) String app, @Body AppStateRequest state);
+  CommitResponse setStateOfApp(@Description(APP) String app, @Body AppStateRequest state);
 
   @Route(value = "GET apps/{app}/settings", notes = "The app need not be running.")
   @Description("Returns the settings of an app")

@@ -6,7 +6,7 @@ import com.google.common.collect.Maps;
 import io.vantage.network.Receipt;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.Await;
-import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.AppApi;
 import io.vantage.server.api.Commit;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves the operations on apps. */
-record AppResource(AppControl apps, AppLogs logs, ReplicatedState state) implements AppApi {
+record AppResource(AppControl apps, AppLogs logs, SwitchAccess access) implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -85,9 +85,10 @@ record AppResource(AppControl apps, AppLogs logs, ReplicatedState state) impleme
   }
 
   @Override
-  public Commit setStateOfApp(String app, AppStateRequest request) {
+  public CommitResponse setStateOfApp(String app, AppStateRequest request) {
     findLocal(app);
-    return Commit.of(await(apps.setRunning(app, request.state() == RunState.RUNNING)));
+    Commit commit = Commit.of(await(apps.setRunning(app, request.state() == RunState.RUNNING)));
+    return new CommitResponse(commit, access.withWarningIfNotInForce(List.of()));
   }
 
   @Override
@@ -117,7 +118,7 @@ record AppResource(AppControl apps, AppLogs logs, ReplicatedState state) impleme
       } else if (!findLocal(app).run()) {
         warnings.add("app " + app + " is stopped. The settings take effect when it starts");
       } else {
-        return new CommitResponse(commit, state.withWarningIfNotInForce(warnings));
+        return new CommitResponse(commit, access.withWarningIfNotInForce(warnings));
       }
       return new CommitResponse(commit, warnings);
     } catch (IllegalArgumentException e) {

@@ -15,6 +15,7 @@ import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Cookie;
@@ -33,7 +34,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Serves the operations on flow rules. */
-record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
+record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
+    implements FlowApi {
   private static final int DEFAULT_WAIT_MILLIS = 10_000;
   private static final int MAX_ERRORS = 20;
 
@@ -133,7 +135,7 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
         rules.size(),
         added.commits(),
         wait,
-        state.withWarningIfNotInForce(added.warnings(), Lists.transform(rules, FlowRule::dpid)));
+        access.withWarningIfNotInForce(added.warnings(), Lists.transform(rules, FlowRule::dpid)));
   }
 
   @Override
@@ -190,7 +192,7 @@ record FlowResource(ReplicatedState state, FlowRules flows) implements FlowApi {
         keys.size(),
         flows.remove(keys),
         Optional.empty(),
-        state.withWarningIfNotInForce(List.of(), Lists.transform(keys, FlowKey::dpid)));
+        access.withWarningIfNotInForce(List.of(), Lists.transform(keys, FlowKey::dpid)));
   }
 
   /** Converts the items of a body. Each belongs to the switch in the path, or else to its own. */

@@ -7,6 +7,7 @@ import io.vantage.model.GroupEntry;
 import io.vantage.network.NetworkCommand;
 import io.vantage.server.admin.EntryCounterTable;
 import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.CommitResponse;
@@ -19,7 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Serves the operations on groups. */
-record GroupResource(ReplicatedState state, SwitchRequests requests) implements GroupApi {
+record GroupResource(ReplicatedState state, SwitchRequests requests, SwitchAccess access)
+    implements GroupApi {
   @Override
   public List<GroupResponse> listGroups(Optional<DatapathId> dpid, EntryFilter filter) {
     List<GroupEntry> entries =
@@ -57,7 +59,7 @@ record GroupResource(ReplicatedState state, SwitchRequests requests) implements 
     Commit commit = state.commit(version, new NetworkCommand.PutGroup(group));
     return new CommitResponse(
         commit,
-        state.withWarningIfNotInForce(
+        access.withWarningIfNotInForce(
             state.warnings(List.of(commit), missing -> missing.warnings(group)), List.of(dpid)));
   }
 

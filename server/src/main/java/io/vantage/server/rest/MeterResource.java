@@ -6,6 +6,7 @@ import io.vantage.model.MeterEntry;
 import io.vantage.network.NetworkCommand;
 import io.vantage.server.admin.EntryCounterTable;
 import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.CommitResponse;
@@ -18,7 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Serves the operations on meters. */
-record MeterResource(ReplicatedState state, SwitchRequests requests) implements MeterApi {
+record MeterResource(ReplicatedState state, SwitchRequests requests, SwitchAccess access)
+    implements MeterApi {
   @Override
   public List<MeterResponse> listMeters(Optional<DatapathId> dpid, EntryFilter filter) {
     List<MeterEntry> entries =
@@ -54,7 +56,7 @@ record MeterResource(ReplicatedState state, SwitchRequests requests) implements 
       DatapathId dpid, int id, Optional<ETag> version, MeterRequest definition) {
     return new CommitResponse(
         state.commit(version, new NetworkCommand.PutMeter(definition.toMeter(dpid, id))),
-        state.withWarningIfNotInForce(List.of(), List.of(dpid)));
+        access.withWarningIfNotInForce(List.of(), List.of(dpid)));
   }
 
   @Override

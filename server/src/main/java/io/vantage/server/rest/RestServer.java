@@ -193,11 +193,13 @@ public final class RestServer implements AutoCloseable {
         "topology",
         TopologyApi.class,
         new TopologyResource(state, switchResource, hosts, services.paths));
-    router.add("flows", FlowApi.class, new FlowResource(state, flows));
-    router.add("groups", GroupApi.class, new GroupResource(state, switches.requests));
-    router.add("meters", MeterApi.class, new MeterResource(state, switches.requests));
+    router.add("flows", FlowApi.class, new FlowResource(state, flows, switches.access));
+    router.add(
+        "groups", GroupApi.class, new GroupResource(state, switches.requests, switches.access));
+    router.add(
+        "meters", MeterApi.class, new MeterResource(state, switches.requests, switches.access));
     router.add("intents", IntentApi.class, new IntentResource(new IntentStore(state), hosts, apps));
-    router.add("routes", RouteApi.class, new RouteResource(state, apps));
+    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, switches.access));
     router.add(
         "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
     Alarms alarms =
@@ -208,7 +210,7 @@ public final class RestServer implements AutoCloseable {
         CounterApi.class,
         http -> new CounterResource(switches.counters, switches.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, services.events::serve);
-    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), state));
+    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), switches.access));
     router.add("maps", AppMapApi.class, new AppMapResource(new AppMaps(state.network())));
     router.add(
         "replicas", ReplicaApi.class, new ReplicaResource(settings, maintenance, partitions));

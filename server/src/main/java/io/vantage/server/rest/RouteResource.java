@@ -6,11 +6,12 @@ import io.vantage.apps.router.IpRoute;
 import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.router.RoutingTable;
 import io.vantage.model.IpPrefix;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateMap;
 import io.vantage.server.admin.Await;
-import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.RouteApi;
 import io.vantage.server.apps.AppControl;
@@ -31,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Serves the routes of the app "router". */
-record RouteResource(ReplicatedState state, AppControl apps) implements RouteApi {
+record RouteResource(Network network, AppControl apps, SwitchAccess access) implements RouteApi {
   private static final int MAX_ATTEMPTS = 20;
 
   @Override
@@ -106,7 +107,7 @@ record RouteResource(ReplicatedState state, AppControl apps) implements RouteApi
           Maps.toMap(byShard.keySet(), shard -> commit(shard, byShard.get(shard)));
       byShard.keySet().removeIf(shard -> Await.commit(commits.get(shard)));
     }
-    return new RouteChangeResponse(total, state.withWarningIfNotInForce(List.of()));
+    return new RouteChangeResponse(total, access.withWarningIfNotInForce(List.of()));
   }
 
   /** Changes one shard, and completes with false if somebody else has changed it meanwhile. */
@@ -149,7 +150,7 @@ record RouteResource(ReplicatedState state, AppControl apps) implements RouteApi
   }
 
   private StateMap shards() {
-    return new StateMap(state.network(), RouterApp.NAME, RouterApp.ROUTES_MAP);
+    return new StateMap(network, RouterApp.NAME, RouterApp.ROUTES_MAP);
   }
 
   static RouterApp.Settings settings(AppControl apps) {

@@ -22,6 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AppApiTest {
   private static final String NOTHING = "";
@@ -415,8 +417,9 @@ class AppApiTest {
         .isEqualTo(409);
   }
 
-  @Test
-  void shouldSayOfEveryKindOfChangeThatItIsNotYetInForceOnASwitchWithoutAMaster() {
+  @ParameterizedTest
+  @ValueSource(strings = {"has no master", "does not answer"})
+  void shouldSayEverywhereThatChangesAreNotYetInForceOnASwitchThat(String problem) {
     String s1 = "/api/v1/switches/" + TestApi.S1;
     assertThat(api.send("PUT", "/api/v1/apps/acl/state", "{\"state\":\"running\"}").status())
         .isEqualTo(200);
@@ -424,6 +427,7 @@ class AppApiTest {
     Supplier<Stream<Answer>> changes =
         () ->
             Stream.of(
+                api.send("PUT", "/api/v1/apps/acl/state", "{\"state\":\"running\"}"),
                 api.send("PUT", "/api/v1/apps/acl/settings", "{\"rules\":[\"deny\"]}"),
                 api.send("POST", "/api/v1/routes", "{\"withdraw\":[\"10.9.0.0/16\"]}"),
                 api.send("POST", s1 + "/flows", "{\"priority\":7,\"actions\":[]}"),
@@ -433,13 +437,21 @@ class AppApiTest {
     assertThat(changes.get())
         .allSatisfy(answer -> assertThat(answer.toString()).doesNotContain("in force"));
 
-    api.submit(new NetworkCommand.DisconnectSwitch(TestApi.S1));
+    if (problem.equals("has no master")) {
+      api.submit(new NetworkCommand.DisconnectSwitch(TestApi.S1));
+    } else {
+      api.freezeSwitches();
+    }
+    String cause = "switch " + TestApi.S1 + ", because it " + problem;
+
+    assertThat(api.get("/health").path("warnings").toString()).contains(cause);
+    assertThat(api.get("/api/v1/alarms").toString()).contains(TestApi.S1.toString());
 
     assertThat(changes.get())
         .allSatisfy(
             answer ->
                 assertThat(answer.body().path("warnings").toString())
                     .as(answer.toString())
-                    .contains("not yet in force on switch " + TestApi.S1));
+                    .contains("not yet in force on " + cause));
   }
 }

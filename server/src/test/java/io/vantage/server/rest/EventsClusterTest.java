@@ -151,10 +151,10 @@ class EventsClusterTest {
             new SwitchMover(view, dpid -> false, network::submit));
     ReplicatedState state = new ReplicatedState(cluster, network);
     SwitchConnectivity nowhere =
-        new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());
+        new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty(), false);
     RestServer.Switches switches =
         new RestServer.Switches(
-            new SwitchAccess(state, dpid -> nowhere, 0),
+            new SwitchAccess(state, dpid -> nowhere, served.openflow()),
             new SwitchRequests(
                 cluster.messaging(), dpid -> Optional.empty(), dpid -> Optional.empty()),
             new Queues(

@@ -138,7 +138,7 @@ public final class TestApi implements AutoCloseable {
   private final HttpClient http = HttpClient.newHttpClient();
   private final AtomicInteger questions = new AtomicInteger();
   private volatile SwitchConnectivity connectivity =
-      new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty());
+      new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty(), false);
 
   /** What is on the switches, if anything. */
   final Map<DatapathId, List<FlowCounters>> onSwitches = new ConcurrentHashMap<>();
@@ -231,7 +231,7 @@ public final class TestApi implements AutoCloseable {
     ReplicatedState state = new ReplicatedState(cluster, observed());
     RestServer.Switches switches =
         new RestServer.Switches(
-            new SwitchAccess(state, dpid -> connectivity, settings.openflow().port()),
+            new SwitchAccess(state, dpid -> connectivity, settings.openflow()),
             new SwitchRequests(
                 cluster.messaging(), dpid -> Optional.of(cluster.local()), this::channel),
             new Queues(
@@ -430,7 +430,15 @@ public final class TestApi implements AutoCloseable {
             connected.stream().map(ReplicaId::new).toList(),
             lost.stream().map(ReplicaId::new).toList(),
             lender.map(ReplicaId::new),
-            Optional.empty());
+            Optional.empty(),
+            false);
+  }
+
+  /** Makes all switches stop answering, although they stay connected. */
+  void freezeSwitches() {
+    connectivity =
+        new SwitchConnectivity(
+            List.of(cluster.local()), List.of(), Optional.empty(), Optional.empty(), true);
   }
 
   public void health(String... reasons) {

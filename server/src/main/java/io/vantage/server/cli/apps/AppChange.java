@@ -48,7 +48,7 @@ final class AppChange extends ApiOptions {
 
   /** Starts or stops an app, and waits until all replicas have done so. */
   Outcome setState(String app, RunState state) {
-    apps().setStateOfApp(app, new AppStateRequest(state));
+    warn(apps().setStateOfApp(app, new AppStateRequest(state)).warnings());
     return await(app, status -> status.state().name().equals(state.name()), Types.word(state));
   }
 
