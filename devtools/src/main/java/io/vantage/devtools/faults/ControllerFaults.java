@@ -1,16 +1,25 @@
 package io.vantage.devtools.faults;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableMap;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.devtools.faults.Fault.Kind;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.PutState;
+import io.vantage.network.StateKey;
 import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.openflow.simulated.FaultySwitch.Defect;
 import io.vantage.server.Controller;
+import io.vantage.server.admin.AppMaps;
+import io.vantage.server.api.ApiException;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedReplica;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -20,6 +29,8 @@ final class ControllerFaults {
 
   /** The approximate time that a switch takes to move to another partition. */
   private static final long MOVE_MILLIS = 700;
+
+  private static final int TROUBLES_PER_MOVE = 6;
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -79,11 +90,8 @@ final class ControllerFaults {
         history.add(fault.kind(), "to switch " + sw.id());
         ring.hosts.move(fault.other(), fault.one());
       }
-      case MOVE_SWITCH -> {
-        history.add(fault.kind(), sw.id() + " to " + partition);
-        NetworkCommand move = new NetworkCommand.BeginMove(sw.id(), partition);
-        call(one, it -> it.network().submit(move));
-      }
+      case MOVE_SWITCH -> moveSwitch(fault, faults, sw.id(), partition);
+      case WRITE_FOREIGN_MAPS -> ifReady(one, fault.kind(), ControllerFaults::writeForeignMaps);
       default ->
           throw new IllegalArgumentException(fault.kind().text() + " is a fault of a replica");
     }
@@ -106,6 +114,52 @@ final class ControllerFaults {
     }
     String what = "at " + ring.switches.get(number).id() + " every " + period + " ms";
     faults.during(fault, what, on -> up.accept(!on));
+  }
+
+  private void moveSwitch(Fault fault, FaultInjector faults, DatapathId dpid, PartitionId to) {
+    history.add(fault.kind(), dpid + " to " + to);
+    call(
+        faults.replica(fault.one()),
+        api -> {
+          var unused = api.network().submit(new NetworkCommand.BeginMove(dpid, to));
+          PartitionId from = api.network().view().partitionOf(dpid).orElse(to);
+          Kind trouble =
+              List.of(Kind.TRANSFER, Kind.ISOLATE_LEADER, Kind.KILL_LEADER).get(fault.one() % 3);
+          // Each bit of the parameter decides about one fault in the course of the move.
+          for (int step = 0; step < TROUBLES_PER_MOVE; step++) {
+            if ((fault.other() >> step & 1) == 1 && (step == 0 || trouble == Kind.TRANSFER)) {
+              Fault next =
+                  new Fault(
+                      0,
+                      trouble,
+                      fault.one() + step,
+                      (step == 0 ? to : from).number(),
+                      fault.millis());
+              world.duringLoad(
+                  (fault.millis() + step * MOVE_MILLIS / TROUBLES_PER_MOVE) % MOVE_MILLIS,
+                  () -> faults.inject(next));
+            }
+          }
+        });
+  }
+
+  /** The controller must refuse these changes. Otherwise, reading the maps fails later. */
+  private static void writeForeignMaps(SimulatedReplica replica) {
+    Map<String, String> maps = ImmutableMap.of(StateKey.CORE, "damped", Intent.OWNER, Intents.MAP);
+    maps.forEach(
+        (app, map) ->
+            replica.call(
+                0,
+                api -> {
+                  try {
+                    var unused =
+                        new AppMaps(api.network())
+                            .forWriting(app, map)
+                            .compareAndSet("note", PutState.ANY_VERSION, Optional.of("x"));
+                  } catch (ApiException refused) {
+                    // This is the right outcome.
+                  }
+                }));
   }
 
   private void addPartition(ReplicaId at, Fault fault, FaultInjector faults) {

@@ -101,8 +101,10 @@ record Fault(
     FLAP,
     /** A host moves to another switch. */
     MOVE_HOST,
-    /** A switch moves to another partition. */
-    MOVE_SWITCH;
+    /** A switch moves to another partition, often while the old or the new one has trouble. */
+    MOVE_SWITCH,
+    /** A client tries to write nonsense into the maps of the controller and its apps. */
+    WRITE_FOREIGN_MAPS;
 
     /** Returns the kinds that can happen in a layer. */
     static List<Kind> of(Plan.Layer layer) {

@@ -17,10 +17,12 @@ import java.util.Map;
  */
 final class RaftChecker {
   private final RunHistory history;
+  private final CommitProgress progress;
   private final Map<String, RaftSafety> partitionsByName = new HashMap<>();
 
   RaftChecker(RunHistory history) {
     this.history = history;
+    this.progress = new CommitProgress(history);
   }
 
   private RaftSafety partition(String name) {
@@ -32,10 +34,11 @@ final class RaftChecker {
    *
    * @param mayLoseState whether a fault explains it if the replica has lost its state
    */
-  void observe(SimulatedReplica replica, boolean mayLoseState) {
+  void observe(SimulatedReplica replica, boolean mayLoseState, long nowNanos) {
     AtomixCluster cluster = (AtomixCluster) replica.cluster();
     for (PartitionId id : cluster.partitions().keySet()) {
       partition(id.name()).observe(replica.id(), cluster.raft(id), mayLoseState);
+      progress.observe(replica.id(), cluster.raft(id), nowNanos);
     }
   }
 

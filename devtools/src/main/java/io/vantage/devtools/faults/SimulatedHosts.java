@@ -1,6 +1,7 @@
 package io.vantage.devtools.faults;
 
 import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Bytes;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -114,6 +115,13 @@ final class SimulatedHosts {
     locations.get(host).receive(PORT, Frames.announcement(mac(host), address, 0));
   }
 
+  /** Makes a host claim its own IPv4 address in the form of IPv6 (RFC 4291, section 2.5.5.2). */
+  private void announceMappedAddress(int host) {
+    byte[] mapped =
+        Bytes.concat(new byte[10], new byte[] {-1, -1}, addresses(host).get(0).getAddress());
+    locations.get(host).receive(PORT, Frames.announcement(mac(host), IpPrefix.address(mapped), 0));
+  }
+
   static boolean isTemporary(InetAddress address) {
     return InetAddresses.toAddrString(address).startsWith(TEMPORARY_PREFIX);
   }
@@ -130,6 +138,9 @@ final class SimulatedHosts {
    * packet may also be malformed.
    */
   void sendSpoofedPacket() {
+    if (random.nextInt(8) == 0) {
+      announceMappedAddress(random.nextInt(switches.size()));
+    }
     String own = random.nextBoolean() ? "10.0.0.1" : "2001:db8::9";
     InetAddress address = InetAddresses.forString(own);
     byte[] invalid =

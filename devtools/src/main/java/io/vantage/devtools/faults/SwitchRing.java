@@ -4,7 +4,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
-import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.server.Controller;
 import io.vantage.simulator.Simulation;
@@ -15,15 +14,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /** A ring of simulated switches with hosts. Every switch connects to every running replica. */
 final class SwitchRing {
   private static final int SWITCHES = 4;
   private static final int PORTS = 3;
+
+  /** The time after which a request for a relay fails, if the other replica is dead. */
+  private static final int RELAY_TIMEOUT_SECONDS = 5;
+
   static final int EAST = 1;
   static final int WEST = 2;
 
@@ -68,7 +73,16 @@ final class SwitchRing {
         .filter(each -> each.cluster().local().equals(via) && controllers.containsKey(to))
         .findFirst()
         .map(relay -> switches.get((int) dpid.value() - 1).relay(to, relay.southbound()))
-        .orElseGet(() -> SwitchRelays.NONE.open(dpid, via));
+        .orElseGet(
+            () -> new CompletableFuture<Void>().orTimeout(RELAY_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+  }
+
+  /** Returns a replica that relays a switch to its master. */
+  Optional<ReplicaId> relayingReplica() {
+    return switches.stream()
+        .flatMap(sw -> sw.relayingReplica().stream())
+        .map(southbound -> controllers.get(southbound).cluster().local())
+        .findFirst();
   }
 
   /** Silently cuts a replica off from all switches, or connects it again. */

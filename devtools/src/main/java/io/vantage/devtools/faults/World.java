@@ -145,7 +145,7 @@ final class World {
   private void afterTask(Machine machine) {
     SimulatedReplica replica = replicaByMachine.get(machine);
     if (replica != null && !withoutDirectory.contains(replica.id())) {
-      raft.observe(replica, corrupted.contains(replica.id()));
+      raft.observe(replica, corrupted.contains(replica.id()), simulation.now());
       if (damaged.contains(replica.id()) && replica.isReady()) {
         damaged.remove(replica.id());
         corrupted.remove(replica.id());

@@ -1,6 +1,7 @@
 package io.vantage.openflow.simulated;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import io.vantage.datapath.Frame;
 import io.vantage.model.FlowRemoved.Reason;
 import io.vantage.model.SwitchDescription;
@@ -88,6 +89,9 @@ public class FaultySwitch extends PlainSwitch {
   private final List<FaultyChannel> readable = new ArrayList<>();
 
   private boolean busy;
+
+  /** The relayed connections, by the replica that relays them. */
+  private final Map<SwitchListener, FaultyChannel> relays = new LinkedHashMap<>();
 
   /** The replicas whose direct connections drop everything. */
   private final Set<SwitchListener> cutOff = new HashSet<>();
@@ -181,7 +185,20 @@ public class FaultySwitch extends PlainSwitch {
     FaultyChannel channel =
         new FaultyChannel(replica, byListener.get(replica).loop, /* isRelayed= */ true);
     attach(channel);
+    relays.put(via, channel);
     return channel.ended;
+  }
+
+  @Override
+  public void disconnect(SwitchListener listener) {
+    super.disconnect(listener);
+    Optional.ofNullable(relays.remove(listener))
+        .ifPresent(relayed -> relayed.close("the relay has ended"));
+  }
+
+  /** Returns the replica that relays this switch to another one. */
+  public Optional<SwitchListener> relayingReplica() {
+    return Maps.filterValues(relays, channel -> channel.open).keySet().stream().findFirst();
   }
 
   /** Runs a check in every state that the rules, groups and meters pass through. */
