@@ -4,6 +4,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
+import io.vantage.openflow.reachability.SwitchRelays;
 import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.server.Controller;
 import io.vantage.simulator.Simulation;
@@ -25,9 +26,6 @@ import java.util.concurrent.TimeUnit;
 final class SwitchRing {
   private static final int SWITCHES = 4;
   private static final int PORTS = 3;
-
-  /** The time after which a request for a relay fails, if the other replica is dead. */
-  private static final int RELAY_TIMEOUT_SECONDS = 5;
 
   static final int EAST = 1;
   static final int WEST = 2;
@@ -74,7 +72,9 @@ final class SwitchRing {
         .findFirst()
         .map(relay -> switches.get((int) dpid.value() - 1).relay(to, relay.southbound()))
         .orElseGet(
-            () -> new CompletableFuture<Void>().orTimeout(RELAY_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            () ->
+                new CompletableFuture<Void>()
+                    .orTimeout(SwitchRelays.OPEN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /** Returns a replica that relays a switch to its master. */

@@ -8,7 +8,6 @@ import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +37,6 @@ public final class ConnectionRelays implements SwitchRelays {
   private static final String OPEN = "switch-relay-open";
   private static final String TO_SWITCH = "switch-to";
   private static final String FROM_SWITCH = "switch-from";
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final OpenFlowServer server;
   private final ReplicaId local;
@@ -101,7 +99,7 @@ public final class ConnectionRelays implements SwitchRelays {
               finished.complete(null);
             });
     relay
-        .request(OPEN, new byte[0], TIMEOUT)
+        .request(OPEN, new byte[0], OPEN_TIMEOUT)
         .thenAccept(answer -> server.serveRelayed(channel, version(answer)))
         .whenComplete(
             (done, error) -> {

@@ -2,6 +2,7 @@ package io.vantage.openflow.reachability;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,6 +12,12 @@ import java.util.concurrent.CompletableFuture;
  * ends the relay. Thread-safe.
  */
 public interface SwitchRelays {
+  /**
+   * The time that another replica gets to accept a relay. If it has just died, the next one must
+   * still be in time for the five seconds of docs/concepts/guarantees.md.
+   */
+  Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
+
   /** The implementation that cannot open any relay. */
   SwitchRelays NONE =
       (dpid, relay) ->
