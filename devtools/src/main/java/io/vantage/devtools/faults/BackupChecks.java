@@ -139,10 +139,19 @@ final class BackupChecks {
   }
 
   private static Backups backupsOfOwnerOnly(SimulatedReplica replica) {
-    Backups all = replica.controller().backups();
-    Predicate<String> ofOthers = name -> !name.equals(OWNER);
+    return restrict(replica.controller().backups(), List.of(OWNER), key -> !key.equals(OWNER));
+  }
+
+  private static Backups restrict(
+      Backups all, List<String> owners, Predicate<String> isIgnoredKey) {
     return new Backups(
-        all.cluster(), all.network(), all.view(), all.apps(), all.assignment(), ofOthers, ofOthers);
+        all.cluster(),
+        all.network(),
+        all.view(),
+        all.apps(),
+        all.assignment(),
+        owner -> !owners.contains(owner),
+        isIgnoredKey);
   }
 
   /**
@@ -175,9 +184,12 @@ final class BackupChecks {
         () -> {
           backups.restore(file, false);
           owners.forEach(owner -> compare(replica, file, owner));
-          if (!backups.restore(file, true).isEmpty()) {
-            history.violation("a second restore would change something");
-          }
+          // The built-in apps at once adapt their rules to the present hosts and links again.
+          restrict(backups, owners, backups.isInternalKey())
+              .restore(file, true)
+              .changes(MAX_ITEMS)
+              .forEach(
+                  change -> history.violation("a second restore would make the change " + change));
           done.set(true);
         });
     long end = world.simulation.now() + TIMEOUT.toNanos();

@@ -40,8 +40,11 @@ final class InvariantChecker {
    */
   private static final Duration MAX_LATENESS = Duration.ofSeconds(9);
 
-  /** The time from which the replicas may forget addresses that no longer answer. */
-  private static final Duration FIRST_AGING = Duration.ofSeconds(30);
+  /**
+   * The time from which the replicas may forget addresses that no longer answer. That takes 30 s on
+   * their own clocks, which a fault can make 5 % too fast.
+   */
+  private static final Duration FIRST_AGING = Duration.ofMillis(30_000 * 100 / 105);
 
   private record LogPosition(PartitionId partition, long index) {}
 
