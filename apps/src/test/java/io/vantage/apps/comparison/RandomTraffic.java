@@ -97,6 +97,8 @@ final class RandomTraffic {
     boolean isV4 = packet.meets(MatchField.IPV4);
     InetAddress from = packet.get(isV4 ? Field.IP_DST : Field.IPV6_DST).address();
     InetAddress to = packet.get(isV4 ? Field.IP_SRC : Field.IPV6_SRC).address();
+    MacAddress asker = frame.src();
+    MacAddress answerer = frame.dst();
     Optional<IcmpBody> ping = IcmpBody.of(packet).filter(IcmpBody::isEchoRequest);
     byte[] answer;
     if (random.nextInt(4) == 0) {
@@ -104,8 +106,8 @@ final class RandomTraffic {
       byte[] quoted = Arrays.copyOfRange(packet.frame(), start, start + (isV4 ? 28 : 48));
       answer =
           Frames.icmp(
-              frame.src(),
-              frame.dst(),
+              asker,
+              answerer,
               frame.vlan(),
               from,
               to,
@@ -114,8 +116,8 @@ final class RandomTraffic {
     } else if (ping.isPresent()) {
       answer =
           Frames.icmp(
-              frame.src(),
-              frame.dst(),
+              asker,
+              answerer,
               frame.vlan(),
               from,
               to,
@@ -124,8 +126,8 @@ final class RandomTraffic {
     } else if (packet.has(Field.UDP_SRC)) {
       answer =
           Frames.udp(
-              frame.src(),
-              frame.dst(),
+              asker,
+              answerer,
               frame.vlan(),
               new Endpoint(from, (int) packet.low(Field.UDP_DST)),
               new Endpoint(to, (int) packet.low(Field.UDP_SRC)),
@@ -138,7 +140,7 @@ final class RandomTraffic {
               0,
               1,
               TcpSegment.SYN | TcpSegment.ACK);
-      answer = Frames.tcp(frame.src(), frame.dst(), frame.vlan(), from, to, accept);
+      answer = Frames.tcp(asker, answerer, frame.vlan(), from, to, accept);
     } else {
       return Optional.empty();
     }
