@@ -12,7 +12,16 @@ SEED = "2"
 
 @pytest.mark.alone
 def test_should_keep_the_guarantees_while_real_faults_last() -> None:
-    command = [MODULE.parent / "scripts" / "devtools", "fault-test", "--live", "--faults", "2", "--seed", SEED, "--json"]
+    command = [
+        MODULE.parent / "scripts" / "devtools",
+        "fault-test",
+        "--live",
+        "--faults",
+        "2",
+        "--seed",
+        SEED,
+        "--json",
+    ]
     run = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
 
     episodes = [json.loads(line) for line in run.stdout.splitlines()]
