@@ -127,7 +127,7 @@ class VantageCluster(Replicas):
         replicas: int | None = None,
         *extra: Any,
         at: str = "",
-        apps: str = "",
+        apps: str | None = None,
         dir: str = "",
         inNamespace: bool = False,
         **unknown: Any,
@@ -138,13 +138,14 @@ class VantageCluster(Replicas):
                 f"--controller vantage: unknown argument {', '.join(words)}."
                 " Known: N (number of replicas), at=auto or at=SITE+SITE+..., apps=a+b, dir=DIRECTORY"
             )
-        running = _running_replicas() if replicas is None and not (at or apps or dir) else []
+        running = _running_replicas() if replicas is None and apps is None and not (at or dir) else []
         self.uses_running_cluster = bool(running)
         replicas = 3 if replicas is None else replicas
         if isinstance(replicas, bool) or not isinstance(replicas, int) or not 1 <= replicas <= MAX_REPLICAS:
             raise ClusterError(f"--controller vantage: replicas must be from 1 to {MAX_REPLICAS}, got {replicas!r}")
-        self.apps = [a for a in str(apps).split("+") if a]
-        if any(not re.fullmatch(r"[a-z][a-z0-9-]*", a) for a in self.apps):
+        self.apps = None if apps is None else [a for a in str(apps).split("+") if a]
+        """The apps to run. None stands for the default apps, and an empty list, as with `apps=`, for none."""
+        if any(not re.fullmatch(r"[a-z][a-z0-9-]*", a) for a in self.apps or []):
             raise ClusterError(f"--controller vantage: apps={apps}: names of apps, joined by +")
         self.at = [p for p in str(at).split("+") if p]
         if self.at and self.at != ["auto"] and len(self.at) != replicas:
@@ -170,7 +171,7 @@ class VantageCluster(Replicas):
         LEDGER.cluster(self.launcher, directory, temporary)
         command = [self.launcher, "cluster", "start", "--replicas", str(len(self.replicas)), "--dir", directory]
         command += ["--for", str(os.getpid())]
-        if self.apps:
+        if self.apps is not None:
             command += ["--apps", ",".join(self.apps)]
         if self.at:
             self.wide_area = self._start_wide_area()
