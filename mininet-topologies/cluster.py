@@ -32,10 +32,6 @@ MAX_REPLICAS = 9
 START_DEADLINE_SECONDS = 600
 """This is long, because the first start builds the project."""
 NETWORK_DEADLINE_SECONDS = 30
-PORT_PROBING_SECONDS = 1
-"""The time for which Vantage probes a new port, before it lets broadcasts reach the hosts there."""
-QUIET_SECONDS = 0.5
-RULES_DEADLINE_SECONDS = 10
 _NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 """Ignores `http_proxy`, because a proxy cannot reach the replicas of this machine."""
 _DEGREES = ("latitude", "longitude")
@@ -233,42 +229,33 @@ class VantageCluster(Replicas):
         return True
 
 
-def await_network(ip: str, switches: int, links: int) -> str | None:
-    """Waits until the cluster knows this many switches and links. After a timeout, it returns what is missing.
+def await_network(ip: str, switches: int = 0, links: int = 0) -> str | None:
+    """Waits until the cluster knows this many switches and links, and the network has converged.
 
-    Until then, pings may fail. Does not wait if the controller at this address is not Vantage.
+    Until then, pings may fail. After a timeout, it returns what is missing. It does not wait if the controller at this
+    address is not Vantage.
     """
     deadline = time.monotonic() + NETWORK_DEADLINE_SECONDS
     while True:
         try:
-            connected = sum(switch["connected"] for switch in _list(ip, "switches"))
-            directions = len(_list(ip, "links"))
-            if connected >= switches and directions >= 2 * links:
-                return None
-            missing = f"{connected} of {switches} switches and {directions // 2} of {links} links known"
+            missing = _missing(ip, switches, links)
         except (ValueError, KeyError, TypeError, http.client.HTTPException):
             return None
         except OSError as error:
             if getattr(error, "code", 503) != 503 or _is_free(ip, API_PORT):
                 return None
             missing = f"no answer from {ip}:{API_PORT}: {error}"
-        if time.monotonic() > deadline:
+        if not missing or time.monotonic() > deadline:
             return missing
         time.sleep(0.1)
 
 
-def await_rules(ip: str) -> None:
-    """Waits until the rules of a network that has just been discovered have stopped changing, for at most 10 s.
-
-    Until then, the spanning tree may lose a first ARP request. Does not wait if the controller is not Vantage.
-    """
-    deadline = time.monotonic() + RULES_DEADLINE_SECONDS
-    quiet_from = time.monotonic() + PORT_PROBING_SECONDS
-    with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
-        while time.monotonic() < min(deadline, quiet_from + QUIET_SECONDS):
-            if request(ip, "flows?state=PENDING_ADD")["flows"]:
-                quiet_from = max(quiet_from, time.monotonic())
-            time.sleep(0.05)
+def _missing(ip: str, switches: int, links: int) -> str | None:
+    connected = sum(switch["connected"] for switch in _list(ip, "switches"))
+    directions = len(_list(ip, "links"))
+    if connected < switches or directions < 2 * links:
+        return f"{connected} of {switches} switches and {directions // 2} of {links} links known"
+    return ", ".join(request(ip, "convergence")["pendingWork"]) or None
 
 
 def store_locations(ip: str, switches: Any) -> None:

@@ -111,7 +111,6 @@ class VantageSwitch(_network.VantageSwitch):
                 _warn(f"*** Continuing anyway: {missing}\n")
             else:
                 _cluster.store_locations(address, switches)
-                _cluster.await_rules(address)
         return started
 
 

@@ -142,6 +142,13 @@ def environment(folder: Path) -> dict[str, str]:
     return {**os.environ, **own, "PYTHONUNBUFFERED": "1"}
 
 
+def await_convergence() -> None:
+    """Waits for the rest of a change, on a machine that is slower than the reader. This needs the sources."""
+    if (module := HOME / "mininet-topologies").exists():
+        code = "import cluster; cluster.await_network('127.0.0.1')"
+        subprocess.run(["/usr/bin/python3", "-Bc", code], cwd=module, check=True)
+
+
 class Terminal:
     """A terminal with a program that keeps running, such as Mininet."""
 
@@ -253,6 +260,7 @@ class Reader:
         if "mininet" in command.markers:
             if command.shown.strip() and not self.is_network_new:  # Mininet's first prompt promises a ready network.
                 time.sleep(READING_SECONDS)
+                await_convergence()
             self._run(command, next(filter(Terminal.is_mininet, reversed(self.terminals))))
         elif "terminal" in command.markers:
             self._start(command, keep=0)

@@ -23,6 +23,7 @@ class Api(ThreadingHTTPServer):
     def __init__(self, switches: int, links: int) -> None:
         self.switches, self.links, self.asked = switches, links, 0
         self.refusals, self.refusal = 0, 503
+        self.pending_work: list[str] = []
         super().__init__(("127.0.0.1", 0), Answer)
 
 
@@ -32,14 +33,16 @@ class Answer(BaseHTTPRequestHandler):
     server: Api
 
     def do_GET(self) -> None:
-        """Returns switches or links, after the refusals."""
+        """Returns switches, links or the pending work, after the refusals."""
         if self.server.refusals:
             self.server.refusals -= 1
             self.send_error(self.server.refusal)
             return
         kind = self.path.rsplit("/", 1)[-1]
         if kind == "switches":
-            rows: list[dict[str, Any]] = [{"connected": i < self.server.switches} for i in range(5)]
+            rows: list[Any] = [{"connected": i < self.server.switches} for i in range(5)]
+        elif kind == "convergence":
+            kind, rows = "pendingWork", self.server.pending_work
         else:
             self.server.asked += 1
             rows = [{} for _ in range(min(self.server.asked, 2 * self.server.links))]
@@ -93,6 +96,11 @@ class AwaitNetworkTest(unittest.TestCase):
         api = self.api(3, 1)
         api.asked = 2  # Reports all its links at once, however few requests fit before the deadline.
         self.assertEqual(self.wait(api.server_port, 5, 4, 0.3), "3 of 5 switches and 1 of 4 links known")
+
+    def test_should_wait_for_a_known_network_to_converge(self) -> None:
+        api = self.api(1, 0)
+        api.pending_work = ["r1: the spanning tree is changing"]
+        self.assertEqual(self.wait(api.server_port, 1, 0, 0.1), "r1: the spanning tree is changing")
 
     def test_should_go_on_waiting_when_a_busy_replica_refuses_to_answer(self) -> None:
         api = self.api(3, 2)

@@ -96,8 +96,12 @@ def await_discovery(addresses: list[str], switches: int, links: int) -> None:
     """Waits until these replicas know the network, as mn does before its prompt. From then on, no ping may be lost."""
     for address in addresses:
         eventually(lambda at=address: not cluster.await_network(at, switches, links), "all switches and links")
-    if addresses:
-        cluster.await_rules(addresses[0])
+
+
+def await_convergence() -> None:
+    """Waits until the switches have caught up with the changes that the first running replica knows of."""
+    address = next(filter(listening, REPLICAS))
+    eventually(lambda: cluster.request(address, "convergence")["converged"], "the network has converged")
 
 
 def await_paths(addresses: list[str], at: str = REPLICAS[0]) -> None:

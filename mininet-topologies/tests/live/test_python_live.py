@@ -6,7 +6,17 @@ import json
 import sys
 
 import pytest
-from harness import LAUNCHER, MODULE, LiveTest, Program, ScenarioProgram, controllers, eventually, kill_replica
+from harness import (
+    LAUNCHER,
+    MODULE,
+    LiveTest,
+    Program,
+    ScenarioProgram,
+    await_convergence,
+    controllers,
+    eventually,
+    kill_replica,
+)
 
 PYTHON = MODULE.parent / "python"
 sys.path.insert(0, str(PYTHON / "src"))
@@ -35,9 +45,7 @@ class ExamplesTest(LiveTest):
         return [rule for rule in rules if "dl_dst" in rule]
 
     def ping_all(self) -> None:
-        # The examples flood, and after a change of links the spanning tree blocks that for a second (ADR 7).
-        request = {"from": "h1", "address": "10.0.0.99", "timeout": 0.5}
-        eventually(lambda: len(self.net.do("arp", **request)["heardBy"]) == 3, "the spanning tree is open")
+        await_convergence()
 
         def leaves_rules() -> bool:
             answer = self.net.do("pingall")

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, MODULE, controllers, eventually, kill_replica, openvswitch
+from harness import LAUNCHER, MODULE, await_convergence, controllers, eventually, kill_replica, openvswitch
 from test_forwarding_live import network, ofctl
 
 # isort: split
@@ -123,6 +123,7 @@ def packet_ins(net: Any, log: Path) -> Iterator[None]:
 def configure(app: str, **settings: Any) -> None:
     Client().request("POST", f"apps/{app}/settings", settings)
     subprocess.run([LAUNCHER, "app", "start", app], check=True, capture_output=True)
+    await_convergence()
 
 
 def await_rules(count: int, *selection: str) -> None:
@@ -209,6 +210,7 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_pat
     net.configLinkStatus("s1", "s2", "up")
     net.configLinkStatus("s1", "s4", "down")
     eventually(lambda: all_ping(net) and pings(net["h1"], "10.0.1.254"), "pings after the leader's crash", SECONDS)
+    await_convergence()
     assert not (found := differences(observe(net), linux)), found
 
 

@@ -29,6 +29,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -193,6 +194,13 @@ public interface AppContext {
    * then, the events that listeners receive describe earlier changes.
    */
   boolean hasCaughtUp();
+
+  /**
+   * Registers a test of whether the app has yet to adapt its rules to a change. While it is true,
+   * the network has not converged, so Mininet's prompt waits, for example. The test runs on the
+   * app's thread. A {@link RuleReconciler} reports its own work.
+   */
+  void reportPendingWork(BooleanSupplier hasPendingWork);
 
   /** Returns the connected switch, if this replica leads it. */
   Optional<Switch> switchOf(DatapathId dpid);

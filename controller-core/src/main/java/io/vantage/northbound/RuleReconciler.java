@@ -12,6 +12,7 @@ import io.vantage.network.HostKey;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,7 @@ public final class RuleReconciler {
     this.retryTask = new CoalescingTask(context, RETRY_DELAY, () -> drain(retries, this::request));
     this.nextAuditNanos = context.nanoTime() + MIN_AUDIT_INTERVAL.toNanos();
     context.every(CHECK_INTERVAL, this::auditIfDue);
+    context.reportPendingWork(this::hasPendingWork);
     context.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed && isRemovedByOthers(changed)) {
@@ -229,8 +231,20 @@ public final class RuleReconciler {
     }
   }
 
+  private boolean isResponsible() {
+    return goal.isPresent() && (!isOnLeader || context.leadsCluster());
+  }
+
+  private boolean hasPendingWork() {
+    return isResponsible()
+        && (allRequested.get()
+            || !requests.isEmpty()
+            || !retries.isEmpty()
+            || !Collections.disjoint(context.network().topology().connected(), busy));
+  }
+
   private void reconcile() {
-    if (goal.isEmpty() || (isOnLeader && !context.leadsCluster())) {
+    if (!isResponsible()) {
       requests.clear();
       drain(finished, busy::remove);
       switches.clear();

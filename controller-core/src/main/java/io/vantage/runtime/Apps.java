@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -323,6 +324,11 @@ public final class Apps implements AutoCloseable {
     List<AppRuntime> all = running;
     running = List.of();
     Lists.reverse(all).forEach(AppRuntime::close);
+  }
+
+  /** Returns the running apps, and the hidden one that maintains the rules for packet requests. */
+  Stream<AppRuntime> runtimes() {
+    return Stream.concat(running.stream(), Stream.of(requests.runtime));
   }
 
   /** Returns whether any app listens for removed rules. */

@@ -75,6 +75,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final HostAging aging;
   private final RemovedRules removedRules;
   private final Apps apps;
+  private final Convergence convergence;
   private final ScheduledExecutorService timer;
   private final DelayHistogram packetInDelays = new DelayHistogram();
   private long ticks;
@@ -136,6 +137,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
                     settings,
                     confirmations,
                     timer));
+    this.convergence = new Convergence(cluster, view, switches, edges, floodTree, apps);
   }
 
   private void onProbeResult(Host host, boolean answered) {
@@ -161,6 +163,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     view.subscribe((partition, index, event) -> onEvent(event));
     router.start();
     probes.start();
+    convergence.start();
 
     timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -315,6 +318,11 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   public DelayHistogram packetInDelays() {
     return packetInDelays;
+  }
+
+  /** Returns the part that knows whether the network has converged. */
+  public Convergence convergence() {
+    return convergence;
   }
 
   /** Returns the apps of this replica. */

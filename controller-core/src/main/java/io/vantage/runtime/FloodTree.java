@@ -93,4 +93,9 @@ final class FloodTree {
   synchronized boolean hasChangedSince(long nanos) {
     return blockedAtNanos + FORWARD_DELAY.toNanos() - nanos > 0;
   }
+
+  /** Returns whether some ports of the tree are waiting for the forward delay. */
+  synchronized boolean isChanging() {
+    return openPorts() != target;
+  }
 }

@@ -44,7 +44,7 @@ public final class PacketRequests implements AutoCloseable {
   private static final MatchField NOT_RESUMED = Field.METADATA.is(0, TableLayout.RESUMED_BIT);
 
   private final List<Request> requests = new CopyOnWriteArrayList<>();
-  private final AppRuntime runtime;
+  final AppRuntime runtime;
   private final AppContext context;
   private final BooleanSupplier anAppForwards;
   private volatile Optional<RuleReconciler> reconciler = Optional.empty();

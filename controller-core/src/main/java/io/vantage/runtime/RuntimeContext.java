@@ -60,6 +60,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -76,6 +77,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
           Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
   final SwitchReports reports;
   private final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
+  private final List<BooleanSupplier> workReports = new CopyOnWriteArrayList<>();
   final MapUpdates updates;
   private final AppRuntime app;
   private final Cluster cluster;
@@ -137,6 +139,7 @@ final class RuntimeContext implements AppContext, AutoCloseable {
   public void close() {
     closed = true;
     handlers.values().forEach(List::clear);
+    workReports.clear();
     reports.close();
     updates.close();
     subscriptions.forEach(NetworkView.Subscription::close);
@@ -297,6 +300,24 @@ final class RuntimeContext implements AppContext, AutoCloseable {
     return hasCaughtUp()
         && settings.map(current -> current.readable && !current.changed.get()).orElse(true)
         && app.isEnabled();
+  }
+
+  @Override
+  public void reportPendingWork(BooleanSupplier hasPendingWork) {
+    workReports.add(hasPendingWork);
+  }
+
+  /** Asks the app on its thread. An app that does not answer in time counts as busy. */
+  CompletableFuture<Boolean> hasPendingWork(Duration timeout) {
+    if (workReports.isEmpty()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    schedule(
+        Duration.ZERO,
+        () -> answer.complete(workReports.stream().anyMatch(BooleanSupplier::getAsBoolean)));
+    timer.schedule(() -> answer.complete(true), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return answer;
   }
 
   @Override

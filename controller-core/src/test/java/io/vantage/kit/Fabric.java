@@ -472,6 +472,13 @@ public final class Fabric implements AutoCloseable {
     }
   }
 
+  /** Returns what keeps the network from having converged. No time passes. */
+  public List<String> pendingWork() {
+    CompletableFuture<List<String>> work = replicas.master().convergence().pendingWork();
+    until("the pending work", work::isDone);
+    return work.join();
+  }
+
   private long moves() {
     return hops + applied();
   }

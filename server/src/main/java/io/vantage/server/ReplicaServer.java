@@ -130,7 +130,7 @@ public final class ReplicaServer implements AutoCloseable {
             new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS),
             Controller.HIDDEN_KEYS,
             controller.delays,
-            controller.dispatcher.packetInDelays());
+            controller.dispatcher);
     return new RestServer(settings, identity, services, switchParts, this::health);
   }
 

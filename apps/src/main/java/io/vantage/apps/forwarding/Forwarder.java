@@ -114,6 +114,7 @@ final class Forwarder implements HostRules {
     context.onPacketIn(this::onMiss);
     context.onPacketIn(PacketKind.COPY, this::onCopy);
     context.every(UnmanagedSwitches.CHECK_INTERVAL, this::checkLinks);
+    context.reportPendingWork(() -> isForming || !changedHosts.isEmpty());
   }
 
   private void applySettings(Forwarding.Settings changed) {

@@ -58,6 +58,14 @@ final class RolloutDriver {
     store.onChange(reconcileTask::request);
     context.every(CHECK_INTERVAL, this::reconcile);
     context.intercept(guard);
+    context.reportPendingWork(() -> !hasReachedTarget());
+  }
+
+  private boolean hasReachedTarget() {
+    return store
+        .read()
+        .map(last -> last.isDone() && last.rollout().to().equals(target))
+        .orElse(target.equals(Membership.NONE));
   }
 
   /**

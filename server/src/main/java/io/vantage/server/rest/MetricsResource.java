@@ -105,7 +105,7 @@ record MetricsResource(
         registry,
         "packet_in",
         "Time that this replica and its built-in apps need for a packet-in.",
-        services.packetInDelays());
+        services.dispatcher().packetInDelays());
     addHistogram(
         registry,
         "flow_installation",

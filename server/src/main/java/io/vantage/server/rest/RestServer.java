@@ -10,8 +10,8 @@ import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.network.DelayHistogram;
 import io.vantage.path.Paths;
+import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.elector.Seer;
 import io.vantage.server.admin.Alarms;
 import io.vantage.server.admin.AppLogs;
@@ -38,6 +38,7 @@ import io.vantage.server.api.AppApi;
 import io.vantage.server.api.AppMapApi;
 import io.vantage.server.api.BackupApi;
 import io.vantage.server.api.ConfigurationApi;
+import io.vantage.server.api.ConvergenceApi;
 import io.vantage.server.api.CounterApi;
 import io.vantage.server.api.DocumentationApi;
 import io.vantage.server.api.EventApi;
@@ -106,7 +107,7 @@ public final class RestServer implements AutoCloseable {
       Subscribers events,
       Predicate<String> isHiddenKey,
       Delays delays,
-      DelayHistogram packetInDelays) {}
+      Dispatcher dispatcher) {}
 
   /**
    * The parts of a replica that talk to switches.
@@ -205,6 +206,10 @@ public final class RestServer implements AutoCloseable {
     Alarms alarms =
         new Alarms(state, health, switches.access, switches.isUnreachable, switches.versionAlarms);
     router.add("alarms", AlarmApi.class, alarms::list);
+    router.add(
+        "convergence",
+        ConvergenceApi.class,
+        new ConvergenceResource(services.dispatcher.convergence()));
     router.addPerRequest(
         "counters",
         CounterApi.class,

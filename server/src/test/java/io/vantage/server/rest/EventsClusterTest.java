@@ -17,7 +17,6 @@ import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
-import io.vantage.network.DelayHistogram;
 import io.vantage.network.LocalView;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
@@ -166,27 +165,7 @@ class EventsClusterTest {
             new PortCounterReader(state, dpid -> CompletableFuture.completedFuture(List.of())),
             other -> false,
             List::of);
-    AppControl apps = apps(cluster, network);
-    RestServer.Services services =
-        new RestServer.Services(
-            state,
-            seer,
-            apps,
-            new Backups(
-                cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
-            new Paths(view::topology),
-            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
-            key -> false,
-            new Delays(System::nanoTime),
-            new DelayHistogram());
-    RestServer server =
-        new RestServer(
-            served, TestApi.identity(served), services, switches, () -> new Health(List.of()));
-    return new Node(cluster, network, seer, server);
-  }
-
-  private AppControl apps(AtomixCluster cluster, ReplicatedNetwork network) {
-    Paths paths = new Paths(() -> network.view().topology());
+    Paths paths = new Paths(view::topology);
     Dispatcher dispatcher =
         new Dispatcher(
             cluster,
@@ -195,8 +174,24 @@ class EventsClusterTest {
             port -> true,
             new JsonSettings(),
             TimeSource.real(Clock.systemUTC()));
-    return new AppControl(
-        cluster, network, dispatcher.apps(), Set.of(), directory, Optional.empty());
+    AppControl apps =
+        new AppControl(cluster, network, dispatcher.apps(), Set.of(), directory, Optional.empty());
+    RestServer.Services services =
+        new RestServer.Services(
+            state,
+            seer,
+            apps,
+            new Backups(
+                cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
+            paths,
+            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
+            key -> false,
+            new Delays(System::nanoTime),
+            dispatcher);
+    RestServer server =
+        new RestServer(
+            served, TestApi.identity(served), services, switches, () -> new Health(List.of()));
+    return new Node(cluster, network, seer, server);
   }
 
   private static SwitchInfo description(DatapathId dpid) {

@@ -102,6 +102,7 @@ class OpenApiTest {
       exportCounters       | 200 | GET    /api/v1/counters.csv?dpid=1
       followCounters       | 404 | GET    /api/v1/counters/stream?dpid=77
       listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
+      getConvergence       | 200 | GET    /api/v1/convergence
       listLinks            | 200 | GET    /api/v1/links
       listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links
       changeLink           | 404 | POST   /api/v1/switches/1/links/77 | {"weight":5}

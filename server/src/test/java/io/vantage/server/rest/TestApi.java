@@ -33,7 +33,6 @@ import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.Assignment;
-import io.vantage.network.DelayHistogram;
 import io.vantage.network.LocalView;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -265,7 +264,7 @@ public final class TestApi implements AutoCloseable {
             subscriptions,
             HIDDEN,
             new Delays(System::nanoTime),
-            new DelayHistogram());
+            dispatcher);
     server = new RestServer(settings, identity, services, switches, () -> health);
   }
 

@@ -6,6 +6,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.ConfigurationApi;
 import io.vantage.server.api.ConfigurationApi.ConfigurationRequest;
+import io.vantage.server.api.ConvergenceApi;
 import io.vantage.server.api.HealthApi;
 import io.vantage.server.api.HealthApi.HealthResponse;
 import io.vantage.server.api.Key;
@@ -191,7 +192,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Waits until every replica knows all switches and links.
+   * Waits until every replica knows all switches and links, and the network is ready for packets.
    *
    * @return the datapath IDs of the switches
    */
@@ -211,7 +212,22 @@ public final class ClusterProcesses implements AutoCloseable {
             return ids.size() == size.switches() && found.links().size() == 2 * size.links();
           });
     }
+    awaitConvergence();
     return ids;
+  }
+
+  /** Waits until the switches have caught up with all changes that the first replica knows of. */
+  public void awaitConvergence() {
+    await(
+        "the network to converge",
+        DISCOVERY_TIMEOUT,
+        () -> {
+          ConvergenceApi.ConvergenceResponse state = api(0, ConvergenceApi.class).getConvergence();
+          if (!state.converged()) {
+            throw ApiException.unavailable(String.join(". ", state.pendingWork()));
+          }
+          return true;
+        });
   }
 
   /** Sets the strategy that places leaders. */

@@ -57,7 +57,7 @@ class FlowsOnOpenVSwitchTest {
   @Test
   void shouldAgreeWithTheSwitchWhateverHappensToIt() throws Exception {
     try (Laboratory lab = new Laboratory(directory, "linear,2", "OpenFlow13")) {
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
 
       long start = System.nanoTime();
       // The client waits longer for the response than the replica waits for the switch.

@@ -57,7 +57,7 @@ class HostServicesTest {
   void shouldKnowAddressesAndAlarmsAfterTheLeaderHasDied() throws Exception {
     String[] apps = {"dhcp", "proxy-arp", "statistics", "learning-switch"};
     try (Laboratory lab = new Laboratory(directory, "linear,3", "OpenFlow13", apps)) {
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
       configure(
           "dhcp",
           "subnet=10.20.0.0/24",

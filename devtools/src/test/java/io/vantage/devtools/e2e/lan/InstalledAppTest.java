@@ -81,7 +81,7 @@ class InstalledAppTest {
   @Test
   void shouldObeyTheInstalledAppWhateverOthersDo() throws Exception {
     try (Laboratory lab = new Laboratory(directory, "ring,4", "OpenFlow13")) {
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
       assertThat(lab.network().pingAll(NO_REPLY, /* parallel= */ 12).received())
           .as("without any app")
           .isZero();

@@ -55,7 +55,7 @@ class IntentTest {
     try (Laboratory started =
         new Laboratory(directory, TOPOLOGY, "OpenFlow13", "forwarding", "intents")) {
       lab = started;
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
       connect();
 
       cutAndAwaitDetour("cut", -1, 0);

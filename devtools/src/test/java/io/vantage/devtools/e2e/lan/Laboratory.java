@@ -3,11 +3,7 @@ package io.vantage.devtools.e2e.lan;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.server.api.SwitchApi;
-import io.vantage.server.api.SwitchApi.SwitchResponse;
-import io.vantage.server.api.TopologyApi;
 import io.vantage.testbed.lab.ClusterProcesses;
-import io.vantage.testbed.lab.LabNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,28 +78,9 @@ final class Laboratory implements AutoCloseable {
     return cluster.api(0, api);
   }
 
-  /**
-   * Waits until every replica knows that every switch has its master, and every link, in both
-   * directions.
-   */
-  void awaitTopology(Duration timeout) {
-    LabNetwork.Size size = network().size();
-    for (int i = 0; i < cluster.replicas().size(); i++) {
-      int replica = i;
-      ClusterProcesses.await(
-          size + " to be known at " + cluster.replicas().get(i).id(),
-          timeout,
-          () ->
-              connectedSwitches(replica) == size.switches()
-                  && cluster.api(replica, TopologyApi.class).listLinks(Optional.empty()).size()
-                      == 2 * size.links());
-    }
-  }
-
-  private long connectedSwitches(int replica) {
-    return cluster.api(replica, SwitchApi.class).listSwitches().stream()
-        .filter(SwitchResponse::connected)
-        .count();
+  /** Waits until the replicas know the network, and it is ready for packets. */
+  void awaitNetwork() {
+    cluster.awaitNetwork(network().size());
   }
 
   /**

@@ -76,7 +76,7 @@ class PingAllTest {
 
   private static void pingAll(String topology, String protocols) {
     LabNetwork network = lab.connect(topology, protocols);
-    lab.awaitTopology(TIMEOUT);
+    lab.awaitNetwork();
 
     LabNetwork.PingReport report =
         lab.network().pingAll(Duration.ofSeconds(10), /* parallel= */ 64);

@@ -66,7 +66,7 @@ class PoliciesOnOpenVSwitchTest {
     String[] apps = {"acl", "limits", "mirror", "segments", "balancer", "forwarding"};
     try (Laboratory started = new Laboratory(directory, "ring,4,2", "OpenFlow13", apps)) {
       lab = started;
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
       assertThat(lab.network().pingAll().unanswered()).isEmpty();
 
       denyAPort();

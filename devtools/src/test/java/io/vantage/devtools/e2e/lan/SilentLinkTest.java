@@ -26,7 +26,7 @@ class SilentLinkTest {
   @ValueSource(strings = {"OpenFlow13", "OpenFlow10"})
   void shouldNoticeALinkThatCarriesNothing(String protocol) throws IOException {
     try (Laboratory lab = new Laboratory(directory, "ring,3", protocol, "forwarding")) {
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
       long before = verdicts(lab);
 
       lab.network()

@@ -1,6 +1,5 @@
 package io.vantage.devtools.e2e.lan;
 
-import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -57,7 +56,7 @@ class SwitchFeaturesTest {
   @BeforeAll
   static void start() {
     lab = new Laboratory(directory, "ring,4", "OpenFlow10,OpenFlow13", "forwarding");
-    lab.awaitTopology(TIMEOUT);
+    lab.awaitNetwork();
   }
 
   @AfterAll
@@ -221,14 +220,14 @@ class SwitchFeaturesTest {
       lab.network().setLink(neighbour, "s3", false);
       awaitPings("h1", "h3");
       lab.network().setLink(neighbour, "s3", true);
-      lab.awaitTopology(TIMEOUT);
+      lab.awaitNetwork();
     }
   }
 
   private static void speak(String protocols, String version) {
     root("ovs-vsctl set bridge s2 protocols=" + protocols);
     eventually(() -> assertThat(getSwitch(2).openflow()).hasValue(version));
-    lab.awaitTopology(TIMEOUT);
+    lab.awaitNetwork();
   }
 
   private static SwitchResponse getSwitch(int dpid) {

@@ -1,0 +1,157 @@
+package io.vantage.runtime;
+
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.model.FlowEntry;
+import io.vantage.model.Port;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Receipt;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out whether the network has converged, that is, whether the switches have caught up with
+ * the last change of the topology and the settings. Scripts wait for that before they send packets,
+ * because no fixed delay is right for every machine. Thread-safe and non-blocking.
+ */
+public final class Convergence {
+  private static final String SUBJECT = "convergence";
+  private static final RecordCodec CODEC = RecordCodec.forMessages(Request.class, Response.class);
+
+  /** The time that a replica's state, and then its apps, get to catch up. */
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final Duration REQUEST_TIMEOUT = STEP_TIMEOUT.multipliedBy(3);
+
+  /** Names the log entries that the asking replica has applied, so that the answer covers them. */
+  record Request(List<Receipt> applied) {}
+
+  record Response(List<String> pendingWork) {}
+
+  private final Cluster cluster;
+  private final NetworkView view;
+  private final MasteredSwitches switches;
+  private final Edges edges;
+  private final FloodTree floodTree;
+  private final Apps apps;
+
+  Convergence(
+      Cluster cluster,
+      NetworkView view,
+      MasteredSwitches switches,
+      Edges edges,
+      FloodTree floodTree,
+      Apps apps) {
+    this.cluster = cluster;
+    this.view = view;
+    this.switches = switches;
+    this.edges = edges;
+    this.floodTree = floodTree;
+    this.apps = apps;
+  }
+
+  void start() {
+    cluster
+        .messaging()
+        .handle(
+            SUBJECT,
+            (from, message) ->
+                answer(CODEC.decode(message, Request.class))
+                    .thenApply(Response::new)
+                    .thenApply(CODEC::encode));
+  }
+
+  /**
+   * Asks the leaders of all partitions what they are still doing.
+   *
+   * @return sentences such as "r2: app acl is changing its rules", or none if the network has
+   *     converged. The future completes within three seconds, and never fails
+   */
+  public CompletableFuture<List<String>> pendingWork() {
+    Set<ReplicaId> leaders = new LinkedHashSet<>();
+    List<Receipt> applied = new ArrayList<>();
+    for (PartitionLog log : cluster.partitions().values()) {
+      Optional<ReplicaId> leader = log.leadership().leader();
+      if (leader.isEmpty()) {
+        return CompletableFuture.completedFuture(
+            List.of("partition " + log.id() + " has no leader"));
+      }
+      leaders.add(leader.get());
+      applied.add(new Receipt(log.id(), log.appliedIndex()));
+    }
+    return concatenate(leaders.stream().map(leader -> ask(leader, new Request(applied))).toList());
+  }
+
+  private CompletableFuture<List<String>> ask(ReplicaId leader, Request request) {
+    return cluster
+        .messaging()
+        .request(leader, SUBJECT, CODEC.encode(request), REQUEST_TIMEOUT)
+        .thenApply(answer -> CODEC.decode(answer, Response.class).pendingWork())
+        .exceptionally(error -> List.of("no answer in time"))
+        .thenApply(work -> work.stream().map(each -> leader + ": " + each).toList());
+  }
+
+  /** Checks the switches before the apps, because what discovery finds gives the apps new work. */
+  private CompletableFuture<List<String>> answer(Request request) {
+    return Async.allOf(
+            request.applied.stream()
+                .map(
+                    entry ->
+                        cluster
+                            .partition(entry.partition())
+                            .awaitApplied(entry.index(), STEP_TIMEOUT))
+                .toList())
+        .thenCompose(
+            caughtUp ->
+                workOnSwitches()
+                    .map(work -> CompletableFuture.completedFuture(List.of(work)))
+                    .orElseGet(
+                        () -> concatenate(apps.runtimes().map(Convergence::workOf).toList())));
+  }
+
+  private Optional<String> workOnSwitches() {
+    return view.topology().connected().stream()
+        .filter(dpid -> switches.otherLeader(dpid).isEmpty())
+        .flatMap(dpid -> workOn(dpid).stream())
+        .findFirst()
+        .or(
+            () ->
+                Optional.of("the spanning tree is changing").filter(any -> floodTree.isChanging()));
+  }
+
+  private Optional<String> workOn(DatapathId dpid) {
+    if (switches.active(dpid).isEmpty()) {
+      return Optional.of("switch " + dpid + " has no master");
+    }
+    if (!view.flows(dpid, FlowEntry::isPending).isEmpty()) {
+      return Optional.of("switch " + dpid + " has not confirmed all rules");
+    }
+    return view.topology().portsOf(dpid).stream()
+        .map(Port::connectPoint)
+        .filter(edges::isUndecided)
+        .findFirst()
+        .map(port -> "port " + port + " is being probed for a link");
+  }
+
+  private static CompletableFuture<List<String>> workOf(AppRuntime app) {
+    return app.context
+        .hasPendingWork(STEP_TIMEOUT)
+        .thenApply(
+            isBusy -> isBusy ? List.of("app " + app.name + " is changing its rules") : List.of());
+  }
+
+  private static CompletableFuture<List<String>> concatenate(
+      List<CompletableFuture<List<String>>> parts) {
+    return Async.allOf(parts)
+        .thenApply(done -> parts.stream().flatMap(part -> part.join().stream()).toList());
+  }
+}
