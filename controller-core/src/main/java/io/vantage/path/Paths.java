@@ -83,6 +83,26 @@ public final class Paths {
     return routes().floodMesh.get().shortest(from, to);
   }
 
+  /**
+   * Returns whether flooded frames may arrive at a port: it has no link, or one of the spanning
+   * tree.
+   */
+  public boolean receivesFloods(ConnectPoint port) {
+    SpanningTree tree = spanningTree();
+    return isEntry(port) || (tree.ports().contains(port) && !tree.leaves().contains(port));
+  }
+
+  /**
+   * Returns the port by which a flooded frame continues towards its receiver, or empty if this copy
+   * is on another branch of the tree. That is needed if the receiver is learned during the flood,
+   * and the shortest path leads back to where the frame came from.
+   */
+  public Optional<ConnectPoint> restOfFlood(ConnectPoint arrival, ConnectPoint receiver) {
+    return flooded(arrival, receiver)
+        .map(Path::firstOutput)
+        .filter(output -> !isEntry(arrival) && receivesFloods(arrival) && !output.equals(arrival));
+  }
+
   /** Returns the link ports that carry floods, as the same instance until the topology changes. */
   public SpanningTree spanningTree() {
     return routes().spanningTree.get();

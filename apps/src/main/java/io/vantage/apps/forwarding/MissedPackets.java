@@ -119,7 +119,15 @@ final class MissedPackets {
     if (Fragment.of(frame, packet.data()).isPresent()) {
       ports = ports.subList(0, 1);
     }
-    if (!ports.contains(packet.inPort())
+    if (ports.contains(packet.inPort())) {
+      ports =
+          context.paths().restOfFlood(packet.receivedAt(), receiver.get().location()).stream()
+              .filter(
+                  any -> graph.get().shared.isEmpty()) // Unmanaged switches make our tree differ.
+              .map(ConnectPoint::port)
+              .toList();
+    }
+    if (!ports.isEmpty()
         && !from.packetOut(packet, List.of(DestinationRules.output(sw.id(), ports)))) {
       sendByNextMaster(packet, ports.get(0));
     }

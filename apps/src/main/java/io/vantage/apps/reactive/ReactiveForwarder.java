@@ -84,21 +84,30 @@ final class ReactiveForwarder {
   private boolean forward(HostPair pair, PacketIn packet, Switch from, boolean isUrgent) {
     Optional<Path> path = path(packet.receivedAt(), pair);
     if (path.isEmpty()) {
-      if (isUrgent) {
+      boolean floods = isUrgent && context.paths().receivesFloods(packet.receivedAt());
+      if (floods) {
         from.flood(packet);
       }
-      return isUrgent;
+      return floods;
     }
-    ConnectPoint output = path.get().firstOutput();
-    if (output.port() != packet.inPort()) {
-      if (context.paths().isEntry(packet.receivedAt())) {
-        install(pair, path.get());
-      }
-      if (!from.packetOut(packet, output.port())) {
-        context.send(output, packet.data()); // The switch has just got a new master.
-      }
+    if (path.get().firstOutput().equals(packet.receivedAt())) {
+      context
+          .paths()
+          .restOfFlood(packet.receivedAt(), path.get().to())
+          .ifPresent(output -> send(packet, from, output));
+      return true;
     }
+    if (context.paths().isEntry(packet.receivedAt())) {
+      install(pair, path.get());
+    }
+    send(packet, from, path.get().firstOutput());
     return true;
+  }
+
+  private void send(PacketIn packet, Switch from, ConnectPoint output) {
+    if (!from.packetOut(packet, output.port())) {
+      context.send(output, packet.data()); // The switch has just got a new master.
+    }
   }
 
   private Optional<Path> path(ConnectPoint from, HostPair pair) {
