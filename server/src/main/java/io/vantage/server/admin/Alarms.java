@@ -5,7 +5,6 @@ import io.vantage.apps.statistics.Alarm;
 import io.vantage.apps.statistics.Statistics;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
-import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
@@ -22,21 +21,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Collects the active alarms of the cluster, its switches and their ports.
  *
- * @param isUnreachable whether a replica does not respond to this one
  * @param versionAlarms describes the switches that were refused for their OpenFlow version
  */
 public record Alarms(
     ReplicatedState state,
     ClusterHealth health,
     SwitchAccess access,
-    Predicate<ReplicaId> isUnreachable,
     Supplier<List<String>> versionAlarms) {
 
   /** Returns all alarms, or only those of one switch. */
@@ -54,17 +50,9 @@ public record Alarms(
     health
         .outage()
         .ifPresent(why -> alarms.add(alarm(Optional.empty(), AlarmKind.NO_MAJORITY, why)));
-    state.cluster().others().stream()
-        .filter(isUnreachable)
-        .forEach(
-            id ->
-                alarms.add(
-                    alarm(Optional.empty(), AlarmKind.UNREACHABLE, id + " does not answer")));
-    state
-        .cluster()
-        .connectivity()
-        .cuts()
-        .forEach(cut -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREACHABLE, cut.toString())));
+    health
+        .unreachable()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREACHABLE, why)));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reports the health of this replica, and asks the others for theirs. */
 public final class ClusterHealth {
@@ -29,15 +31,22 @@ public final class ClusterHealth {
   private final Cluster cluster;
   private final Supplier<Health> own;
   private final SwitchAccess switches;
+  private final Predicate<ReplicaId> isUnreachable;
   private final ReplicaQuery<String, Report> query;
 
   /**
    * Creates the service, and registers the handler that answers health queries of other replicas.
    *
+   * @param isUnreachable whether a replica does not respond to this one
    * @param url completes with the URL of this replica's API, once that is served
    */
   public ClusterHealth(
-      Cluster cluster, Supplier<Health> own, SwitchAccess switches, CompletableFuture<String> url) {
+      Cluster cluster,
+      Supplier<Health> own,
+      SwitchAccess switches,
+      Predicate<ReplicaId> isUnreachable,
+      CompletableFuture<String> url) {
+    this.isUnreachable = isUnreachable;
     this.cluster = cluster;
     this.own = own;
     this.switches = switches;
@@ -55,11 +64,19 @@ public final class ClusterHealth {
   public HealthResponse local() {
     Health health = own.get();
     List<String> warnings = new ArrayList<>(switches.warnings());
-    cluster.connectivity().cuts().forEach(cut -> warnings.add(cut.toString()));
+    warnings.addAll(unreachable());
     if (cluster.membership().isChanging()) {
       warnings.add("the membership is changing: " + cluster.membership().change());
     }
     return new HealthResponse(health.ready(), cluster.local(), health.reasons(), warnings);
+  }
+
+  /** Describes the replicas that do not answer this one, and the cuts between any two. */
+  List<String> unreachable() {
+    return Stream.concat(
+            cluster.others().stream().filter(isUnreachable).map(id -> id + " does not answer"),
+            cluster.connectivity().cuts().stream().map(Object::toString))
+        .toList();
   }
 
   /** Asks all replicas for their health. */

@@ -147,7 +147,9 @@ public final class RestServer implements AutoCloseable {
     this.services = services;
     this.switches = switches;
     CompletableFuture<String> url = new CompletableFuture<>();
-    this.health = new ClusterHealth(services.state.cluster(), ownHealth, switches.access, url);
+    this.health =
+        new ClusterHealth(
+            services.state.cluster(), ownHealth, switches.access, switches.isUnreachable, url);
     HttpSettings http = settings.http();
     boolean local = ReplicaSettings.isLoopback(http.bind());
     this.server =
@@ -203,13 +205,12 @@ public final class RestServer implements AutoCloseable {
     router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, switches.access));
     router.add(
         "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
-    Alarms alarms =
-        new Alarms(state, health, switches.access, switches.isUnreachable, switches.versionAlarms);
+    Alarms alarms = new Alarms(state, health, switches.access, switches.versionAlarms);
     router.add("alarms", AlarmApi.class, alarms::list);
     router.add(
         "convergence",
         ConvergenceApi.class,
-        new ConvergenceResource(services.dispatcher.convergence()));
+        new ConvergenceResource(services.dispatcher.convergence(), apps));
     router.addPerRequest(
         "counters",
         CounterApi.class,

@@ -235,6 +235,7 @@ class CommandLineTest {
       two.deadReplicas.add(new ReplicaId("r2"));
       assertThat(Run.execute("alarms", "--url=" + two.url()).out())
           .containsPattern("- +- +unreachable +- +r2 does not answer");
+      assertThat(two.get("/health").path("warnings").toString()).contains("r2 does not answer");
 
       two.deadReplicas.clear();
       assertThat(two.get("/api/v1/alarms").path("alarms")).isEmpty();
