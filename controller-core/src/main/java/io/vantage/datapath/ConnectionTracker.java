@@ -4,8 +4,6 @@ import io.vantage.model.Action;
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.Nat;
-import io.vantage.model.packet.EthernetFrame;
-import io.vantage.model.packet.Fragment;
 import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.IcmpBody;
 import io.vantage.model.packet.PacketFields;
@@ -70,7 +68,7 @@ final class ConnectionTracker {
   PacketFields track(Action.Conntrack action, PacketFields packet, long nowNanos) {
     PacketFields inZone = packet.with(Field.CT_ZONE.is(action.zone()));
     Optional<PacketFields> tracked =
-        isFragment(packet)
+        packet.low(Field.IP_FRAG) != 0
             ? Optional.empty()
             : ConnectionKey.of(action.zone(), packet)
                 .map(key -> trackMember(action, key, inZone, nowNanos))
@@ -81,12 +79,6 @@ final class ConnectionTracker {
   /** Forgets the connections that have been idle for too long. */
   void expire(long nowNanos) {
     connections.values().removeIf(connection -> nowNanos - connection.endNanos > 0);
-  }
-
-  private static boolean isFragment(PacketFields packet) {
-    return EthernetFrame.parse(packet.frame())
-        .flatMap(header -> Fragment.of(header, packet.frame()))
-        .isPresent();
   }
 
   /** Tracks a packet that belongs to a connection or opens one. Returns empty if it is invalid. */

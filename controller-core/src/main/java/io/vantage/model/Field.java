@@ -116,7 +116,9 @@ public enum Field {
   REG12(12),
   REG13(13),
   REG14(14),
-  REG15(15);
+  REG15(15),
+  /** Bit 0 is set in every fragment of an IP datagram, and bit 1 in all but the first. */
+  IP_FRAG("ip_frag nw_frag", -1, nx(26), 2, FieldSyntax.FRAGMENT, Protocol.IP, 0);
 
   /** The protocols whose headers hold fields. A match on a field must also select its protocol. */
   public enum Protocol {

@@ -2,6 +2,7 @@ package io.vantage.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableBiMap;
 import com.google.common.net.InetAddresses;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,6 +23,7 @@ enum FieldSyntax {
   BITS,
   /** Names of bits that must be set or clear, as in {@code +syn-ack}. */
   FLAGS,
+  FRAGMENT,
   VLAN,
   MAC,
   IP;
@@ -37,6 +39,11 @@ enum FieldSyntax {
   private static final List<String> CT_STATES =
       List.of("new", "est", "rel", "rpl", "inv", "trk", "snat", "dnat");
 
+  /** The names of the conditions on fragments, with their values and masks. */
+  private static final ImmutableBiMap<String, String> FRAGMENTS =
+      ImmutableBiMap.of(
+          "no", "0x0", "yes", "0x1/0x1", "first", "0x1", "later", "0x3", "not_later", "0x0/0x2");
+
   MatchField parse(Field field, String text) {
     return switch (this) {
       case PORT -> field.is(PortNumbers.parse(text));
@@ -46,6 +53,13 @@ enum FieldSyntax {
       }
       case MASKED_NUMBER, BITS -> maskedNumber(field, text);
       case FLAGS -> text.matches("\\d.*") ? maskedNumber(field, text) : flags(field, text);
+      case FRAGMENT -> {
+        checkArgument(
+            FRAGMENTS.containsKey(text) || text.startsWith("0x"),
+            "must be one of %s",
+            String.join(", ", FRAGMENTS.keySet()));
+        yield maskedNumber(field, FRAGMENTS.getOrDefault(text, text));
+      }
       case VLAN -> vlan(text);
       case MAC -> masked(field, text, address -> MacAddress.parse(address).value());
       case IP -> ip(field, text);
@@ -116,6 +130,7 @@ enum FieldSyntax {
       case HEX -> "0x" + HexFormat.of().toHexDigits((short) it.value());
       case BITS -> hex(it);
       case FLAGS -> flags(it);
+      case FRAGMENT -> FRAGMENTS.inverse().getOrDefault(hex(it), hex(it));
       case VLAN -> vlan(it);
       case MAC -> it.mac() + (it.isExact() ? "" : "/" + new MacAddress(it.maskWithinWidth()));
       case IP ->

@@ -46,6 +46,9 @@ final class FieldOffsets {
   /** The offset of the first byte that this checksum covers. */
   int checksumStart;
 
+  /** The value of {@link Field#IP_FRAG}. */
+  int fragmentBits;
+
   private final byte[] frame;
   private final int[] bitOffsets = new int[FIELD_COUNT];
 
@@ -124,6 +127,8 @@ final class FieldOffsets {
       put(Field.IP_TTL, 8 * network + 56);
       put(Field.IP_PROTO, 8 * ip.protocolAt());
     }
+    put(Field.IP_FRAG, NOT_IN_FRAME);
+    fragmentBits = (ip.offsetAndMore() == 0 ? 0 : 1) | (ip.isLaterFragment() ? 2 : 0);
     int protocol = frame[ip.protocolAt()] & 0xff;
     if (protocol == HeaderReader.TCP) {
       findTransport(Protocol.TCP, ip);

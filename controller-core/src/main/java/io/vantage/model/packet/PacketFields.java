@@ -112,6 +112,8 @@ public final class PacketFields {
       return Integer.toUnsignedLong(inPort);
     } else if (field == Field.IPV6_EXTHDR) {
       return has(field) ? offsets.extensionHeaders() : 0;
+    } else if (field == Field.IP_FRAG) {
+      return offsets.fragmentBits;
     }
     for (MatchField each : context) {
       if (each.field() == field) {
@@ -165,8 +167,11 @@ public final class PacketFields {
     List<MatchField> all = new ArrayList<>(context);
     all.add(get(Field.IN_PORT));
     for (Field field : FIELDS) {
-      // Few switches can match the extension headers.
-      if (field.protocol() != Protocol.NONE && has(field) && field != Field.IPV6_EXTHDR) {
+      // Few switches can match the extension headers, or tell fragments apart.
+      if (field.protocol() != Protocol.NONE
+          && has(field)
+          && field != Field.IPV6_EXTHDR
+          && field != Field.IP_FRAG) {
         all.add(get(field));
       }
     }

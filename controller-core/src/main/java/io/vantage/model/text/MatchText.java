@@ -64,7 +64,7 @@ public final class MatchText {
    */
   private static final Pattern UNSUPPORTED =
       Pattern.compile(
-          "(ip|nw)_frag|pkt_mark|conj_id|ct_(label|nw_.*|tp_.*|ipv6_.*)|x+reg\\d+|tun_(?!id).*|nsh_.*|recirc_id|dp_hash|actset_output|packet_type|skb_priority");
+          "pkt_mark|conj_id|ct_(label|nw_.*|tp_.*|ipv6_.*)|x+reg\\d+|tun_(?!id).*|nsh_.*|recirc_id|dp_hash|actset_output|packet_type|skb_priority");
 
   private MatchText() {}
 

@@ -62,6 +62,7 @@ class RuleTextTest {
         "vlan_vid=0x1007 | dl_vlan=7",
         "dl_vlan=0xffff | vlan_tci=0x0000/0x1fff",
         "vlan_vid=any | vlan_tci=0x1000/0x1000",
+        "ip,nw_frag=yes | ip,ip_frag=yes",
         "tcp,tcp_flags=0x2/0x12 | tcp,tcp_flags=+syn-ack",
         "ct_state=+trk+est | ct_state=+est+trk",
         "metadata=0x101/0xff | metadata=0x1/0xff",
@@ -131,7 +132,7 @@ class RuleTextTest {
         "ip_dst=0.0.0.0/0 | ip_dst=0.0.0.0/0 needs eth_type=0x0800",
         "ip,ip_dst=10.0.0.1/33 | ip_dst: prefix length 33",
         "ip,ip_proto=6/1 | cannot have a mask",
-        "ip,ip_frag=no | does not support the field ip_frag",
+        "ip,pkt_mark=1 | does not support the field pkt_mark",
         "tcp,tcp_flags=+sin | unknown flag 'sin'"
       })
   void shouldSayWhatIsWrongWithAMatch(String text, String message) {
