@@ -6,10 +6,13 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
+import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Fragmenter;
+import io.vantage.model.packet.PacketFields;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
@@ -192,7 +195,27 @@ final class SwitchHandle implements Switch {
       // An empty list makes the switch drop the buffered packet.
       return via.test(new PacketOut(buffer, inPort, allowed, NO_DATA)) && checked.isPresent();
     }
-    return allowed.isEmpty() ? checked.isPresent() : send(inPort, allowed, frame, via);
+    if (allowed.isEmpty()) {
+      return checked.isPresent();
+    }
+    return mayBeReassembled(frame)
+        ? Fragmenter.split(frame).stream()
+            .allMatch(fragment -> send(inPort, allowed, fragment, via))
+        : send(inPort, allowed, frame, via);
+  }
+
+  /**
+   * The kernel's connection tracker joins fragments, and the switch splits them again on output. It
+   * does not do that for a packet-out, which would then be too large for the link.
+   */
+  private boolean mayBeReassembled(byte[] frame) {
+    return frame.length > EthernetHeader.LENGTH + Fragmenter.MTU
+        && !new PacketFields(0, 0, frame).meets(MatchField.TCP)
+        && !view.flows(
+                id(),
+                entry ->
+                    entry.rule().actions().stream().anyMatch(Action.Conntrack.class::isInstance))
+            .isEmpty();
   }
 
   /**
