@@ -15,6 +15,7 @@ import io.vantage.model.packet.DhcpMessage.Kind;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Frames.Endpoint;
+import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Runs the {@link DhcpServer} app on one replica. It handles each packet-in on the event loop of
@@ -41,7 +43,7 @@ final class DhcpResponder {
 
   private static final Duration RATE_LIMIT_INTERVAL = Duration.ofMillis(50);
 
-  private volatile Optional<Pool> pool = Optional.empty();
+  private volatile List<Scope> scopes = List.of();
   private volatile List<NetworkView.Subscription> requests = List.of();
   private final AppContext context;
   private final Leases leases;
@@ -135,68 +137,67 @@ final class DhcpResponder {
   }
 
   /**
-   * Asks for the broadcasts that the server must answer, because the switches would only flood
-   * them.
+   * Asks for the packets that the server must answer, because the switches would only forward them.
    */
   private void applySettings(DhcpSettings settings) {
-    pool = settings.pool();
+    scopes = settings.scopes();
     List<NetworkView.Subscription> before = requests;
     requests =
-        pool.stream()
-            .flatMap(known -> requestedPackets(known).stream())
+        scopes.stream()
+            .flatMap(scope -> requestedPackets(scope.pool()))
+            .distinct()
             .map(match -> context.requestPackets(match, dpid -> true))
             .toList();
     before.forEach(NetworkView.Subscription::close);
   }
 
-  /**
-   * If the server has the gateway's address, the gateway answers ARP, and needs no controller for
-   * it.
-   */
-  private static List<Match> requestedPackets(Pool pool) {
+  private static Stream<Match> requestedPackets(Pool pool) {
+    IpPrefix server = IpPrefix.of(Ipv4.of(pool.server()));
     Match dhcp =
-        Match.of(
-            Field.ETH_DST.is(MacAddress.BROADCAST),
-            MatchField.IPV4,
-            MatchField.UDP,
-            Field.UDP_DST.is(DhcpMessage.SERVER_PORT));
-    Match arp =
-        Match.of(
-            MatchField.ARP,
-            Field.ARP_OP.is(Arp.REQUEST),
-            Field.ARP_TPA.is(IpPrefix.of(Ipv4.of(pool.server()))));
-    return pool.router().stream().anyMatch(router -> router == pool.server())
-        ? List.of(dhcp)
-        : List.of(dhcp, arp);
+        Match.of(MatchField.IPV4, MatchField.UDP, Field.UDP_DST.is(DhcpMessage.SERVER_PORT));
+    Match arp = Match.of(MatchField.ARP, Field.ARP_OP.is(Arp.REQUEST), Field.ARP_TPA.is(server));
+    return Stream.concat(
+        Stream.of(
+            dhcp.and(Field.ETH_DST.is(MacAddress.BROADCAST)), dhcp.and(Field.IP_DST.is(server))),
+        Stream.of(arp).filter(any -> pool.answersArp()));
   }
 
   private boolean handle(PacketIn packet, Switch from) {
-    Optional<Pool> currentPool = pool;
-    Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
     ConnectPoint port = packet.receivedAt();
-    if (currentPool.isEmpty() || parsed.isEmpty() || !context.isEdge(port)) {
+    Optional<EthernetFrame> parsed = EthernetFrame.parse(packet.data());
+    Optional<Pool> pool =
+        parsed
+            .flatMap(
+                frame ->
+                    scopes.stream().filter(scope -> scope.serves(port, frame.vlan())).findFirst())
+            .map(Scope::pool);
+    if (pool.isEmpty() || !context.isEdge(port)) {
       return false;
     }
     EthernetFrame frame = parsed.get();
     if (frame.payload() instanceof Arp arp) {
       // A client renews its lease by unicast, so it needs the server's MAC address.
-      return asksForServer(arp, currentPool.get())
+      return asksForServer(arp, pool.get())
           && from.packetOut(
               Neighbours.answer(frame, DhcpServer.MAC), List.of(new Action.Output(port.port())));
     }
-    boolean isForServer = frame.dst().isMulticast() || frame.dst().equals(DhcpServer.MAC);
+    boolean isForServer =
+        frame.dst().isMulticast()
+            || (frame.payload() instanceof Payload.Ip ip
+                && ip.dst().equals(Ipv4.of(pool.get().server())));
     return isForServer
         && DhcpMessage.parse(packet.data(), frame)
             .filter(message -> !message.reply() && message.relay().isAnyLocalAddress())
             .filter(
                 message ->
                     !rateLimiter.tryAcquire(port)
-                        || handleMessage(new Request(message, frame, port, currentPool.get())))
+                        || handleMessage(new Request(message, frame, port, pool.get())))
             .isPresent();
   }
 
   private static boolean asksForServer(Arp arp, Pool pool) {
-    return arp.operation() == Arp.REQUEST
+    return pool.answersArp()
+        && arp.operation() == Arp.REQUEST
         && Ipv4.number(arp.targetAddress()) == pool.server()
         && !arp.senderAddress().equals(arp.targetAddress());
   }

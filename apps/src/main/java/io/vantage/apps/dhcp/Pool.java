@@ -20,6 +20,15 @@ record Pool(
     return address >= first && address <= last;
   }
 
+  boolean overlaps(Pool other) {
+    return contains(other.first) || other.contains(first);
+  }
+
+  /** If the server has the gateway's address, the gateway answers ARP, and needs no controller. */
+  boolean answersArp() {
+    return !router.equals(Optional.of(server));
+  }
+
   int size() {
     return (int) (last - first + 1);
   }

@@ -143,9 +143,9 @@ record Membership(
       int vlan = Integer.parseInt(word.substring(1, word.indexOf('=')));
       String member = word.substring(word.indexOf('=') + 1);
       switch (word.charAt(0)) {
-        case 'p' -> all.ports.put(Segment.parsePort(member), vlan);
+        case 'p' -> all.ports.put(SettingLine.parsePort(member), vlan);
         case 'h' -> all.hosts.put(MacAddress.parse(member), vlan);
-        default -> all.trunks.add(new Trunk(Segment.parsePort(member), vlan));
+        default -> all.trunks.add(new Trunk(SettingLine.parsePort(member), vlan));
       }
     }
     return all;

@@ -8,13 +8,10 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +31,6 @@ record Segment(
   static final int MAX_VLAN = 4094;
 
   private static final Set<String> KEYS = Set.of("ports", "trunks", "hosts", "vlan");
-  private static final int MAX_PORT = 0xffff;
 
   Segment {
     checkArgument(
@@ -56,27 +52,9 @@ record Segment(
     return new Segment(
         line.words().get(0),
         line.number("vlan", 1, MAX_VLAN).orElse(0),
-        parseList(line, "ports", Segment::parsePort),
-        parseList(line, "trunks", Segment::parsePort),
-        parseList(line, "hosts", Segment::parseHost));
-  }
-
-  private static <T> Set<T> parseList(SettingLine line, String key, Function<String, T> parser) {
-    Function<String, Set<T>> all =
-        value ->
-            Arrays.stream(value.split(",", -1)).map(parser).collect(Collectors.toUnmodifiableSet());
-    return line.value(key, all).orElse(Set.of());
-  }
-
-  static ConnectPoint parsePort(String text) {
-    int slash = text.indexOf('/');
-    String number = text.substring(slash + 1);
-    checkArgument(
-        slash >= 0 && number.matches("[1-9]\\d{0,4}") && Integer.parseInt(number) <= MAX_PORT,
-        "'%s' is not a port. Use SWITCH/PORT, such as 1/3, with a port number up to %s",
-        text,
-        MAX_PORT);
-    return new ConnectPoint(DatapathId.parse(text.substring(0, slash)), Integer.parseInt(number));
+        line.set("ports", SettingLine::parsePort),
+        line.set("trunks", SettingLine::parsePort),
+        line.set("hosts", Segment::parseHost));
   }
 
   private static MacAddress parseHost(String text) {

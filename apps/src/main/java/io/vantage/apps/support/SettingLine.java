@@ -2,8 +2,11 @@ package io.vantage.apps.support;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Spelling;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A parsed line of an app's settings. Settings such as the access list are lists of strings, and
@@ -21,6 +25,8 @@ import java.util.function.Supplier;
  * {@code deny src=10.0.0.1 proto=tcp} has the word {@code deny} and two pairs.
  */
 public record SettingLine(List<String> words, Map<String, String> values) {
+  private static final int MAX_PORT = 0xffff;
+
   public SettingLine {
     words = List.copyOf(words);
     values = Map.copyOf(values);
@@ -160,5 +166,28 @@ public record SettingLine(List<String> words, Map<String, String> values) {
           "'" + words.get(0) + "' is not KEY=VALUE, the only form allowed here");
     }
     return this;
+  }
+
+  /** Returns the parsed items of a comma-separated value, or none if the line lacks the key. */
+  public <T> Set<T> set(String key, Function<String, T> parser) {
+    return this.<Set<T>>value(
+            key,
+            all ->
+                Arrays.stream(all.split(",", -1))
+                    .map(parser)
+                    .collect(Collectors.toUnmodifiableSet()))
+        .orElse(Set.of());
+  }
+
+  /** Parses a switch's port, such as {@code 1/3}. */
+  public static ConnectPoint parsePort(String text) {
+    int slash = text.indexOf('/');
+    String number = text.substring(slash + 1);
+    checkArgument(
+        slash >= 0 && number.matches("[1-9]\\d{0,4}") && Integer.parseInt(number) <= MAX_PORT,
+        "'%s' is not a port. Use SWITCH/PORT, such as 1/3, with a port number up to %s",
+        text,
+        MAX_PORT);
+    return new ConnectPoint(DatapathId.parse(text.substring(0, slash)), Integer.parseInt(number));
   }
 }

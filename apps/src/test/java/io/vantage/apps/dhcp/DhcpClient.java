@@ -1,5 +1,6 @@
 package io.vantage.apps.dhcp;
 
+import com.google.common.net.InetAddresses;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.DhcpMessage;
@@ -17,6 +18,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** What a host says to a DHCP server and hears of it. */
 final class DhcpClient {
+  static final InetAddress SERVER = InetAddresses.forString("10.0.9.1");
+
   private static final AtomicInteger TRANSACTIONS = new AtomicInteger();
 
   private final FakeHost host;
@@ -61,7 +64,9 @@ final class DhcpClient {
             host.mac(),
             0,
             new Endpoint(current, DhcpMessage.CLIENT_PORT),
-            new Endpoint(Ipv4.of(0xffff_ffffL), DhcpMessage.SERVER_PORT),
+            new Endpoint(
+                to.equals(DhcpServer.MAC) ? SERVER : Ipv4.of(0xffff_ffffL),
+                DhcpMessage.SERVER_PORT),
             message.toBytes()));
     return transaction;
   }

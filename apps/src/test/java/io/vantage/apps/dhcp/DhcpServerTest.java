@@ -29,7 +29,14 @@ import org.junit.jupiter.api.Test;
 class DhcpServerTest {
   private static final DhcpSettings SETTINGS =
       new DhcpSettings(
-          "10.0.9.0/24", "10.0.9.10", "10.0.9.13", "10.0.9.1", "10.0.9.2", "10.0.9.3", 600);
+          "10.0.9.0/24",
+          "10.0.9.10",
+          "10.0.9.13",
+          "10.0.9.1",
+          "10.0.9.2",
+          "10.0.9.3",
+          600,
+          List.of());
   private static final long OURS = Ipv4.parse("server", "10.0.9.1");
   private static final long FIRST = Ipv4.parse("first", "10.0.9.10");
 
@@ -84,7 +91,9 @@ class DhcpServerTest {
   @Test
   void shouldKeepAFifthOfThePoolFromMadeUpClientsOfOnePort() {
     fabric.configure(
-        app, new DhcpSettings("10.0.9.0/24", "10.0.9.10", "10.0.9.59", "10.0.9.1", "", "", 600));
+        app,
+        new DhcpSettings(
+            "10.0.9.0/24", "10.0.9.10", "10.0.9.59", "10.0.9.1", "", "", 600, List.of()));
     List<DhcpClient> clients = clients(2);
     DhcpClient forger = clients.get(0);
     fabric.rest();
@@ -293,5 +302,26 @@ class DhcpServerTest {
     assertThat(answer.yours().isAnyLocalAddress()).isTrue();
     assertThat(answer.options()).doesNotContainKey(DhcpMessage.LEASE_SECONDS);
     assertThat(answer.address(DhcpMessage.ROUTER)).isEqualTo(Optional.of(Ipv4.of(OURS + 1)));
+  }
+
+  @Test
+  void shouldServeEachPortFromItsOwnPool() {
+    fabric.configure(
+        app,
+        new DhcpSettings(
+            "10.0.9.0/24",
+            "10.0.9.10",
+            "10.0.9.10",
+            "",
+            "10.0.9.1",
+            "",
+            600,
+            List.of("ports=2/1 subnet=10.0.8.0/24 first=10.0.8.5 last=10.0.8.5 router=10.0.8.1")));
+    List<DhcpClient> clients = clients(2);
+    fabric.rest();
+
+    assertThat(discover(clients.get(0)).yours().getHostAddress()).isEqualTo("10.0.8.5");
+    assertThat(lease(clients.get(1))).isEqualTo(FIRST);
+    assertThat(answer(clients.get(1), clients.get(1).renew(FIRST)).kind()).isEqualTo(Kind.ACK);
   }
 }

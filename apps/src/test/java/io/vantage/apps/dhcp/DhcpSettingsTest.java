@@ -3,6 +3,7 @@ package io.vantage.apps.dhcp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,8 @@ class DhcpSettingsTest {
                 "10.0.0.1",
                 "10.0.0.2",
                 "1.1.1.1, 8.8.8.8",
-                60)
+                60,
+                List.of())
             .pool()
             .orElseThrow();
 
@@ -63,7 +65,8 @@ class DhcpSettingsTest {
       int leaseSeconds,
       String rule) {
     assertThatThrownBy(
-            () -> new DhcpSettings(subnet, first, last, server, router, dns, leaseSeconds))
+            () ->
+                new DhcpSettings(subnet, first, last, server, router, dns, leaseSeconds, List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(rule);
   }
