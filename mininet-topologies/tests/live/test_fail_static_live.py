@@ -58,12 +58,12 @@ def test_should_carry_the_network_while_all_replicas_are_gone() -> None:
         configure_hosts(net)
         configure("router", subnets=SUBNETS)
         configure("acl", rules=["deny src=10.0.1.0/24 dst=10.0.3.0/24"])
-        await_rules(1 + 2 * len(SUBNETS), "table=9")
+        await_rules(1 + 2 * len(SUBNETS), "table=10")
         eventually(lambda: "10.0.3.0" in ofctl("dump-flows", "s1", "table=0"), "the denial")
         denied = {(1, "10.0.3.3"), (3, "10.0.1.1")}
         assert failed_pings(net) == denied
         await_rules_for_hosts(net)
-        await_rules(1 + 2 * len(HOSTS), "table=10")
+        await_rules(1 + 2 * len(HOSTS), "table=11")
         switched = [("h2", "h4", (net["h4"].MAC(), net["h4"].IP())), ("h4", "h2", (net["h2"].MAC(), net["h2"].IP()))]
         routed = [("h4", "h3", (ROUTER_MAC, net["h3"].IP())), ("h3", "h2", (ROUTER_MAC, net["h2"].IP()))]
 

@@ -149,7 +149,7 @@ def routed_ring() -> Iterator[Any]:
     with controllers(LAUNCHER, "--timeout", "240"), network(Ring(), 3) as net:
         configure("router", subnets=SUBNETS, routes=ROUTES)
         configure_hosts(net)
-        await_rules(15, "table=9")
+        await_rules(15, "table=10")
         yield net
 
 
@@ -203,6 +203,8 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_pat
 
     with pytest.raises(VantageError, match="another subnet"):
         Client().request("POST", "intents", {"type": "host-to-host", "a": "10.0.1.1", "b": "10.0.2.2"})
+    between_ports = "--from", "1/1", "--to", "3/1", "--match", "udp,udp_dst=9", "--wait", "--timeout", str(SECONDS)
+    assert "not those that the app router routes" in command("intent", "add", "ports", *between_ports)
 
     net.configLinkStatus("s1", "s2", "down")
     eventually(lambda: all_ping(net), "pings after the link's failure", SECONDS)
@@ -251,12 +253,12 @@ def test_should_follow_a_bgp_peer_and_take_many_routes(net, tmp_path):
     start = time.monotonic()
     Client().change_routes(many)
     stored = time.monotonic()
-    await_rules(15 + len(many), "table=9")
+    await_rules(15 + len(many), "table=10")
     print(f"10,000 routes: stored after {stored - start:.1f} s, in 4 switches after {time.monotonic() - start:.1f} s")
     net["h3"].cmd("ip addr add 20.39.15.1 dev lo")
     assert pings(net["h1"], "20.39.15.1")
     Client().change_routes(withdraw=many)
-    await_rules(15, "table=9")
+    await_rules(15, "table=10")
 
 
 ECHO_SERVER = """

@@ -15,7 +15,7 @@ APP = str(Path(__file__).with_name("ryu_app.py"))
 
 
 def has_learned(net: ScenarioProgram) -> bool:
-    return "dl_dst" in net.do("ofctl", args=["dump-flows", "s1", "table=11"])["out"]
+    return "dl_dst" in net.do("ofctl", args=["dump-flows", "s1", "table=15"])["out"]
 
 
 class RyuTest(LiveTest):
@@ -27,9 +27,9 @@ class RyuTest(LiveTest):
         self.addCleanup(net.end)
 
         eventually(lambda: json.load(urllib.request.urlopen("http://127.0.0.1:8090/links/2")) == [1, 3], "links")
-        net.await_table_miss_rules(table=11)
+        net.await_table_miss_rules(table=15)
         self.assertEqual(net.do("pingall")["received"], 6)
-        self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=11"])["out"])
+        self.assertIn("dl_dst=00:00:00:00:00:03", net.do("ofctl", args=["dump-flows", "s2", "table=15"])["out"])
 
         second = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
         self.addCleanup(second.process.kill)
@@ -50,7 +50,7 @@ class RyuTest(LiveTest):
         ryu.expect("ready: app ryu")
         first = ScenarioProgram("single,2", "--replicas-at", "127.0.0.1:6653")
         self.addCleanup(first.end)
-        first.await_table_miss_rules(table=11)
+        first.await_table_miss_rules(table=15)
         self.assertEqual(first.do("pingall")["lost"], [])
         eventually(lambda: has_learned(first), "the app's rules")
         first.end()
@@ -59,7 +59,7 @@ class RyuTest(LiveTest):
         self.addCleanup(second.end)
         ryu.expect("switch 1 has only new ports")
         eventually(lambda: not has_learned(second), "the old rules are gone")
-        second.await_table_miss_rules(table=11)
+        second.await_table_miss_rules(table=15)
         self.assertEqual(second.do("pingall")["lost"], [])
         second.end()
 

@@ -176,7 +176,7 @@ class Client:
                 the request of an `on_packet_in` handler.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
             table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
-                For a pipeline of your own, use tables 11 and up.
+                For a pipeline of your own, use tables 15 and up.
             cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it is lost when the switch reconnects or gets another master.
@@ -188,7 +188,7 @@ class Client:
                 return  # the table-miss rule already does this
             raise ValueError("the table-miss rule belongs to Vantage. Give a rule for all packets priority 1")
         if goto_table is not None and goto_table <= rule["table"]:
-            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 10")
+            raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 15")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout), ("cookie", cookie)
         rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
         if ephemeral:

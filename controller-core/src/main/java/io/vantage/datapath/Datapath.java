@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class Datapath {
   /** The usual number of flow tables. */
-  public static final int TABLES = 16;
+  public static final int TABLES = 20;
 
   /** Receives the output of a datapath, on the event loop of the switch. */
   public interface Outlet {

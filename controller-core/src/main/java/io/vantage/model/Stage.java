@@ -38,13 +38,26 @@ public enum Stage {
   DESTINATIONS("forwarding"),
   /** Floods the broadcasts and multicasts that {@link #DESTINATIONS} sends here. */
   FLOOD("forwarding"),
-  /** Chooses the next hop of the packets to the router, which {@link #DESTINATIONS} sends here. */
+  /**
+   * Checks the source address of the packets to the router, which {@link #DESTINATIONS} sends here.
+   */
+  REVERSE_PATHS("router"),
+  /** Chooses the next hop of the packets that have passed {@link #REVERSE_PATHS}. */
   ROUTES("router"),
   /**
    * Readdresses a frame from {@link #ROUTES} to its next hop, and returns it to {@link
    * #FORWARDING}.
    */
   NEIGHBOURS("router"),
+  /** Sends a packet to the outside, unless the translation of its source address has failed. */
+  NAT("router"),
+  /** Remembers the connection of a packet that {@link #ACCESS} has allowed. */
+  CONNECTIONS("acl"),
+  /**
+   * Decides whether a frame from {@link #FLOOD} may leave by a port. For this lookup, the field
+   * {@code in_port} holds that output port.
+   */
+  RECEIVERS("acl"),
   /**
    * The first of the tables for an external controller, or for a user's own pipeline. They end
    * before the last table of the switch, which is the egress table of the segments.

@@ -53,16 +53,22 @@ public final class TableLayout {
    */
   public static final int SECOND_PASS_PRIORITY = POLICY_TOP_PRIORITY + 1;
 
-  /** The priority of the rules that drop frames with two VLAN tags, which could evade a policy. */
-  public static final int DOUBLE_TAG_PRIORITY = POLICY_TOP_PRIORITY + 2;
+  /**
+   * The priority of the rules that drop frames which could evade a policy, for example with two
+   * VLAN tags.
+   */
+  public static final int EVASION_PRIORITY = POLICY_TOP_PRIORITY + 2;
 
   /**
-   * The first of two priorities that pass packets to the connection tracker, for an access list.
+   * The first of three priorities that pass packets to the connection tracker, for an access list.
    */
   public static final int TRACKING_PRIORITY = POLICY_TOP_PRIORITY + 3;
 
-  /** The priority of the rules that undo the router's NAT, before any policy sees a reply. */
-  public static final int NAT_PRIORITY = TRACKING_PRIORITY + 2;
+  /**
+   * The first of two priorities that translate packets from the outside, before any policy sees
+   * them.
+   */
+  public static final int NAT_PRIORITY = TRACKING_PRIORITY + 3;
 
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;

@@ -60,8 +60,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
     SortedSet<Integer> ports = new TreeSet<>();
     for (GroupEntry entry : view.groups(id)) {
       if (entry.state() == FlowState.ADDED && isEgressGroup(entry.group())) {
-        int port = entry.group().id() - TableLayout.EGRESS_GROUPS;
-        ports.add(port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port);
+        ports.add(portOfGroup(entry.group().id()));
       }
     }
     return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports));
@@ -94,7 +93,21 @@ public record Egress(int table, SortedSet<Integer> ports) {
   }
 
   private static boolean isEgressGroup(Group group) {
-    return (group.id() & ~0xffff) == TableLayout.EGRESS_GROUPS;
+    return portOf(new Action.ToGroup(group.id())).isPresent();
+  }
+
+  /** Returns the port of an output action, or of the egress group that has replaced it. */
+  public static Optional<Integer> portOf(Action action) {
+    if (action instanceof Action.ToGroup to
+        && (to.group() & ~0xffff) == TableLayout.EGRESS_GROUPS) {
+      return Optional.of(portOfGroup(to.group()));
+    }
+    return action instanceof Action.Output output ? Optional.of(output.port()) : Optional.empty();
+  }
+
+  private static int portOfGroup(int group) {
+    int port = group - TableLayout.EGRESS_GROUPS;
+    return port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port;
   }
 
   /** Returns the egress table of a switch that {@linkplain SwitchInfo#canResubmit can have one}. */

@@ -90,6 +90,11 @@ public final class CoalescingTask {
     }
   }
 
+  /** Returns whether a run has been requested, and has not started yet. */
+  public boolean isRequested() {
+    return requested.get();
+  }
+
   private void run() {
     requested.set(false); // first, so that a request during the task causes another run
     task.run();

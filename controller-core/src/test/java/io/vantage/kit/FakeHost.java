@@ -3,12 +3,15 @@ package io.vantage.kit;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
+import io.vantage.model.text.MatchText;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -105,6 +108,14 @@ public final class FakeHost {
     packet.put(address.getAddress()).put(other.address.getAddress());
     packet.putShort((short) SOURCE_PORT).putShort((short) port).putInt(8 << 16);
     send(Frames.ethernet(other.mac, mac, 0, EthernetFrame.IPV4, packet.array()));
+  }
+
+  /** Returns how many frames that meet a match, such as "udp,udp_dst=7", have reached this host. */
+  public long count(String match) {
+    Match conditions = MatchText.parse(match);
+    return received.stream()
+        .filter(frame -> new PacketFields(0, 0, frame).meets(conditions))
+        .count();
   }
 
   /** UDP packets of another host that reached this one, for whichever host and to that port. */

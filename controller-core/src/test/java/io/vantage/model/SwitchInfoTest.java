@@ -24,9 +24,9 @@ class SwitchInfoTest {
     SwitchInfo sw = switchInfo(OpenFlowVersion.OF_1_3, 6);
 
     assertThat(Arrays.stream(Stage.values()).map(sw::table))
-        .containsExactly(0, 1, 2, 3, 4, 5, 5, 5, 5, 5, 5, 5);
+        .containsExactly(0, 1, 2, 3, 4, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5);
     assertThat(Stage.values())
-        .allMatch(stage -> switchInfo(OpenFlowVersion.OF_1_3, 13).table(stage) == stage.ordinal());
+        .allMatch(stage -> switchInfo(OpenFlowVersion.OF_1_3, 17).table(stage) == stage.ordinal());
     assertThat(sw.tableAfter(Stage.ACCESS)).isEqualTo(sw.table(Stage.LIMITS));
     assertThat(sw.tableAfter(Stage.SERVICES)).isEqualTo(sw.table(Stage.FORWARDING));
   }

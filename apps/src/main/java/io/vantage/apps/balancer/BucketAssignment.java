@@ -18,10 +18,7 @@ import java.util.function.ToDoubleFunction;
  * same buckets back when it recovers.
  */
 final class BucketAssignment {
-  /**
-   * The number of buckets. It is a power of two, and small enough for Open vSwitch 2.10 and later
-   * to hash in its datapath.
-   */
+  /** The number of buckets, which is also the largest sum of weights. */
   static final int BUCKETS = 64;
 
   private BucketAssignment() {}

@@ -7,12 +7,14 @@ import io.vantage.apps.support.Neighbours;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Field;
+import io.vantage.model.FieldSlice;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs the {@link Balancer} app on one replica. It computes the rules and groups of the services,
@@ -50,6 +53,7 @@ final class LoadBalancer {
    */
   private static final Duration FIRST_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final int BUCKET_WEIGHT = 1000;
   private static final Duration TICK = Duration.ofMillis(100);
 
   private volatile Balancer.Settings settings = Balancer.Settings.DEFAULT;
@@ -136,13 +140,19 @@ final class LoadBalancer {
             .ifPresent(bucket -> bucketByBackend.put(backend, bucket));
       }
       if (isEdgeSwitch) {
-        rules.add(requestRule(service, sw));
+        rules.addAll(requestRules(service, sw));
         rules.addAll(arpRules(service, sw));
         List<Group.Bucket> buckets =
             BucketAssignment.of(service.backends(), bucketByBackend::containsKey).stream()
                 .map(bucketByBackend::get)
                 .toList();
-        groups.add(new Group(sw.id(), service.group(), Group.Type.SELECT, buckets, Balancer.NAME));
+        groups.add(
+            new Group(
+                sw.id(),
+                service.group(),
+                Group.Type.SELECT,
+                withStableHash(buckets, sw),
+                Balancer.NAME));
       }
     }
     return new DesiredRules(rules.stream().distinct().toList(), List.of(), groups);
@@ -193,8 +203,45 @@ final class LoadBalancer {
         : Lists.transform(rules, rule -> rule.toBuilder().output(PortNumbers.CONTROLLER).build());
   }
 
-  private FlowRule requestRule(Service service, SwitchInfo sw) {
-    return rule(sw, service.requestMatch()).actions(new Action.ToGroup(service.group())).build();
+  /**
+   * Makes Open vSwitch choose a bucket from the packet's headers. Normally, it takes the datapath's
+   * hash, which Linux draws anew when a TCP connection retransmits. It uses the headers if the
+   * weights need more than 256 hash values (ovs-ofctl(8), selection_method). So we add a bucket
+   * whose share is negligible.
+   */
+  private static List<Group.Bucket> withStableHash(List<Group.Bucket> buckets, SwitchInfo sw) {
+    if (!sw.canResubmit()) {
+      return buckets;
+    }
+    return Stream.concat(
+            buckets.stream()
+                .map(each -> new Group.Bucket(BUCKET_WEIGHT, each.watchPort(), each.actions())),
+            buckets.stream().limit(1))
+        .toList();
+  }
+
+  /**
+   * The hash of Open vSwitch covers MAC addresses, but no UDP ports. So we copy the client's port
+   * into the destination's MAC address, which the bucket overwrites anyway.
+   */
+  private List<FlowRule> requestRules(Service service, SwitchInfo sw) {
+    Match requests = service.requestMatch();
+    Action balance = new Action.ToGroup(service.group());
+    FlowRule plain = rule(sw, requests).actions(balance).build();
+    if (!sw.canResubmit() || !requests.overlaps(Match.of(MatchField.IPV4, MatchField.UDP))) {
+      return List.of(plain);
+    }
+    FlowRule.Builder udp =
+        plain.toBuilder()
+            .actions(
+                new Action.Move(
+                    FieldSlice.of(Field.UDP_SRC),
+                    new FieldSlice(Field.ETH_DST, 0, Field.UDP_SRC.width())),
+                balance);
+    return requests.get(Field.IP_PROTO).isPresent()
+        ? List.of(udp.build())
+        : List.of(
+            plain, udp.match(requests.and(MatchField.UDP)).priority(plain.priority() + 1).build());
   }
 
   private FlowRule replyRule(Service service, Backend backend, SwitchInfo sw) {

@@ -4,8 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.Findings;
+import io.vantage.apps.policy.PortRange;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
+import io.vantage.apps.support.AddressResponder;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
@@ -54,7 +56,9 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
         "proto=icmpv6 is for IPv6 only");
     int firstByte = traffic.dst().prefix().orElseThrow().address().getAddress()[0] & 0xff;
     checkArgument(firstByte > 0 && firstByte < FIRST_MULTICAST, "dst must be a unicast address");
-    if (traffic.dstPort().equals(Optional.of(HealthChecks.PORT))) {
+    checkArgument(
+        traffic.dstPort().map(PortRange::isSingle).orElse(true), "dport must be a single port");
+    if (traffic.dstPort().map(PortRange::first).equals(Optional.of(HealthChecks.PORT))) {
       throw new IllegalArgumentException(
           "dport must not be " + HealthChecks.PORT + ", because health checks use that port");
     }
@@ -120,7 +124,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
   /** Returns the TCP port for health checks, or empty if the service has none. */
   Optional<Integer> tcpPort() {
     boolean isTcp = traffic.protocol().equals(Optional.of(MatchField.TCP));
-    return traffic.dstPort().filter(port -> isTcp);
+    return traffic.dstPort().filter(port -> isTcp).map(PortRange::first);
   }
 
   /**
@@ -134,8 +138,10 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
 
   /** Returns the match for packets from clients. */
   Match requestMatch() {
-    return traffic.match(
-        /* v4= */ true, List.of(MatchField.UNTAGGED, Field.IP_DST.is(IpPrefix.of(address()))));
+    return traffic
+        .matches(
+            /* v4= */ true, List.of(MatchField.UNTAGGED, Field.IP_DST.is(IpPrefix.of(address()))))
+        .get(0);
   }
 
   /** Returns the match for packets from a backend. */
@@ -147,12 +153,15 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
             /* bothWays= */ false,
             traffic.protocol(),
             traffic.dstPort(),
+            Optional.empty(),
             Optional.empty())
-        .match(/* v4= */ true, List.of(MatchField.UNTAGGED, from));
+        .matches(/* v4= */ true, List.of(MatchField.UNTAGGED, from))
+        .get(0);
   }
 
   /** Checks the service against the network. */
   void check(Findings findings) {
+    findings.requireUnanswered(new AddressResponder(Balancer.MAC, address(), 0), Balancer.NAME);
     Topology topology = findings.topology();
     topology.hostsWith(address()).stream()
         .filter(host -> host.vlan() == 0 && topology.isUp(host.location()))

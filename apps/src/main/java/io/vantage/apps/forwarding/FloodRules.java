@@ -15,6 +15,7 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -41,9 +42,11 @@ final class FloodRules {
   /**
    * Returns the rules of a switch.
    *
+   * @param guarded the ports whose frames must pass the table of {@link Stage#RECEIVERS}
    * @param mayFloodByRule tests an edge port. If one fails, the controller floods for the switch
    */
-  static List<FlowRule> of(SwitchInfo sw, List<FloodPort> ports, IntPredicate mayFloodByRule) {
+  static List<FlowRule> of(
+      SwitchInfo sw, List<FloodPort> ports, Set<Integer> guarded, IntPredicate mayFloodByRule) {
     if (ports.isEmpty()) {
       return List.of();
     }
@@ -54,10 +57,19 @@ final class FloodRules {
                 .allMatch(each -> each.hadLink() || mayFloodByRule.test(each.port().port()));
     List<Action> outputs =
         isByRule
-            ? open.stream().<Action>map(each -> new Action.Output(each.port().port())).toList()
+            ? open.stream().map(each -> output(each.port().port(), guarded)).toList()
             : List.of(TO_CONTROLLER);
     boolean hasMasks = sw.version() != OpenFlowVersion.OF_1_0;
     List<FlowRule> rules = new ArrayList<>();
+    for (int port : guarded) {
+      // Its priority puts it in place before the rule that leads here, and removes it afterwards.
+      rules.add(
+          exception(sw, Field.IN_PORT.is(port))
+              .table(sw.table(Stage.RECEIVERS))
+              .priority(ForwardingLayout.EXCEPTION + 1)
+              .output(port)
+              .build());
+    }
     if (hasMasks) {
       rules.add(exception(sw, LINK_LOCAL).build());
     }
@@ -94,6 +106,12 @@ final class FloodRules {
       rules.add(rule.build());
     }
     return rules;
+  }
+
+  private static Action output(int port, Set<Integer> guarded) {
+    return guarded.contains(port)
+        ? new Action.Resubmit(port, Stage.RECEIVERS.ordinal())
+        : new Action.Output(port);
   }
 
   /** A switch without a table of sources shows its hosts by a copy of each ARP request. */

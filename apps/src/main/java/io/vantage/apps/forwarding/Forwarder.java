@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * Runs the {@link Forwarding} app on one replica. It learns hosts, and tells a {@link
@@ -76,6 +77,7 @@ final class Forwarder implements HostRules {
   private final CoalescingTask hostTask;
   private final CoalescingTask teachTask;
   private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
+  private final Set<HostKey> updatedHosts = ConcurrentHashMap.newKeySet();
   private volatile Forwarding.Settings settings = Forwarding.Settings.DEFAULT;
 
   /** The graph for which rules are computed. Written on the app's thread only. */
@@ -130,6 +132,7 @@ final class Forwarder implements HostRules {
   @Override
   public void prepare() {
     Topology topology = context.network().topology();
+    followRivals(topology);
     boolean wasForming = isForming;
     isForming =
         topology.hosts().isEmpty()
@@ -152,6 +155,7 @@ final class Forwarder implements HostRules {
             FloodRules.of(
                 sw,
                 floodPorts.of(sw, topology, followed),
+                guardedPorts(sw),
                 port ->
                     context
                         .switchOf(sw.id())
@@ -164,6 +168,13 @@ final class Forwarder implements HostRules {
       }
     }
     return DesiredRules.of(rules);
+  }
+
+  private Set<Integer> guardedPorts(SwitchInfo sw) {
+    return DesiredRules.rulesOn(
+            context.network(), sw.id(), rule -> rule.table() == Stage.RECEIVERS.ordinal())
+        .flatMap(rule -> ForwardingLayout.guardedPort(rule).stream())
+        .collect(Collectors.toSet());
   }
 
   @Override
@@ -179,7 +190,8 @@ final class Forwarder implements HostRules {
       return List.of();
     }
     int timeout = demand.isOnDemand(sw.id(), host.get()) ? RuleDemand.IDLE_TIMEOUT_SECONDS : 0;
-    List<FlowRule> rules = new ArrayList<>(new SourceRules(sw).of(host.get()));
+    List<FlowRule> rules =
+        new ArrayList<>(new SourceRules(sw).of(host.get(), context.network().topology()));
     destinations
         .of(sw, host.get(), followed)
         .ifPresent(rule -> rules.add(rule.idleTimeoutSeconds(timeout).build()));
@@ -211,7 +223,8 @@ final class Forwarder implements HostRules {
     boolean isFull =
         rule.owner().equals(Forwarding.NAME) && entry.cause() == FailureCause.REJECTED_TEMPORARILY;
     if ((isFull && demand.setFull(rule.dpid(), true))
-        || rule.owner().equals(Stage.SEGMENTS.owner())) {
+        || rule.owner().equals(Stage.SEGMENTS.owner())
+        || ForwardingLayout.guardedPort(rule).isPresent()) {
       reconciler.request(rule.dpid());
     }
   }
@@ -233,7 +246,21 @@ final class Forwarder implements HostRules {
     }
   }
 
+  /** Requests the rules of the hosts whose addresses an updated host claims too. */
+  private void followRivals(Topology topology) {
+    for (HostKey key : List.copyOf(updatedHosts)) {
+      updatedHosts.remove(key);
+      topology.host(key).stream()
+          .flatMap(
+              host ->
+                  host.addresses().stream()
+                      .flatMap(address -> SourceRules.rivals(host, address, topology).stream()))
+          .forEach(rival -> reconciler.request(rival.location().dpid(), HostKey.of(rival)));
+    }
+  }
+
   private void update(HostKey host) {
+    updatedHosts.add(host);
     if (demand.isTooLarge()) {
       demand.switches().forEach(dpid -> reconciler.request(dpid, host));
       hostTask.request();

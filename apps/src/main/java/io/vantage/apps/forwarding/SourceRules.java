@@ -70,14 +70,20 @@ record SourceRules(SwitchInfo sw) {
     return rules;
   }
 
-  /** Returns the rules that keep what is known about a host from being copied. */
-  List<FlowRule> of(Host host) {
+  /**
+   * Returns the rules that keep what is known about a host from being copied. The claims of an
+   * address that several hosts have are still copied, because the router follows the latest one.
+   */
+  List<FlowRule> of(Host host, Topology topology) {
     if (!sw.hasAllTables() || !host.location().dpid().equals(sw.id())) {
       return List.of();
     }
     Match from = from(host);
     List<FlowRule> rules = new ArrayList<>(List.of(pass(KNOWN_SOURCE, from)));
     for (InetAddress address : host.addresses()) {
+      if (!rivals(host, address, topology).isEmpty()) {
+        continue;
+      }
       IpPrefix own = IpPrefix.of(address);
       if (own.isV4()) {
         rules.add(pass(KNOWN_ADDRESS, from.and(MatchField.ARP, Field.ARP_SPA.is(own))));
@@ -88,6 +94,13 @@ record SourceRules(SwitchInfo sw) {
     }
     unknownFamilies(host).forEach(family -> rules.add(copy(UNKNOWN_ADDRESS, family)));
     return rules;
+  }
+
+  /** Returns the other hosts of a host's VLAN that have one of its addresses. */
+  static List<Host> rivals(Host host, InetAddress address, Topology topology) {
+    return topology.hostsWith(address).stream()
+        .filter(other -> other.vlan() == host.vlan() && !other.mac().equals(host.mac()))
+        .toList();
   }
 
   /**

@@ -114,6 +114,8 @@ final class FragmentTracker {
   private static Optional<MatchField> label(Ip ip) {
     if (ip.transport() instanceof TransportHeader.Ports ports) {
       return Optional.of(FragmentLabel.of(ip.protocol(), ports.src(), ports.dst()));
+    } else if (ip.transport() instanceof TransportHeader.Icmp icmp) {
+      return Optional.of(FragmentLabel.of(ip.protocol(), icmp.type(), 0));
     }
     return FragmentLabel.needsPorts(ip.protocol())
         ? Optional.empty()

@@ -83,7 +83,7 @@ public final class Limits implements App {
           limits,
           Limit::parse,
           limit -> {
-            findings.checkHosts(
+            findings.checkSelector(
                 limit.traffic,
                 limit.traffic.host().isPresent()
                     ? "it has no limit"

@@ -80,7 +80,7 @@ public final class Mirror implements App {
       spec.traffic()
           .ifPresent(
               traffic ->
-                  findings.checkHosts(
+                  findings.checkSelector(
                       traffic, "only that address is copied, on the analyser's switch"));
       if (spec.isAnalyserAMirroredHost(findings.topology())) {
         findings.error(

@@ -101,6 +101,32 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
         .orElse(List.of());
   }
 
+  /** Returns whether this endpoint includes the prefix or the address that names another one. */
+  boolean covers(Endpoint other) {
+    return equals(ANY)
+        || equals(other)
+        || (prefix.isPresent()
+            && other
+                .prefix
+                .filter(
+                    theirs ->
+                        theirs.length() >= prefix.get().length()
+                            && prefix.get().contains(theirs.address()))
+                .isPresent());
+  }
+
+  /** Returns whether this endpoint names a host, or includes one of its addresses. */
+  public boolean includes(Host host) {
+    return equals(ANY)
+        || mac.equals(Optional.of(host.mac()))
+        || prefix.filter(some -> host.addresses().stream().anyMatch(some::contains)).isPresent();
+  }
+
+  /** Returns the endpoint for all addresses of the families that this one can match. */
+  public Endpoint wholeFamilies() {
+    return isHost ? ANY : prefix.map(some -> of(new IpPrefix(some.address(), 0))).orElse(ANY);
+  }
+
   /**
    * Returns whether this endpoint can match IPv4 packets, or IPv6 packets if the argument is false.
    */

@@ -1,6 +1,7 @@
 package io.vantage.apps.policy;
 
 import com.google.common.base.Ascii;
+import io.vantage.apps.support.AddressResponder;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -132,11 +133,17 @@ public final class Findings {
   }
 
   /**
-   * Warns about each unknown host in the selector, once per host.
+   * Checks that the switches support a selector, and warns once about each of its unknown hosts.
    *
    * @param consequence what happens while the host is unknown, as the end of the warning
    */
-  public void checkHosts(TrafficSelector traffic, String consequence) {
+  public void checkSelector(TrafficSelector traffic, String consequence) {
+    if (!traffic.equals(traffic.withoutExtensions())) {
+      reportSwitches(
+          sw -> !sw.canResubmit(),
+          "ranges of ports and ICMP types need Open vSwitch, with OpenFlow 1.3",
+          this::error);
+    }
     for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
       if (end.isHost() && end.hosts(topology).isEmpty() && reportedUnknownHosts.add(end)) {
         warn("host " + end + " is not known. Until it is, " + consequence);
@@ -159,6 +166,24 @@ public final class Findings {
         sw -> !sw.tracksConnections(),
         feature + " needs the connection tracking of Open vSwitch, with OpenFlow 1.3",
         this::error);
+  }
+
+  /** Records an error if the switches answer for an address on behalf of another app. */
+  public void requireUnanswered(AddressResponder responder, String app) {
+    topology.switches().values().stream()
+        .flatMap(sw -> network.flow(responder.rules(sw).get(0).key()).stream())
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+        .map(entry -> entry.rule().owner())
+        .filter(owner -> !owner.equals(app))
+        .findFirst()
+        .ifPresent(
+            owner ->
+                error(
+                    "the app "
+                        + owner
+                        + " already has the address "
+                        + IpPrefix.of(responder.address())
+                        + ". Choose another one"));
   }
 
   private void reportSwitches(

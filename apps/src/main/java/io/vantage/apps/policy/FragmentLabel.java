@@ -4,21 +4,24 @@ import io.vantage.model.Field;
 import io.vantage.model.Match;
 import io.vantage.model.MatchField;
 import io.vantage.model.TableLayout;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Encodes the label that the controller gives to an IP fragment. The label holds the protocol and
  * the TCP or UDP ports of the whole datagram, so that a switch can match them although the fragment
- * does not contain them. It is stored in the OpenFlow metadata field.
+ * does not contain them. An ICMP type counts as a source port. The label is stored in the OpenFlow
+ * metadata field.
  */
 public final class FragmentLabel {
 
   /** Matches packets without a label. */
   static final MatchField NONE = Field.METADATA.is(0, TableLayout.FRAGMENT_BIT);
 
-  /** TCP, UDP, and the IPv6 extension headers that can come before a TCP or UDP header. */
-  private static final Set<Integer> PROTOCOLS_WITH_PORTS = Set.of(6, 17, 0, 43, 44, 60);
+  /** TCP, UDP, ICMP, ICMPv6, and the IPv6 extension headers that can come before them. */
+  private static final Set<Integer> PROTOCOLS_WITH_PORTS = Set.of(6, 17, 1, 58, 0, 43, 44, 60);
 
   private FragmentLabel() {}
 
@@ -35,19 +38,26 @@ public final class FragmentLabel {
 
   /** Returns a match for fragments of packets with the protocol and ports of the given match. */
   static MatchField matching(Match match) {
-    Optional<Integer> protocol = match.get(Field.IP_PROTO).map(MatchField::number);
-    Optional<Integer> src =
-        match.get(Field.TCP_SRC).or(() -> match.get(Field.UDP_SRC)).map(MatchField::number);
-    Optional<Integer> dst =
-        match.get(Field.TCP_DST).or(() -> match.get(Field.UDP_DST)).map(MatchField::number);
     return Field.METADATA.is(
-        TableLayout.FRAGMENT_BIT | bits(protocol.orElse(0), src.orElse(0), dst.orElse(0)),
-        TableLayout.FRAGMENT_BIT
-            | bits(mask(protocol, 0xff), mask(src, 0xffff), mask(dst, 0xffff)));
+        label(match, MatchField::value), label(match, MatchField::maskWithinWidth));
   }
 
-  private static int mask(Optional<Integer> value, int all) {
-    return value.isPresent() ? all : 0;
+  /** Packs either the values or the masks of a match. */
+  private static long label(Match match, ToLongFunction<MatchField> part) {
+    ToIntFunction<List<Field>> anyOf =
+        fields ->
+            (int)
+                fields.stream()
+                    .flatMap(field -> match.get(field).stream())
+                    .mapToLong(part)
+                    .findAny()
+                    .orElse(0);
+    return TableLayout.FRAGMENT_BIT
+        | bits(
+            anyOf.applyAsInt(List.of(Field.IP_PROTO)),
+            anyOf.applyAsInt(
+                List.of(Field.TCP_SRC, Field.UDP_SRC, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE)),
+            anyOf.applyAsInt(List.of(Field.TCP_DST, Field.UDP_DST)));
   }
 
   /**

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Creates the extra rules that make a switch apply other rules to IP fragments too. They are needed
@@ -30,7 +31,8 @@ import java.util.stream.Collectors;
  * <p>On Open vSwitch, the fragments that a rule might match go to the controller. The controller
  * sends them back with a {@link FragmentLabel} in the metadata field, which other switches do not
  * allow. They then match a <em>fragment rule</em>: a copy of the rule that matches the label. On
- * other switches, denying a TCP or UDP port drops all fragments of its protocol.
+ * other switches, and for the receivers of a broadcast, denying a TCP or UDP port drops all
+ * fragments of its protocol.
  *
  * @param stage the part of the pipeline that the owner uses. It determines the priority of the
  *     rules that send fragments to the controller, so that the rules of two owners do not overwrite
@@ -44,6 +46,10 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   private static final List<MatchField> UDP_FRAGMENT =
       List.of(MatchField.UDP, Field.UDP_SRC.is(0), Field.UDP_DST.is(0));
+
+  private static final MatchField IS_FRAGMENT = Field.IP_FRAG.parse("yes");
+  private static final List<MatchField> ICMP_FRAGMENT = List.of(MatchField.ICMP, IS_FRAGMENT);
+  private static final List<MatchField> ICMPV6_FRAGMENT = List.of(MatchField.ICMPV6, IS_FRAGMENT);
 
   /** The fields that a switch sees in IPv6 fragments after the first. */
   private static final List<MatchField> LATER_IPV6_FRAGMENT =
@@ -66,11 +72,16 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
       Set.of(Field.ICMPV4_TYPE, Field.ICMPV4_CODE, Field.ICMPV6_TYPE, Field.ICMPV6_CODE);
 
   /**
-   * A rule that matches one of these fields gets no fragment rule. The label does not contain the
-   * ICMP fields, and the metadata field is already used for the label.
+   * A user's rule that matches one of these fields gets no fragment rule. It says itself what to do
+   * with fragments, or needs more than the label has, or uses the label's field.
    */
   private static final Set<Field> UNSUPPORTED_FIELDS =
-      Sets.union(ICMP_FIELDS, Set.of(Field.METADATA));
+      Sets.union(ICMP_FIELDS, Set.of(Field.METADATA, Field.IP_FRAG));
+
+  /** The fields whose place the label takes. */
+  private static final Set<Field> LABEL_FIELDS =
+      Sets.union(
+          Sets.union(TRANSPORT_PORT_FIELDS, ICMP_FIELDS), Set.of(Field.IP_PROTO, Field.IP_FRAG));
 
   /**
    * Returns whether a rule with this match gets a fragment rule. It does if the match can apply to
@@ -80,6 +91,11 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     boolean onProtocol = hasAnyField(match, Set.of(Field.IP_PROTO)) && isIpv6(match);
     return (onProtocol || hasAnyField(match, TRANSPORT_PORT_FIELDS))
         && !hasAnyField(match, UNSUPPORTED_FIELDS);
+  }
+
+  private static boolean needsFragmentRule(FlowRule rule) {
+    return needsFragmentRule(rule.match())
+        || (RuleList.isPolicyRule(rule) && hasAnyField(rule.match(), ICMP_FIELDS));
   }
 
   private static boolean hasAnyField(Match match, Set<Field> fields) {
@@ -95,9 +111,9 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     Set<Match> dropped = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : originalRules) {
-      if (!sw.canResubmit()) {
+      if (!sw.canResubmit() || stage == Stage.RECEIVERS) {
         dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
-      } else if (needsFragmentRule(rule.match())) {
+      } else if (needsFragmentRule(rule)) {
         rules.addAll(rulesForLabelledFragments(rule));
         fragmentMatchesFor(rule.match())
             .forEach(each -> rules.add(toController(rule.match(), each)));
@@ -130,6 +146,9 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   private static boolean needsProtocol(Action action) {
+    if (action instanceof Action.Move move) {
+      return TRANSPORT_PORT_FIELDS.contains(move.from().field());
+    }
     return action instanceof Action.SetField set
         && (TRANSPORT_PORT_FIELDS.contains(set.field().field())
             || ICMP_FIELDS.contains(set.field().field()));
@@ -141,7 +160,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    */
   private Optional<FlowRule> dropFragments(FlowRule denial) {
     boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
-    return drops && needsFragmentRule(denial.match())
+    return drops && needsFragmentRule(denial)
         ? Optional.of(fragmentRule(denial, fragmentMatchesFor(denial.match()).get(0)))
         : Optional.empty();
   }
@@ -150,9 +169,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   private FlowRule fragmentRule(FlowRule rule, List<MatchField> replacement) {
     List<MatchField> fields = new ArrayList<>(replacement);
     rule.match().fields().stream()
-        .filter(
-            field ->
-                field.field() != Field.IP_PROTO && !TRANSPORT_PORT_FIELDS.contains(field.field()))
+        .filter(field -> !LABEL_FIELDS.contains(field.field()))
         .forEach(fields::add);
     FlowRule.Builder builder = rule.toBuilder().match(new Match(fields)).owner(owner);
     return builder
@@ -167,9 +184,12 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    * can be split into, as the switch sees that fragment.
    */
   private static List<List<MatchField>> fragmentMatchesFor(Match match) {
-    return isIpv6(match)
-        ? List.of(LATER_IPV6_FRAGMENT, TCP_FRAGMENT, UDP_FRAGMENT)
-        : List.of(match.fields().contains(MatchField.TCP) ? TCP_FRAGMENT : UDP_FRAGMENT);
+    if (isIpv6(match)) {
+      return List.of(LATER_IPV6_FRAGMENT, TCP_FRAGMENT, UDP_FRAGMENT, ICMPV6_FRAGMENT);
+    }
+    return Stream.of(TCP_FRAGMENT, UDP_FRAGMENT, ICMP_FRAGMENT)
+        .filter(kind -> match.fields().contains(kind.get(0)))
+        .toList();
   }
 
   private FlowRule toController(Match match, List<MatchField> fragments) {

@@ -122,7 +122,7 @@ public final class NamedHosts {
         });
   }
 
-  boolean hasRouter() {
+  public boolean hasRouter() {
     return RouterLayout.isActive(context.network());
   }
 

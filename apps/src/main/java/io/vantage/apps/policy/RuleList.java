@@ -1,5 +1,6 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Field;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Match;
@@ -78,7 +79,8 @@ public final class RuleList {
    */
   public static boolean isAffectedBy(NetworkEvent event) {
     return (CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged))
-        || SecondPass.isAffectedBy(event);
+        || SecondPass.isAffectedBy(event)
+        || RouterLayout.startsOrStops(event);
   }
 
   /**
@@ -106,11 +108,7 @@ public final class RuleList {
     for (int type : List.of(0x8100, 0x88a8)) {
       doubleTagDrops.add(
           DesiredRules.rule(
-                  sw,
-                  stage,
-                  TableLayout.DOUBLE_TAG_PRIORITY,
-                  Match.of(Field.ETH_TYPE.is(type)),
-                  owner)
+                  sw, stage, TableLayout.EVASION_PRIORITY, Match.of(Field.ETH_TYPE.is(type)), owner)
               .build());
     }
   }
@@ -129,6 +127,7 @@ public final class RuleList {
             sw.id(),
             rule ->
                 rule.owner().equals(owner)
+                    && rule.table() == sw.table(stage)
                     && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
                     && rule.priority() <= TableLayout.POLICY_TOP_PRIORITY)
         .forEach(rule -> priorityByCookie.put(rule.cookie(), rule.priority()));

@@ -72,7 +72,7 @@ public final class SecondPass {
    */
   static List<FlowRule> forRules(
       List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
-    if (view.flow(skipTableRule(sw, stage, "").key()).isEmpty()) {
+    if (stage.successor().isEmpty() || view.flow(skipTableRule(sw, stage, "").key()).isEmpty()) {
       return List.of();
     }
     List<Match> services =

@@ -2,6 +2,7 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Lists;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
@@ -16,12 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
- * Selects IP traffic by its source, destination, protocol and TCP or UDP ports. Empty fields match
- * anything. It covers both IPv4 and IPv6, unless a prefix or the protocol restricts it to one
- * family.
+ * Selects IP traffic by its source, destination, protocol, TCP or UDP ports and ICMP type. Empty
+ * fields match anything. It covers both IPv4 and IPv6, unless a prefix or the protocol restricts it
+ * to one family.
  *
  * @param bothWays whether source and destination may be swapped. The ports are never swapped
  * @param protocol the condition on the IP protocol
@@ -31,8 +33,9 @@ public record TrafficSelector(
     Endpoint dst,
     boolean bothWays,
     Optional<MatchField> protocol,
-    Optional<Integer> srcPort,
-    Optional<Integer> dstPort) {
+    Optional<PortRange> srcPort,
+    Optional<PortRange> dstPort,
+    Optional<Integer> icmpType) {
 
   /** The keys of a {@link SettingLine} that select traffic, in alphabetical order. */
   public static final Set<String> KEYS = selectorKeysAnd();
@@ -49,7 +52,23 @@ public record TrafficSelector(
           "icmpv6",
           MatchField.ICMPV6);
 
+  /** The numbers of ICMP types in IPv4 and IPv6, by their names in nftables. */
+  private static final Map<String, List<Integer>> ICMP_TYPES =
+      Map.of(
+          "echo-request",
+          List.of(8, 128),
+          "echo-reply",
+          List.of(0, 129),
+          "destination-unreachable",
+          List.of(3, 1),
+          "time-exceeded",
+          List.of(11, 3));
+
   public TrafficSelector {
+    checkArgument(
+        icmpType.isEmpty()
+            || protocol.filter(Set.of(MatchField.ICMP, MatchField.ICMPV6)::contains).isPresent(),
+        "type needs proto=icmp or proto=icmpv6");
     checkArgument(
         Stream.of(true, false).anyMatch(v4 -> src.allowsFamily(v4) && dst.allowsFamily(v4)),
         "src and dst must both be IPv4 or both IPv6");
@@ -65,7 +84,7 @@ public record TrafficSelector(
   /** Returns the keys that select traffic together with the given keys. */
   public static SortedSet<String> selectorKeysAnd(String... others) {
     SortedSet<String> keys =
-        new TreeSet<>(List.of("host", "ip", "src", "dst", "proto", "sport", "dport"));
+        new TreeSet<>(List.of("host", "ip", "src", "dst", "proto", "sport", "dport", "type"));
     keys.addAll(List.of(others));
     return Collections.unmodifiableSortedSet(keys);
   }
@@ -91,13 +110,28 @@ public record TrafficSelector(
     checkArgument(
         Stream.of(host, ip, src.or(() -> dst)).filter(Optional::isPresent).count() <= 1,
         "host and ip stand for either end, so they cannot be combined with each other, src or dst");
+    Optional<MatchField> protocol = line.value("proto").map(TrafficSelector::protocol);
     return new TrafficSelector(
         host.or(() -> ip).or(() -> src).orElse(Endpoint.ANY),
         dst.orElse(Endpoint.ANY),
         host.isPresent() || ip.isPresent(),
-        line.value("proto").map(TrafficSelector::protocol),
-        line.number("sport", 0, 0xffff),
-        line.number("dport", 0, 0xffff));
+        protocol,
+        line.value("sport").map(text -> PortRange.parse("sport", text)),
+        line.value("dport").map(text -> PortRange.parse("dport", text)),
+        line.value("type")
+            .map(text -> parseIcmpType(text, protocol.equals(Optional.of(MatchField.ICMP)))));
+  }
+
+  private static int parseIcmpType(String text, boolean v4) {
+    return ICMP_TYPES.containsKey(text)
+        ? ICMP_TYPES.get(text).get(v4 ? 0 : 1)
+        : SettingLine.number(
+            text,
+            0,
+            255,
+            "type must be a number from 0 to 255 or a name such as echo-request, not "
+                + text
+                + SettingLine.hint(text, ICMP_TYPES.keySet()));
   }
 
   /**
@@ -133,7 +167,8 @@ public record TrafficSelector(
 
   /** Returns a text that identifies this selector, and is the same on every replica. */
   public String identity() {
-    return List.of(src, src.isHost(), dst, dst.isHost(), bothWays, protocol, srcPort, dstPort)
+    return List.of(
+            src, src.isHost(), dst, dst.isHost(), bothWays, protocol, srcPort, dstPort, icmpType)
         .toString();
   }
 
@@ -145,14 +180,11 @@ public record TrafficSelector(
    */
   public List<Match> matches(NamedHosts hosts, boolean strict) {
     Set<Match> matches = new LinkedHashSet<>();
-    for (List<Endpoint> endpoints :
-        bothWays ? List.of(List.of(src, dst), List.of(dst, src)) : List.of(List.of(src, dst))) {
+    for (TrafficSelector way : directions()) {
       for (boolean v4 : families(src, dst, protocol)) {
-        for (var from :
-            endpoints.get(0).conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, strict)) {
-          for (var to :
-              endpoints.get(1).conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, strict)) {
-            matches.add(match(v4, Stream.concat(from.stream(), to.stream()).toList()));
+        for (var from : way.src.conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, strict)) {
+          for (var to : way.dst.conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, strict)) {
+            matches.addAll(matches(v4, Stream.concat(from.stream(), to.stream()).toList()));
           }
         }
       }
@@ -161,16 +193,72 @@ public record TrafficSelector(
   }
 
   /**
-   * Returns a match for the protocol and ports of this selector, with the given conditions on the
-   * addresses.
+   * Returns the matches for the protocol, ports and type of this selector, with the given
+   * conditions on the addresses. There is exactly one, unless the selector has a range of ports.
    */
-  public Match match(boolean v4, List<MatchField> endpoints) {
+  public List<Match> matches(boolean v4, List<MatchField> endpoints) {
     List<MatchField> fields = new ArrayList<>(endpoints);
     fields.add(v4 ? MatchField.IPV4 : MatchField.IPV6);
     protocol.ifPresent(fields::add);
+    // A switch sees type 0 in all fragments, so they are left to the fragment rules.
+    icmpType.ifPresent(
+        type ->
+            Collections.addAll(
+                fields,
+                (v4 ? Field.ICMPV4_TYPE : Field.ICMPV6_TYPE).is(type),
+                Field.IP_FRAG.parse("no")));
     boolean tcp = protocol.equals(TCP);
-    srcPort.ifPresent(port -> fields.add(tcp ? Field.TCP_SRC.is(port) : Field.UDP_SRC.is(port)));
-    dstPort.ifPresent(port -> fields.add(tcp ? Field.TCP_DST.is(port) : Field.UDP_DST.is(port)));
-    return new Match(fields);
+    List<List<MatchField>> ports = new ArrayList<>();
+    srcPort.ifPresent(range -> ports.add(range.conditions(tcp ? Field.TCP_SRC : Field.UDP_SRC)));
+    dstPort.ifPresent(range -> ports.add(range.conditions(tcp ? Field.TCP_DST : Field.UDP_DST)));
+    return Lists.cartesianProduct(ports).stream()
+        .map(each -> new Match(fields).and(each.toArray(MatchField[]::new)))
+        .toList();
+  }
+
+  /** Returns one selector for each direction that this one covers. */
+  public List<TrafficSelector> directions() {
+    return bothWays ? List.of(between(src, dst), between(dst, src)) : List.of(this);
+  }
+
+  /** Returns a selector for the same kind of traffic in one direction between two endpoints. */
+  public TrafficSelector between(Endpoint from, Endpoint to) {
+    return new TrafficSelector(
+        from, to, /* bothWays= */ false, protocol, srcPort, dstPort, icmpType);
+  }
+
+  /**
+   * Returns this selector without its ranges of ports and its ICMP type, which need Open vSwitch.
+   */
+  public TrafficSelector withoutExtensions() {
+    return new TrafficSelector(
+        src,
+        dst,
+        bothWays,
+        protocol,
+        srcPort.filter(PortRange::isSingle),
+        dstPort.filter(PortRange::isSingle),
+        Optional.empty());
+  }
+
+  /**
+   * Returns whether this selects all that the other does. Further addresses of hosts do not count.
+   */
+  public boolean covers(TrafficSelector other) {
+    return covers(protocol, other.protocol, Object::equals)
+        && covers(srcPort, other.srcPort, PortRange::covers)
+        && covers(dstPort, other.dstPort, PortRange::covers)
+        && covers(icmpType, other.icmpType, Object::equals)
+        && other.directions().stream()
+            .allMatch(
+                theirs ->
+                    directions().stream()
+                        .anyMatch(
+                            mine -> mine.src.covers(theirs.src) && mine.dst.covers(theirs.dst)));
+  }
+
+  private static <T> boolean covers(
+      Optional<T> wide, Optional<T> narrow, BiPredicate<T, T> covers) {
+    return wide.isEmpty() || (narrow.isPresent() && covers.test(wide.get(), narrow.get()));
   }
 }

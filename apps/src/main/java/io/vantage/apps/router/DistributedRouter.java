@@ -7,7 +7,9 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.Host;
+import io.vantage.model.PacketIn;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.packet.EthernetFrame;
 import io.vantage.network.HostKey;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.Topology;
@@ -18,12 +20,15 @@ import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.HostRules;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.Switch;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs the {@link RouterApp} on one replica, for the switches whose master it is. A switch gets the
@@ -37,10 +42,15 @@ final class DistributedRouter implements HostRules {
   private final AppContext context;
   private final RuleReconciler reconciler;
   private final Responder responder;
+  private final NeighbourCache neighbours;
+  private final NextHopMonitor nextHops;
+  private final RouterAdvertisements advertisements;
+  private final CoalescingTask failoverTask;
   private final AppMap<List<IpRoute>> dynamicRoutes;
   private final ExpiringSet<Need> needs;
   private volatile RouterApp.Settings settings = RouterApp.Settings.DEFAULT;
-  private volatile RouterRules rules = new RouterRules(settings.table(List.of()));
+  private volatile RouterRules rules =
+      new RouterRules(settings.table(List.of()), Set.of(), List.of());
   private volatile boolean hasAllRoutes;
 
   private record Need(DatapathId dpid, InetAddress nextHop) {}
@@ -49,8 +59,12 @@ final class DistributedRouter implements HostRules {
     this.context = context;
     needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(5), context::nanoTime);
     dynamicRoutes = context.map(RouterApp.ROUTES_MAP, DynamicRoutes::encode, DynamicRoutes::decode);
-    responder = new Responder(context, this::need);
     reconciler = RuleReconciler.onMasters(context, this);
+    failoverTask = new CoalescingTask(context, Duration.ZERO, this::followNextHops);
+    neighbours = new NeighbourCache(context, () -> rules.table, reconciler::request);
+    nextHops = new NextHopMonitor(context, neighbours, failoverTask::request);
+    advertisements = new RouterAdvertisements(context);
+    responder = new Responder(context, () -> rules, this::need, nextHops::heard);
   }
 
   void start() {
@@ -59,21 +73,53 @@ final class DistributedRouter implements HostRules {
         changed -> {
           settings = changed;
           rebuild();
+          advertisements.configure(rules.table.subnets());
         });
     CoalescingTask rebuildSoon = new CoalescingTask(context, REBUILD_DELAY, this::rebuild);
     dynamicRoutes.onChange((shard, routes) -> rebuildSoon.request());
     context.onEvent((partition, index, event) -> onEvent(event));
+    context.every(NextHopMonitor.INTERVAL, () -> nextHops.check(rules.table));
+    context.reportPendingWork(() -> rebuildSoon.isRequested() || failoverTask.isRequested());
+    context.onPacketIn(PacketKind.COPY, this::onCopy);
+    context.onPacketIn(advertisements::handle);
     context.onPacketIn(responder::handle);
     context.onPacketIn(PacketKind.EXPIRED_TTL, responder::handle);
   }
 
-  private void rebuild() {
+  private synchronized void rebuild() {
     hasAllRoutes = context.hasCaughtUp();
     RoutingTable table =
         settings.table(dynamicRoutes.all().values().stream().flatMap(List::stream).toList());
-    responder.setTable(table);
-    rules = new RouterRules(table);
+    rules =
+        new RouterRules(
+            table,
+            NextHopMonitor.answering(table, context.network()),
+            settings.forwards().stream().map(PortForward::parse).toList());
     reconciler.setDesired((sw, topology) -> rules.common(sw));
+  }
+
+  private void followNextHops() {
+    if (!NextHopMonitor.answering(rules.table, context.network()).equals(rules.answering)) {
+      rebuild();
+    }
+  }
+
+  private boolean onCopy(PacketIn packet, Switch from) {
+    EthernetFrame.parse(packet.data())
+        .ifPresent(
+            frame ->
+                frame
+                    .claimedAddress()
+                    .filter(
+                        address ->
+                            rules
+                                .table
+                                .subnetOfNeighbour(address)
+                                .filter(subnet -> subnet.vlan() == frame.vlan())
+                                .isPresent())
+                    .ifPresent(
+                        address -> neighbours.claimed(address, frame.src(), packet.receivedAt())));
+    return false;
   }
 
   /** A restarted replica must not remove the routes that it has applied but not read yet. */
@@ -88,9 +134,13 @@ final class DistributedRouter implements HostRules {
     if (settings.subnets().isEmpty()) {
       return;
     }
-    if (event instanceof NetworkEvent.HostChanged changed) {
+    if (CoalescingTask.isTopologyChange(event)) {
+      failoverTask.request();
+    }
+    if (event instanceof NetworkEvent.HostChanged changed && neighbours.hasRival(changed.host())) {
+      reconciler.request(); // A rule may pass from one host to another, which must be one change.
+    } else if (event instanceof NetworkEvent.HostChanged changed) {
       reconciler.request(HostKey.of(changed.host()));
-      changed.host().addresses().forEach(address -> ownersOf(address).forEach(reconciler::request));
     } else if (event instanceof NetworkEvent.FlowChanged changed) {
       FlowRule rule = changed.entry().rule();
       ForwardingLayout.destinationOf(rule).ifPresent(host -> reconciler.request(rule.dpid(), host));
@@ -121,15 +171,21 @@ final class DistributedRouter implements HostRules {
       return List.of();
     }
     Host host = known.get();
-    Optional<Subnet> outside = rules.outsideOf(host).filter(any -> sw.tracksConnections());
+    Optional<Subnet> outside = rules.nat.outsideOf(host);
     List<FlowRule> all = new ArrayList<>();
-    outside.ifPresent(subnet -> all.addAll(RouterRules.natRules(sw, host, subnet)));
+    if (host.location().dpid().equals(sw.id())) {
+      all.addAll(rules.reversePaths.forSender(host));
+    }
+    outside.ifPresent(subnet -> all.addAll(rules.nat.forNeighbour(sw.id(), host, subnet)));
     if (outside.isPresent() && !isTranslated(host)) {
       reconciler.retry(sw.id(), Optional.of(key));
     } else if (ForwardingLayout.storedRuleTo(context.network(), sw, key).isPresent()
         || host.addresses().stream()
             .anyMatch(address -> needs.contains(new Need(sw.id(), address)))) {
-      all.addAll(rules.neighbourRules(sw, host, topology));
+      host.addresses().stream()
+          .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
+          .sorted(Comparator.comparing(InetAddress::getHostAddress))
+          .forEach(address -> all.addAll(rules.neighbourRules(sw.id(), address, host)));
     }
     return all;
   }

@@ -3,7 +3,6 @@ package io.vantage.apps.router;
 import static io.vantage.apps.support.RouterLayout.MAC;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -12,7 +11,6 @@ import io.vantage.model.FlowKey;
 import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
-import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
@@ -27,9 +25,12 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,12 @@ final class Responder {
   private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(1);
 
   private static final int REQUESTS = 3;
+
+  /**
+   * How long a packet waits for a rule that is on its way, which takes long only on a busy machine.
+   */
+  private static final Duration RULE_TIMEOUT = Duration.ofSeconds(5);
+
   private static final int MAX_HELD = 4096;
   private static final int BURST_PER_PORT = 500;
   private static final Duration INTERVAL_PER_PORT = Duration.ofMillis(5);
@@ -52,14 +59,23 @@ final class Responder {
   private final Semaphore roomToHold = new Semaphore(MAX_HELD);
   private final BiConsumer<DatapathId, InetAddress> onMiss;
 
-  private volatile RoutingTable table = RouterApp.Settings.DEFAULT.table(List.of());
+  private final Consumer<InetAddress> onHeard;
+  private final Supplier<RouterRules> rules;
 
   /**
    * Creates a responder.
    *
    * @param onMiss gets a switch and the next hop for which it lacks a rule
+   * @param onHeard gets the address of a neighbour that has sent the router ARP or neighbour
+   *     discovery
    */
-  Responder(AppContext context, BiConsumer<DatapathId, InetAddress> onMiss) {
+  Responder(
+      AppContext context,
+      Supplier<RouterRules> rules,
+      BiConsumer<DatapathId, InetAddress> onMiss,
+      Consumer<InetAddress> onHeard) {
+    this.rules = rules;
+    this.onHeard = onHeard;
     this.onMiss = onMiss;
     this.context = context;
     neighbours = new Neighbours(context);
@@ -72,14 +88,14 @@ final class Responder {
     recentlyAsked = new ExpiringSet<>(MAX_HELD, REQUEST_INTERVAL, context::nanoTime);
   }
 
-  void setTable(RoutingTable next) {
-    table = next;
+  private RoutingTable table() {
+    return rules.get().table;
   }
 
   /** Returns false if the packet does not concern the router. */
   boolean handle(PacketIn packet, Switch from) {
     Optional<EthernetFrame> parsed =
-        table.subnets().isEmpty() ? Optional.empty() : EthernetFrame.parse(packet.data());
+        table().subnets().isEmpty() ? Optional.empty() : EthernetFrame.parse(packet.data());
     if (parsed.isEmpty()) {
       return false;
     }
@@ -94,24 +110,55 @@ final class Responder {
       return false;
     }
     if (context.isEdge(port)) {
-      neighbours.learnSender(frame, port);
+      learn(frame, port);
     }
     if (asksForGateway) {
       context.send(port, Neighbours.answer(frame, MAC));
     } else if (frame.payload() instanceof Ip ip
-        && RoutingTable.isRoutable(ip.src())
         && gatewayTowards(ip.src(), frame.vlan()).isPresent()) {
-      route(packet, frame, ip);
+      if (packet.table() == ReversePaths.TABLE) {
+        rules
+            .get()
+            .reversePaths
+            .keyFor(Neighbours.sender(frame, port), ip.src())
+            .ifPresent(rule -> hold(packet, () -> resume(packet, rule, RULE_TIMEOUT)));
+      } else if (RoutingTable.isRoutable(ip.src())
+          || (ip.src().isLinkLocalAddress() && table().isGateway(ip.dst()))) {
+        route(packet, frame, ip);
+      }
     }
     return true;
+  }
+
+  /**
+   * A host that has an IPv4 subnet is not probed for other source addresses. Linux would answer for
+   * one that it only uses for spoofing, for example on its loopback interface.
+   */
+  private void learn(EthernetFrame frame, ConnectPoint port) {
+    frame.claimedAddress().ifPresent(onHeard);
+    boolean hasSubnet =
+        frame.ethType() == EthernetFrame.IPV4
+            && context
+                .network()
+                .topology()
+                .host(frame.src(), frame.vlan())
+                .filter(
+                    host ->
+                        table().subnets().stream()
+                            .anyMatch(subnet -> subnet.prefix().isV4() && subnet.contains(host)))
+                .isPresent();
+    if (!hasSubnet) {
+      neighbours.learnSender(frame, port);
+    }
   }
 
   private boolean asksForGateway(EthernetFrame frame) {
     Predicate<InetAddress> isGateway =
         address ->
-            table.subnets().stream()
+            table().subnets().stream()
                 .anyMatch(
-                    subnet -> subnet.vlan() == frame.vlan() && subnet.gateway().equals(address));
+                    subnet ->
+                        subnet.vlan() == frame.vlan() && subnet.ownAddresses().contains(address));
     if (frame.payload() instanceof Arp arp) {
       return arp.operation() == Arp.REQUEST && isGateway.test(arp.targetAddress());
     }
@@ -122,8 +169,8 @@ final class Responder {
   }
 
   private void route(PacketIn packet, EthernetFrame frame, Ip ip) {
-    Optional<InetAddress> nextHop = table.nextHop(ip.dst());
-    if (table.isGateway(ip.dst())) {
+    Optional<InetAddress> nextHop = rules.get().nextHop(ip.dst());
+    if (table().isGateway(ip.dst())) {
       if (IcmpAnswer.isEchoRequest(ip)) {
         answer(IcmpAnswer.ECHO_REPLY, packet, frame);
       } else if (ip.protocol() == MatchField.UDP.number()) {
@@ -133,16 +180,25 @@ final class Responder {
       answer(IcmpAnswer.NETWORK_UNREACHABLE, packet, frame);
     } else if (new PacketFields(packet).low(Field.IP_TTL) <= 1) {
       answer(IcmpAnswer.TIME_EXCEEDED, packet, frame);
-    } else if (rateLimiter.tryAcquire(packet.receivedAt()) && roomToHold.tryAcquire()) {
-      hold(packet, frame, nextHop.get(), REQUESTS);
+    } else {
+      hold(packet, () -> resolve(packet, frame, nextHop.get(), REQUESTS));
     }
   }
 
   private void answer(IcmpAnswer answer, PacketIn packet, EthernetFrame frame) {
     Ip ip = (Ip) frame.payload();
-    if (rateLimiter.tryAcquire(packet.receivedAt())) {
+    // An error quotes the packet, whose destination NAT may have turned into an inside address.
+    boolean mayLeak =
+        !table().isGateway(ip.dst())
+            && rules
+                .get()
+                .nextHop(ip.src())
+                .flatMap(table()::subnetOfNeighbour)
+                .filter(Subnet::isOutside)
+                .isPresent();
+    if (!mayLeak && rateLimiter.tryAcquire(packet.receivedAt())) {
       Optional.of(ip.dst())
-          .filter(table::isGateway)
+          .filter(table()::isGateway)
           .or(() -> gatewayTowards(ip.src(), frame.vlan()))
           .flatMap(source -> answer.to(frame, packet.data(), source))
           .ifPresent(reply -> context.send(packet.receivedAt(), reply));
@@ -155,8 +211,8 @@ final class Responder {
    */
   private Optional<InetAddress> gatewayTowards(InetAddress sender, int vlan) {
     return Stream.concat(
-            table.nextHop(sender).flatMap(table::subnetOfNeighbour).stream(),
-            table.subnets().stream())
+            rules.get().nextHop(sender).flatMap(table()::subnetOfNeighbour).stream(),
+            table().subnets().stream())
         .filter(
             subnet ->
                 subnet.vlan() == vlan && subnet.prefix().isV4() == sender instanceof Inet4Address)
@@ -164,47 +220,56 @@ final class Responder {
         .findFirst();
   }
 
-  /**
-   * Asks for a next hop, and sends the packet through the routes again when its switch has the
-   * rule.
-   */
-  private void hold(PacketIn packet, EthernetFrame frame, InetAddress nextHop, int requestsLeft) {
-    onMiss.accept(packet.dpid(), nextHop);
-    askFor(nextHop);
-    FlowKey rule = RouterRules.neighbourKey(packet.dpid(), nextHop, frame.vlan() != 0);
-    var unused =
-        context
-            .whenInstalled(List.of(rule), REQUEST_INTERVAL)
-            .whenComplete(
-                (refused, timeout) -> {
-                  if (timeout != null && requestsLeft > 1) {
-                    hold(packet, frame, nextHop, requestsLeft - 1);
-                    return;
-                  }
-                  roomToHold.release();
-                  if (timeout == null && refused.isEmpty()) {
-                    context
-                        .switchOf(packet.dpid())
-                        .ifPresent(
-                            sw ->
-                                sw.packetOut(
-                                    packet,
-                                    List.of(new Action.Resubmit(RouterLayout.ROUTE_TABLE))));
-                  } else {
-                    answer(IcmpAnswer.HOST_UNREACHABLE, packet, frame);
-                  }
-                });
+  /** Lets a packet wait, if there is room, until the given work is done. */
+  private void hold(PacketIn packet, Supplier<CompletableFuture<?>> work) {
+    if (rateLimiter.tryAcquire(packet.receivedAt()) && roomToHold.tryAcquire()) {
+      var unused = work.get().whenComplete((done, error) -> roomToHold.release());
+    }
   }
 
-  private void askFor(InetAddress nextHop) {
-    if (recentlyAsked.add(nextHop)) {
-      table
-          .subnetOfNeighbour(nextHop)
-          .ifPresent(
-              subnet ->
-                  context.broadcast(
-                      Frames.request(MAC, subnet.gateway(), nextHop, subnet.vlan()),
-                      ConnectPoint.NOWHERE));
+  /** Asks for a next hop until the packet has continued, or its sender has got an error. */
+  private CompletableFuture<Boolean> resolve(
+      PacketIn packet, EthernetFrame frame, InetAddress nextHop, int requestsLeft) {
+    boolean isKnown = !table().claimants(nextHop, context.network().topology()).isEmpty();
+    if (requestsLeft == 0 && !isKnown) {
+      answer(IcmpAnswer.HOST_UNREACHABLE, packet, frame);
+      return CompletableFuture.completedFuture(false);
     }
+    onMiss.accept(packet.dpid(), nextHop);
+    FlowKey rule = RouterRules.neighbourKey(packet.dpid(), nextHop, frame.vlan() != 0);
+    if (isKnown) {
+      return resume(packet, rule, RULE_TIMEOUT);
+    }
+    if (recentlyAsked.add(nextHop)) {
+      table()
+          .requestFor(nextHop)
+          .ifPresent(request -> context.broadcast(request, ConnectPoint.NOWHERE));
+    }
+    return resume(packet, rule, REQUEST_INTERVAL)
+        .thenCompose(
+            isSent ->
+                isSent
+                    ? CompletableFuture.completedFuture(true)
+                    : resolve(packet, frame, nextHop, requestsLeft - 1));
+  }
+
+  /**
+   * Sends a packet through the router's tables again, and completes with true, if its switch gets a
+   * rule in time.
+   */
+  private CompletableFuture<Boolean> resume(PacketIn packet, FlowKey rule, Duration timeout) {
+    return context
+        .whenInstalled(List.of(rule), timeout)
+        .handle(
+            (refused, late) ->
+                late == null
+                    && refused.isEmpty()
+                    && context
+                        .switchOf(packet.dpid())
+                        .filter(
+                            sw ->
+                                sw.packetOut(
+                                    packet, List.of(new Action.Resubmit(ReversePaths.TABLE))))
+                        .isPresent());
   }
 }

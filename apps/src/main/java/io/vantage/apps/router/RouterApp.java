@@ -4,10 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.Findings;
+import io.vantage.apps.support.AddressResponder;
 import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -30,6 +32,7 @@ public final class RouterApp implements App {
   /** The name of the app's map that holds the {@link DynamicRoutes}. */
   public static final String ROUTES_MAP = "routes";
 
+  private static final int MAX_FORWARDS = 100;
   private static final int MAX_SUBNETS = 256;
   private static final int MAX_STATIC_ROUTES = 1000;
 
@@ -37,14 +40,31 @@ public final class RouterApp implements App {
    * The settings of the app.
    *
    * @param subnets the router's address in each subnet, such as {@code 10.0.1.254/24}. It may be
-   *     followed by {@code vlan=10}, and by {@code nat} for the outside.
+   *     followed by {@code vlan=10}, by {@code nat} for the outside, and by {@code slaac} for
+   *     router advertisements.
    * @param routes static routes, such as {@code 0.0.0.0/0 via=10.0.3.1}
+   * @param forwards ports of the outside address that lead to inside servers, such as {@code
+   *     proto=tcp dport=8080 to=10.0.1.1:80}
    */
-  public record Settings(List<String> subnets, List<String> routes) implements CheckedSettings {
-    public static final Settings DEFAULT = new Settings(List.of(), List.of());
+  public record Settings(List<String> subnets, List<String> routes, List<String> forwards)
+      implements CheckedSettings {
+    public static final Settings DEFAULT = new Settings(List.of(), List.of(), List.of());
 
     public Settings {
-      var unused = table(subnets, routes, List.of());
+      RoutingTable table = table(subnets, routes, List.of());
+      Set<Match> services = new HashSet<>();
+      var unused =
+          SettingLine.parseAll(
+              "forwards",
+              forwards,
+              MAX_FORWARDS,
+              line -> {
+                PortForward forward = PortForward.parse(line);
+                forward.requireUsable(table);
+                checkArgument(services.add(forward.service()), "this port is already forwarded");
+                return forward;
+              });
+      forwards = List.copyOf(forwards);
       subnets = List.copyOf(subnets);
       routes = List.copyOf(routes);
     }
@@ -90,6 +110,13 @@ public final class RouterApp implements App {
       if (table(List.of()).subnets().stream().anyMatch(Subnet::isOutside)) {
         findings.requireTracking("nat");
       }
+      table(List.of())
+          .subnets()
+          .forEach(
+              subnet ->
+                  findings.requireUnanswered(
+                      new AddressResponder(RouterLayout.MAC, subnet.gateway(), subnet.vlan()),
+                      NAME));
       return findings.finish(NAME);
     }
   }

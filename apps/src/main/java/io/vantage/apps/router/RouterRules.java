@@ -22,25 +22,25 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
-import io.vantage.network.Topology;
 import io.vantage.northbound.DesiredRules;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Computes the router's rules for one routing table. Runs on the app's thread.
+ * Computes the router's rules for one routing table. Immutable.
  *
  * <pre>
- * destinations  to the router's MAC address: go to the routes
- * routes        longest prefix:              put the next hop's address into registers
- * neighbours    next hop:                    decrement the TTL, rewrite the MAC addresses
+ * destinations   to the router's MAC address: go to the reverse paths
+ * reverse paths  plausible source address:    go to the routes
+ * routes         longest prefix:              put the next hop's address into registers
+ * neighbours     next hop:                    decrement the TTL, rewrite the MAC addresses
  * </pre>
  *
  * <p>The app "forwarding" then delivers the frame like any other. So a route costs one rule per
@@ -60,10 +60,19 @@ final class RouterRules {
   private static final List<Field> NEXT_HOP =
       List.of(Field.REG12, Field.REG13, Field.REG14, Field.REG15);
 
-  private final RoutingTable table;
+  final RoutingTable table;
 
-  RouterRules(RoutingTable table) {
+  /** The next hops that answer. */
+  final Set<InetAddress> answering;
+
+  final ReversePaths reversePaths;
+  final NatRules nat;
+
+  RouterRules(RoutingTable table, Set<InetAddress> answering, List<PortForward> forwards) {
     this.table = table;
+    this.answering = answering;
+    this.reversePaths = new ReversePaths(table);
+    this.nat = new NatRules(table.subnets(), forwards);
   }
 
   /** Returns the rules of a switch that do not depend on hosts. */
@@ -71,70 +80,25 @@ final class RouterRules {
     if (table.subnets().isEmpty() || !sw.canResubmit()) {
       return DesiredRules.NOTHING;
     }
-    return DesiredRules.of(
-        Stream.concat(entryRules(sw).stream().distinct(), routeRules(sw.id()).stream()).toList());
+    Stream<FlowRule> beforeRoutes =
+        Stream.of(entryRules(sw), nat.common(sw.id()), reversePaths.common(sw.id()))
+            .flatMap(List::stream)
+            .distinct();
+    return DesiredRules.of(Stream.concat(beforeRoutes, routeRules(sw.id()).stream()).toList());
   }
 
-  /** Returns the addresses for which a host is the router's neighbour. */
-  private List<InetAddress> addressesOf(Host host, Topology topology) {
-    return host.addresses().stream()
-        .filter(address -> neighbour(address, table, topology).equals(Optional.of(host)))
-        .sorted(Comparator.comparing(InetAddress::getHostAddress))
-        .toList();
+  /** Returns the neighbour that gets the packets for an address, or empty if there is no route. */
+  Optional<InetAddress> nextHop(InetAddress destination) {
+    return table.nextHop(destination, answering);
   }
 
-  /** Returns the subnet with NAT that a host is in. */
-  Optional<Subnet> outsideOf(Host host) {
+  /** Returns the rules that readdress the frames for an address to the host that has it. */
+  List<FlowRule> neighbourRules(DatapathId dpid, InetAddress address, Host host) {
     return table.subnets().stream()
-        .filter(
-            subnet ->
-                subnet.isOutside()
-                    && subnet.vlan() == host.vlan()
-                    && host.addresses().stream().anyMatch(subnet::isHostAddress))
-        .findFirst();
-  }
-
-  /** Returns the rules that readdress frames to a host. */
-  List<FlowRule> neighbourRules(SwitchInfo sw, Host host, Topology topology) {
-    return addressesOf(host, topology).stream()
-        .flatMap(
-            address ->
-                table.subnets().stream()
-                    .map(subnet -> subnet.vlan() != 0)
-                    .distinct()
-                    .map(isTagged -> neighbourRule(sw.id(), address, isTagged, host)))
+        .map(subnet -> subnet.vlan() != 0)
+        .distinct()
+        .map(isTagged -> neighbourRule(dpid, address, isTagged, host))
         .toList();
-  }
-
-  /** Returns the rules for source NAT towards a neighbour on the outside. */
-  static List<FlowRule> natRules(SwitchInfo sw, Host host, Subnet outside) {
-    Tracking tracking = new Tracking(sw.id());
-    FlowRule opened =
-        rule(RouterLayout.openedOutside(sw.id(), host))
-            .actions(tracking.exemptFromNat())
-            .gotoTable(ROUTE_TABLE)
-            .build();
-    FlowRule translation =
-        rule(RouterLayout.translation(host))
-            .actions(
-                tracking.translateSource(outside.gateway()),
-                new Action.Output(host.location().port()))
-            .build();
-    return host.location().dpid().equals(sw.id()) ? List.of(translation, opened) : List.of(opened);
-  }
-
-  /**
-   * Returns the host that has an address in one of the subnets. If several claim it, the latest
-   * wins, as in an ARP cache.
-   */
-  static Optional<Host> neighbour(InetAddress address, RoutingTable table, Topology topology) {
-    return table
-        .subnetOfNeighbour(address)
-        .flatMap(
-            subnet ->
-                topology.hostsWith(address).stream()
-                    .filter(host -> host.vlan() == subnet.vlan() && topology.isUp(host.location()))
-                    .max(Comparator.comparingLong(Host::sinceMillis)));
   }
 
   /**
@@ -153,42 +117,32 @@ final class RouterRules {
             .gotoTable(sw.tableAfter(Stage.SOURCES))
             .build());
     for (Subnet subnet : table.subnets()) {
-      rules.addAll(new AddressResponder(MAC, subnet.gateway(), subnet.vlan()).rules(sw));
+      subnet
+          .ownAddresses()
+          .forEach(own -> rules.addAll(new AddressResponder(MAC, own, subnet.vlan()).rules(sw)));
       Match entering =
           Match.of(
               Field.ETH_DST.is(MAC), Field.VLAN_VID.is(subnet.vlan()), family(subnet.gateway()));
       rules.add(
           rule(new FlowKey(sw.id(), sw.table(Stage.DESTINATIONS), ROUTE, entering))
-              .gotoTable(ROUTE_TABLE)
+              .gotoTable(ReversePaths.TABLE)
               .build());
-      if (subnet.isOutside() && sw.tracksConnections()) {
-        rules.add(translateBack(sw, subnet));
-      }
     }
     return rules;
-  }
-
-  /**
-   * Returns the rule that restores the destination of replies. It comes first, so that the policies
-   * see the inside host's address in both directions.
-   */
-  private static FlowRule translateBack(SwitchInfo sw, Subnet outside) {
-    int first = sw.table(Stage.ACCESS);
-    Match reply = to(IpPrefix.of(outside.gateway())).and(Field.ETH_DST.is(MAC), Tracking.UNTRACKED);
-    return rule(new FlowKey(sw.id(), first, TableLayout.NAT_PRIORITY, reply))
-        .actions(
-            new Action.SetField(RouterLayout.IS_TRANSLATED.is(1)),
-            new Tracking(sw.id()).translateBack(first))
-        .build();
   }
 
   private List<FlowRule> routeRules(DatapathId dpid) {
     List<FlowRule> rules = new ArrayList<>();
     rules.add(toController(new FlowKey(dpid, ROUTE_TABLE, 0, Match.ANY)));
     rules.add(toController(new FlowKey(dpid, NEIGHBOUR_TABLE, 0, Match.ANY)));
+    table.subnets().stream()
+        .flatMap(subnet -> subnet.ownAddresses().stream())
+        .distinct()
+        .forEach(
+            own ->
+                rules.add(
+                    toController(new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(own))))));
     for (Subnet subnet : table.subnets()) {
-      rules.add(
-          toController(new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(subnet.gateway())))));
       rules.add(routeRule(dpid, subnet.prefix(), copyDestination(subnet.prefix().isV4())));
     }
     for (IpRoute route : table.routes()) {
@@ -196,7 +150,7 @@ final class RouterRules {
           routeRule(
               dpid,
               route.prefix(),
-              registers(route.via()).stream().<Action>map(Action.SetField::new).toList()));
+              registers(route.via(answering)).stream().<Action>map(Action.SetField::new).toList()));
     }
     return rules;
   }
@@ -254,6 +208,7 @@ final class RouterRules {
     if (host.vlan() != 0) {
       actions.add(new Action.SetField(Field.VLAN_VID.is(host.vlan())));
     }
+    actions.add(Tracking.REMEMBER);
     // The frame is now the router's own. So it may leave by the port where it came in, and enter
     // another segment.
     actions.add(new Action.SetField(Field.IN_PORT.is(PortNumbers.CONTROLLER)));
@@ -261,19 +216,19 @@ final class RouterRules {
     return rule(neighbourKey(dpid, address, isTagged)).actions(actions).build();
   }
 
-  private static MatchField family(InetAddress address) {
+  static MatchField family(InetAddress address) {
     return address instanceof Inet4Address ? MatchField.IPV4 : MatchField.IPV6;
   }
 
-  private static Match to(IpPrefix prefix) {
+  static Match to(IpPrefix prefix) {
     return Match.of(family(prefix.address()), Field.IP_DST.is(prefix));
   }
 
-  private static FlowRule toController(FlowKey key) {
+  static FlowRule toController(FlowKey key) {
     return rule(key).output(PortNumbers.CONTROLLER).build();
   }
 
-  private static FlowRule.Builder rule(FlowKey key) {
+  static FlowRule.Builder rule(FlowKey key) {
     return FlowRule.on(key.dpid())
         .table(key.table())
         .priority(key.priority())

@@ -2,8 +2,12 @@ package io.vantage.apps.router;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableSet;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.Topology;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +24,7 @@ import java.util.stream.Stream;
  */
 public final class RoutingTable {
   private final List<Subnet> subnets;
+  private final Set<InetAddress> nextHops;
   private final Map<IpPrefix, IpRoute> routes = new LinkedHashMap<>();
 
   /**
@@ -29,9 +35,14 @@ public final class RoutingTable {
       List<Subnet> subnets, Collection<IpRoute> staticRoutes, Collection<IpRoute> dynamicRoutes) {
     this.subnets = List.copyOf(subnets);
     Stream.concat(staticRoutes.stream(), dynamicRoutes.stream())
-        .filter(route -> subnetOfNeighbour(route.via()).isPresent())
+        .filter(
+            route -> route.nextHops().stream().anyMatch(via -> subnetOfNeighbour(via).isPresent()))
         .forEach(route -> routes.putIfAbsent(route.prefix(), route));
     subnets.forEach(subnet -> routes.remove(subnet.prefix()));
+    nextHops =
+        routes.values().stream()
+            .flatMap(route -> route.nextHops().stream())
+            .collect(ImmutableSet.toImmutableSet());
   }
 
   public List<Subnet> subnets() {
@@ -49,12 +60,34 @@ public final class RoutingTable {
    * @throws IllegalArgumentException if it is not a host's address in one of the subnets
    */
   public void requireUsable(IpRoute route) {
-    checkArgument(
-        !isGateway(route.via()), "the next hop %s is the router itself", IpPrefix.of(route.via()));
-    checkArgument(
-        subnetOfNeighbour(route.via()).isPresent(),
-        "the next hop %s is unreachable, because it is not a host in one of the router's subnets",
-        IpPrefix.of(route.via()));
+    for (InetAddress via : route.nextHops()) {
+      checkArgument(!isGateway(via), "the next hop %s is the router itself", IpPrefix.of(via));
+      checkArgument(
+          subnetOfNeighbour(via).isPresent(),
+          "the next hop %s is unreachable, because it is not a host in one of the router's subnets",
+          IpPrefix.of(via));
+    }
+  }
+
+  /** Returns the next hops of all routes. */
+  Set<InetAddress> nextHops() {
+    return nextHops;
+  }
+
+  /** Returns the reachable hosts that claim an address in one of the subnets. */
+  List<Host> claimants(InetAddress address, Topology topology) {
+    return subnetOfNeighbour(address).stream()
+        .flatMap(
+            subnet ->
+                topology.hostsWith(address).stream()
+                    .filter(host -> host.vlan() == subnet.vlan() && topology.isUp(host.location())))
+        .toList();
+  }
+
+  /** Returns the ARP request or neighbour solicitation for an address in one of the subnets. */
+  Optional<byte[]> requestFor(InetAddress address) {
+    return subnetOfNeighbour(address)
+        .map(subnet -> Frames.request(RouterLayout.MAC, subnet.gateway(), address, subnet.vlan()));
   }
 
   /** Returns whether two hosts are in subnets of the router, but share none. */
@@ -79,7 +112,7 @@ public final class RoutingTable {
   }
 
   boolean isGateway(InetAddress address) {
-    return subnets.stream().anyMatch(subnet -> subnet.gateway().equals(address));
+    return subnets.stream().anyMatch(subnet -> subnet.ownAddresses().contains(address));
   }
 
   /** Returns the subnet in which a host other than the router can have this address. */
@@ -90,7 +123,7 @@ public final class RoutingTable {
   }
 
   /** Returns the neighbour that gets the packets for an address, or empty if there is no route. */
-  Optional<InetAddress> nextHop(InetAddress destination) {
+  Optional<InetAddress> nextHop(InetAddress destination, Set<InetAddress> answering) {
     int subnetLength =
         subnets.stream()
             .map(Subnet::prefix)
@@ -101,7 +134,7 @@ public final class RoutingTable {
     for (int length = IpPrefix.of(destination).length(); length > subnetLength; length--) {
       IpRoute route = routes.get(new IpPrefix(destination, length));
       if (route != null) {
-        return Optional.of(route.via());
+        return Optional.of(route.via(answering));
       }
     }
     return subnetOfNeighbour(destination).map(subnet -> destination);

@@ -69,4 +69,13 @@ public final class ForwardingLayout {
     int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
     return rule.match().get(Field.ETH_DST).map(to -> new HostKey(to.mac(), vlan));
   }
+
+  /**
+   * Returns the port whose floods a rule of the access list filters, or empty for any other rule.
+   */
+  public static Optional<Integer> guardedPort(FlowRule rule) {
+    return rule.table() == Stage.RECEIVERS.ordinal() && rule.owner().equals(Stage.RECEIVERS.owner())
+        ? rule.match().get(Field.IN_PORT).map(MatchField::number)
+        : Optional.empty();
+  }
 }

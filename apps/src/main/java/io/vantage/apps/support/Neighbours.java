@@ -1,8 +1,11 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Field;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
@@ -20,12 +23,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Learns hosts from their frames, and answers ARP requests (RFC 826) and IPv6 neighbour
  * solicitations (RFC 4861) on behalf of known hosts. Thread-safe and non-blocking.
  */
 public final class Neighbours {
+  /** Matches router solicitations, and neighbour solicitations and advertisements. */
+  public static final List<Match> DISCOVERY =
+      Stream.of(133, 135, 136)
+          .map(type -> Match.of(MatchField.IPV6, MatchField.ICMPV6, Field.ICMPV6_TYPE.is(type)))
+          .toList();
+
   private static final int MAX_RECENT_PROBES = 16_384;
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 

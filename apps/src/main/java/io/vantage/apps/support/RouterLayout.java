@@ -12,7 +12,10 @@ import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Frames;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import java.net.InetAddress;
 
 /** What other apps and the tracer must know about the rules of the app "router". */
 public final class RouterLayout {
@@ -21,6 +24,9 @@ public final class RouterLayout {
 
   /** The MAC address of all gateways. */
   public static final MacAddress MAC = MacAddress.parse("02:56:4e:52:54:52");
+
+  /** The link-local address of the router, from which it sends router advertisements. */
+  public static final InetAddress LINK_LOCAL = Frames.linkLocal(MAC);
 
   /** The table that chooses the next hop by the longest prefix. */
   public static final int ROUTE_TABLE = Stage.ROUTES.ordinal();
@@ -42,6 +48,13 @@ public final class RouterLayout {
         Stage.DESTINATIONS.ordinal(),
         TableLayout.ROUTER_PRIORITY,
         Match.of(Field.ETH_DST.is(MAC)));
+  }
+
+  /** Returns whether an event may change the result of {@link #isActive}. */
+  public static boolean startsOrStops(NetworkEvent event) {
+    return event instanceof NetworkEvent.FlowChanged changed
+        && changed.entry().rule().priority() == TableLayout.ROUTER_PRIORITY
+        && changed.entry().rule().owner().equals(OWNER);
   }
 
   /** Returns whether the router has rules in this network. */

@@ -16,6 +16,7 @@ import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Nat;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
@@ -227,6 +228,8 @@ public final class PacketTracer {
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
     private String requestNote = "";
+    private Optional<IpPrefix> natSource = Optional.empty();
+    private Optional<IpPrefix> natDestination = Optional.empty();
 
     /**
      * Creates a traversal that takes the given buckets in the first select groups, and the first
@@ -261,6 +264,23 @@ public final class PacketTracer {
           arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + tieNote, List.copyOf(hops), steps);
     }
 
+    /**
+     * Applies the router's NAT to a new connection. A reply is traced with its inside addresses.
+     */
+    PacketFields translate(PacketFields packet, Nat nat) {
+      if (isReply || nat.addresses().isEmpty()) {
+        return packet;
+      }
+      IpPrefix address = IpPrefix.of(nat.addresses().get(0));
+      if (nat.direction() == Nat.Direction.SOURCE) {
+        natSource = Optional.of(address);
+        return packet.with(Field.IP_SRC.is(address));
+      }
+      Field port = packet.has(Field.TCP_DST) ? Field.TCP_DST : Field.UDP_DST;
+      natDestination = Optional.of(address);
+      return packet.with(Field.IP_DST.is(address)).with(port.is(nat.ports().get(0)));
+    }
+
     void end(Outcome newOutcome, String explanation) {
       outcome = newOutcome;
       reason = explanation;
@@ -275,12 +295,16 @@ public final class PacketTracer {
       Payload.Ip now = ip(frame);
       if (!(EthernetFrame.parse(frame).orElseThrow().payload() instanceof Payload.Ip)) {
         end(Outcome.DENIED, "it reaches " + port + " with a label or tag that no rule has removed");
-      } else if (!now.src().equals(before.src())) {
+      } else if (!now.src().equals(natSource.map(IpPrefix::address).orElse(before.src()))) {
         end(Outcome.UNKNOWN, "a rule changes its source address to " + IpPrefix.of(now.src()));
-      } else if (!now.dst().equals(before.dst()) && !receiver.addresses().contains(now.dst())) {
+      } else if (!now.dst().equals(natDestination.map(IpPrefix::address).orElse(before.dst()))
+          && !receiver.addresses().contains(now.dst())) {
         end(Outcome.UNKNOWN, "a rule changes its destination address to " + IpPrefix.of(now.dst()));
       } else {
-        arrivals.add(port.toString());
+        arrivals.add(
+            port
+                + natSource.map(address -> " with the source " + address).orElse("")
+                + natDestination.map(address -> " with the destination " + address).orElse(""));
       }
     }
 
@@ -371,19 +395,24 @@ public final class PacketTracer {
       if (group.type() != Group.Type.SELECT) {
         return group.bucketsFor(0, isLive).stream();
       }
-      List<Group.Bucket> distinct = group.selectable(isLive).stream().distinct().toList();
+      List<Group.Bucket> distinct =
+          group.selectable(isLive).stream()
+              .map(each -> new Group.Bucket(1, each.watchPort(), each.actions()))
+              .distinct()
+              .toList();
       return distinct.stream().skip(traversal.choose(distinct.size())).limit(1);
     }
 
     @Override
     public Optional<PacketFields> track(Action.Conntrack action, PacketFields packet) {
-      if (new Tracking(id).isOurs(action)) { // The trace shows the addresses without NAT.
+      if (new Tracking(id).isOurs(action)) {
+        long state = Field.CT_STATE.parse(traversal.isReply ? "+trk+est+rpl" : "+trk+new").value();
         return Optional.of(
-            packet.with(
-                Field.CT_STATE.is(
-                    Field.CT_STATE
-                        .parse(traversal.isReply ? "+trk+est+rpl" : "+trk+new")
-                        .value())));
+            action
+                .nat()
+                .map(nat -> traversal.translate(packet, nat))
+                .orElse(packet)
+                .with(Field.CT_STATE.is(state)));
       }
       traversal.end(
           Outcome.UNKNOWN,
@@ -474,6 +503,10 @@ public final class PacketTracer {
       if (rule.table() == RouterLayout.NEIGHBOUR_TABLE) {
         traversal.end(
             Outcome.UNKNOWN, "the router has a route, but its next hop has not answered yet");
+      } else if (rule.table() == Stage.REVERSE_PATHS.ordinal()) {
+        traversal.end(
+            Outcome.DENIED,
+            "the router drops it as spoofed, because its source address is not routed to the sender's subnet");
       } else if (rule.table() != RouterLayout.ROUTE_TABLE) {
         traversal.end(Outcome.DENIED, "the router has no subnet in the sender's VLAN");
       } else if (rule.priority() == 0) {

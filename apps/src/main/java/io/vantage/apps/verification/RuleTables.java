@@ -101,11 +101,14 @@ final class RuleTables {
             .toList();
     boolean passesOn = rule.gotoTable().isPresent() && rule.actions().isEmpty();
     boolean isLeaving = packet.meets(Egress.LEAVING);
-    if (rejectedEarlier.isEmpty()
-        && rule.gotoTable().isPresent()
-        && (isLeaving
-            || rule.table() == Stage.SOURCES.ordinal()
-            || (passesOn && isInfrastructure(rule)))) {
+    boolean isPlumbing =
+        rule.gotoTable().isPresent()
+            ? isLeaving
+                || rule.table() == Stage.SOURCES.ordinal()
+                || (passesOn && isInfrastructure(rule))
+            : rule.table() == Stage.CONNECTIONS.ordinal()
+                && rule.owner().equals(Stage.CONNECTIONS.owner());
+    if (rejectedEarlier.isEmpty() && isPlumbing) {
       return Optional.empty();
     }
     List<FlowRule> shadowed =

@@ -36,6 +36,8 @@ public record TestTraffic(
     Endpoint from, Endpoint to, int protocol, int srcPort, int dstPort, boolean isReply) {
   private static final int SOURCE_PORT = 49_152;
   private static final int PAYLOAD_BYTES = 20;
+  private static final int ICMP_ECHO_REPLY = 0;
+  private static final int ICMPV6_ECHO_REPLY = 129;
   private static final int ICMP_ECHO_REQUEST = 8;
   private static final int ICMPV6_ECHO_REQUEST = 128;
 
@@ -186,7 +188,9 @@ public record TestTraffic(
     ByteBuffer packet =
         Frames.ip(
             isPing && !v4 ? MatchField.ICMPV6.number() : protocol, source, target, PAYLOAD_BYTES);
-    if (isPing) {
+    if (isPing && isReply) {
+      packet.put((byte) (v4 ? ICMP_ECHO_REPLY : ICMPV6_ECHO_REPLY));
+    } else if (isPing) {
       packet.put((byte) (v4 ? ICMP_ECHO_REQUEST : ICMPV6_ECHO_REQUEST));
     } else {
       packet.putShort((short) srcPort).putShort((short) dstPort);

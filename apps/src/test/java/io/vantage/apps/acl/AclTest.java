@@ -4,6 +4,7 @@ import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.apps.support.Neighbours;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.Fabric;
@@ -55,9 +56,11 @@ class AclTest {
     fabric.configure(acl, new Acl.Settings(List.of(rules), switches));
   }
 
-  /** Without those that drop frames with two tags. */
+  /** Without those that drop frames with two tags, or pass neighbour discovery. */
   private List<FlowRule> rules(long dpid) {
-    return fabric.rules(dpid).stream().filter(rule -> rule.priority() != 30_002).toList();
+    return fabric.rules(dpid).stream()
+        .filter(rule -> rule.priority() != 30_002 && !Neighbours.DISCOVERY.contains(rule.match()))
+        .toList();
   }
 
   @Test

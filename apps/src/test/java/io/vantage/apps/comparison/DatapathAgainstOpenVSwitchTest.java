@@ -105,7 +105,8 @@ class DatapathAgainstOpenVSwitchTest implements Datapath.Outlet {
                 "10.0.2.254/24 vlan=20",
                 "fd00:2::fe/64 vlan=20",
                 "10.0.3.254/24 nat"),
-            List.of("0.0.0.0/0 via=10.0.3.1")));
+            List.of("0.0.0.0/0 via=10.0.3.1"),
+            List.of("proto=udp dport=53 to=10.0.1.1:5353")));
     fabric.configure(
         acl,
         new Acl.Settings(

@@ -30,7 +30,8 @@ public interface IntentApi {
       @Description("ID chosen by the owner.") String id,
       @Description("Cookie of the intent's flow rules.") int number,
       @Description("Installation state.") IntentStatus.State state,
-      @Description("Why it has failed or is waiting. Otherwise empty.") String reason,
+      @Description("Why it has failed or is waiting, or which traffic it misses. Otherwise empty.")
+          String reason,
       @Description(
               "One path for each direction or branch. Empty if the intent has failed, or has"
                   + " too many paths to list.")

@@ -20,7 +20,7 @@ public interface RouteApi {
     DYNAMIC
   }
 
-  @Description("A route.")
+  @Description("A route with one of its next hops.")
   record RouteResponse(
       @Description("Destination, for example 10.8.0.0/16.") String prefix,
       @Description("Address of the next hop. A subnet has none.") Optional<String> via,
@@ -28,13 +28,15 @@ public interface RouteApi {
               "Subnets and static routes are settings of the app. Dynamic routes come from this API.")
           Origin origin,
       @Description(
-              "False if the app is stopped, if another route has the same prefix, or if the next hop is in no subnet any more.")
+              "False if the next hop does not answer or is a standby, if another route has the same prefix, or if the app is stopped.")
           boolean active) {}
 
   @Description("A route to add, which replaces a dynamic route with the same prefix.")
   record NewRoute(
       @Description("Destination, for example 10.8.0.0/16.") String prefix,
-      @Description("Address of the next hop, in one of the router's subnets.") String via) {}
+      @Description(
+              "Address of the next hop, in one of the router's subnets. Standbys may follow, separated by commas.")
+          String via) {}
 
   @Description("Changes of the dynamic routes. Withdrawals are applied first.")
   @RequestBody(

@@ -8,6 +8,7 @@ import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.apps.router.RouterApp;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.network.StateEntry;
 import io.vantage.path.PathPair;
@@ -114,9 +115,18 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
         name,
         stored.intent().get().id().number(),
         status.state(),
-        appStopped.orElse(status.reason()),
+        appStopped.or(() -> routingNote(stored.intent().get(), status)).orElse(status.reason()),
         status.routes().stream().map(IntentResource::toPath).toList(),
         IntentRequest.of(stored.intent().get()));
+  }
+
+  private Optional<String> routingNote(Intent intent, IntentStatus status) {
+    return !(intent instanceof Intent.HostToHost)
+            && status.reason().isEmpty()
+            && RouterLayout.isActive(store.state().view())
+        ? Optional.of(
+            "it carries only packets within one subnet, not those that the app router routes")
+        : Optional.empty();
   }
 
   private static IntentPath toPath(IntentStatus.Route route) {

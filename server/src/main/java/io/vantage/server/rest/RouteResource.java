@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.google.common.collect.Maps;
 import io.vantage.apps.router.DynamicRoutes;
 import io.vantage.apps.router.IpRoute;
+import io.vantage.apps.router.NextHopMonitor;
 import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.router.RoutingTable;
 import io.vantage.model.IpPrefix;
@@ -16,6 +17,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.RouteApi;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -47,7 +49,9 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access) impl
                     .thenComparingInt(route -> route.prefix().length()))
             .toList();
     boolean isRouting = apps.list().get(RouterApp.NAME).run();
-    Set<IpRoute> active = new HashSet<>(isRouting ? settings.table(dynamic).routes() : List.of());
+    RoutingTable table = settings.table(dynamic);
+    Set<IpRoute> active = new HashSet<>(isRouting ? table.routes() : List.of());
+    Set<InetAddress> answering = NextHopMonitor.answering(table, network.view());
     RoutingTable configured = settings.table(List.of());
     List<RouteResponse> all = new ArrayList<>();
     configured
@@ -59,17 +63,30 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access) impl
                         subnet.prefix().toString(), Optional.empty(), Origin.SUBNET, isRouting)));
     configured
         .routes()
-        .forEach(route -> all.add(toResponse(route, Origin.STATIC, active.remove(route))));
-    dynamic.forEach(route -> all.add(toResponse(route, Origin.DYNAMIC, active.contains(route))));
+        .forEach(
+            route ->
+                all.addAll(
+                    toResponses(
+                        route, Origin.STATIC, active.remove(route) ? answering : Set.of())));
+    dynamic.forEach(
+        route ->
+            all.addAll(
+                toResponses(route, Origin.DYNAMIC, active.contains(route) ? answering : Set.of())));
     return all;
   }
 
-  private static RouteResponse toResponse(IpRoute route, Origin origin, boolean isActive) {
-    return new RouteResponse(
-        route.prefix().toString(),
-        Optional.of(IpPrefix.of(route.via()).toString()),
-        origin,
-        isActive);
+  /** Returns one row for each next hop, of which the first usable one is active. */
+  private static List<RouteResponse> toResponses(
+      IpRoute route, Origin origin, Set<InetAddress> usable) {
+    return route.nextHops().stream()
+        .map(
+            via ->
+                new RouteResponse(
+                    route.prefix().toString(),
+                    Optional.of(IpPrefix.of(via).toString()),
+                    origin,
+                    usable.contains(via) && via.equals(route.via(usable))))
+        .toList();
   }
 
   @Override

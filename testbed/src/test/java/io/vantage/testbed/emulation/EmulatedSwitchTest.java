@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
@@ -207,8 +208,8 @@ class EmulatedSwitchTest {
     connect();
     Action setAddress = new Action.SetField(Field.IP_DST.is(IpPrefix.parse("10.0.0.1")));
 
-    assertThat(refusal(add(rule(1).table(16).build()))).endsWith("BAD_TABLE_ID");
-    assertThat(refusal(add(rule(1).gotoTable(16).build()))).endsWith("BAD_TABLE_ID");
+    assertThat(refusal(add(rule(1).table(Datapath.TABLES).build()))).endsWith("BAD_TABLE_ID");
+    assertThat(refusal(add(rule(1).gotoTable(Datapath.TABLES).build()))).endsWith("BAD_TABLE_ID");
     assertThat(refusal(add(rule(1).output(PortNumbers.TABLE).build()))).endsWith("BAD_OUT_PORT");
     assertThat(refusal(add(rule(1).actions(setAddress).build()))).endsWith("MATCH_INCONSISTENT");
     assertThat(rules()).isEmpty();

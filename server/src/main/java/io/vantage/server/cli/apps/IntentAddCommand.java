@@ -131,7 +131,8 @@ final class IntentAddCommand implements Runnable {
     api.print(
         intent,
         "intent %s %s (see 'vantage intent show %1$s')"
-            .formatted(name, wait ? "installed" : "stored"));
+                .formatted(name, wait ? "installed" : "stored")
+            + (wait && !intent.reason().isEmpty() ? ", but " + intent.reason() : ""));
   }
 
   /** Returns why the intent is not installed yet. A failed intent is an error, without waiting. */

@@ -1,0 +1,103 @@
+package io.vantage.apps.router;
+
+import static io.vantage.apps.support.RouterLayout.MAC;
+
+import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.support.Tracking;
+import io.vantage.model.Action;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Field;
+import io.vantage.model.FlowKey;
+import io.vantage.model.FlowRule;
+import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
+import io.vantage.model.Match;
+import io.vantage.model.MatchField;
+import io.vantage.model.Stage;
+import io.vantage.model.TableLayout;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Computes the rules for source NAT and port forwarding (ADR 56). */
+record NatRules(List<Subnet> subnets, List<PortForward> forwards) {
+  private static final int FIRST_TABLE = Stage.ACCESS.ordinal();
+  private static final int CHECK_TABLE = Stage.NAT.ordinal();
+  private static final Action MARK_TRANSLATED =
+      new Action.SetField(RouterLayout.IS_TRANSLATED.is(1));
+
+  /** Returns the subnet with NAT that a host is in. */
+  Optional<Subnet> outsideOf(Host host) {
+    return subnets.stream()
+        .filter(subnet -> subnet.isOutside() && subnet.contains(host))
+        .findFirst();
+  }
+
+  /**
+   * Returns the rules that restore the destination of replies. They come first, so that the
+   * policies see the inside host's address in both directions.
+   */
+  List<FlowRule> common(DatapathId dpid) {
+    return subnets.stream()
+        .filter(Subnet::isOutside)
+        .map(
+            outside ->
+                RouterRules.rule(
+                        new FlowKey(
+                            dpid,
+                            FIRST_TABLE,
+                            TableLayout.NAT_PRIORITY,
+                            toGateway(Match.of(MatchField.IPV4), outside)))
+                    .actions(MARK_TRANSLATED, new Tracking(dpid).translateBack(FIRST_TABLE))
+                    .build())
+        .toList();
+  }
+
+  /** Returns the rules for a neighbour on the outside. Only its own switch translates. */
+  List<FlowRule> forNeighbour(DatapathId dpid, Host host, Subnet outside) {
+    Tracking tracking = new Tracking(dpid);
+    List<FlowRule> rules = new ArrayList<>();
+    rules.add(
+        RouterRules.rule(RouterLayout.openedOutside(dpid, host))
+            .actions(tracking.exemptFromNat())
+            .gotoTable(ReversePaths.TABLE)
+            .build());
+    if (host.location().dpid().equals(dpid)) {
+      rules.add(
+          RouterRules.rule(RouterLayout.translation(host))
+              .actions(tracking.translateSource(outside.gateway(), CHECK_TABLE))
+              .build());
+      // The tracker passes on what it cannot translate. That matches neither of these rules.
+      rules.add(output(host, Field.IP_SRC.is(IpPrefix.of(outside.gateway()))));
+      rules.add(output(host, Tracking.REPLY));
+      for (PortForward forward : forwards) {
+        Match requests = toGateway(forward.service(), outside).and(Field.ETH_SRC.is(host.mac()));
+        rules.add(
+            RouterRules.rule(new FlowKey(dpid, FIRST_TABLE, TableLayout.NAT_PRIORITY + 1, requests))
+                .actions(
+                    MARK_TRANSLATED,
+                    tracking.translateDestination(
+                        forward.server(), forward.serverPort(), FIRST_TABLE))
+                .build());
+      }
+    }
+    return rules;
+  }
+
+  private static FlowRule output(Host host, MatchField condition) {
+    FlowKey translation = RouterLayout.translation(host);
+    return RouterRules.rule(
+            new FlowKey(
+                translation.dpid(),
+                CHECK_TABLE,
+                translation.priority() + 1,
+                translation.match().and(condition)))
+        .output(host.location().port())
+        .build();
+  }
+
+  private static Match toGateway(Match packets, Subnet outside) {
+    return packets.and(
+        Field.ETH_DST.is(MAC), Field.IP_DST.is(IpPrefix.of(outside.gateway())), Tracking.UNTRACKED);
+  }
+}
