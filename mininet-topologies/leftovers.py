@@ -20,6 +20,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import threading
 import time
 import uuid
 from pathlib import Path
@@ -91,7 +92,10 @@ class Ledger:
         """Removes everything recorded, ignoring signals until it has finished."""
         if not self.claimed:
             return
-        ignored = {s: signal.signal(s, signal.SIG_IGN) for s in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)}
+        # Signals interrupt only the main thread, and no other thread may set their handlers.
+        is_main = threading.current_thread() is threading.main_thread()
+        interrupts = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP) if is_main else ()
+        ignored = {s: signal.signal(s, signal.SIG_IGN) for s in interrupts}
         try:
             remove(_read(self._state))
             self._state.unlink(missing_ok=True)

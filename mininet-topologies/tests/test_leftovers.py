@@ -9,6 +9,7 @@ import sys
 import tempfile
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
@@ -45,6 +46,13 @@ class LedgerTest(unittest.TestCase):
         with self.assertRaises(NetworkBusyError) as caught:
             self.ledger().claim()
         self.assertIn(f"process {os.getpid()}", str(caught.exception))
+
+    def test_should_clean_up_on_any_thread(self) -> None:
+        ledger = self.ledger()
+        ledger.claim()
+        with ThreadPoolExecutor() as other:
+            other.submit(ledger.clean_up).result()
+        self.assertFalse(ledger.claimed)
 
     def test_should_remove_what_was_noted_and_give_the_machine_back(self) -> None:
         ledger = self.ledger()
