@@ -443,7 +443,7 @@ class EverydayTest(LiveTest):
             def states():
                 return Counter(flow["state"] for flow in vantage("flows?owner=fragments")["flows"])
 
-            eventually(lambda: states()["ADDED"] == 7 or bool(states()["FAILED"]), "rules for fragments")
+            eventually(lambda: states()["ADDED"] == 8 or bool(states()["FAILED"]), "rules for fragments")
             self.assertFalse(states()["FAILED"])
             with socket_in(net["h2"].pid, udp_socket) as server, socket_in(net["h1"].pid, udp_socket) as client:
                 server.bind(("", 5353))

@@ -153,7 +153,7 @@ def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
 
 
 def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluster, ours):
-    assert ours.features.n_tables == 242 and not ours.rules()
+    assert ours.features.n_tables == 238 and not ours.rules()
     goto = messages.OFPFlowMod(DP, instructions=[messages.OFPInstructionGotoTable(3)])
     to_controller = add(7, output(ofp.OFPP_CONTROLLER), table_id=3, cookie=COOKIES[2])
     ours.send(goto, to_controller, messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [output(ofp.OFPP_TABLE)], FRAME))
