@@ -59,17 +59,11 @@ record NatRules(List<Subnet> subnets, List<PortForward> forwards) {
     List<FlowRule> rules = new ArrayList<>();
     rules.add(
         RouterRules.rule(RouterLayout.openedOutside(dpid, host))
-            .actions(tracking.exemptFromNat())
+            .actions(tracking.remember(Tracking.Zone.OPENED_OUTSIDE))
             .gotoTable(ReversePaths.TABLE)
             .build());
     if (host.location().dpid().equals(dpid)) {
-      rules.add(
-          RouterRules.rule(RouterLayout.translation(host))
-              .actions(tracking.translateSource(outside.gateway(), CHECK_TABLE))
-              .build());
-      // The tracker passes on what it cannot translate. That matches neither of these rules.
-      rules.add(output(host, Field.IP_SRC.is(IpPrefix.of(outside.gateway()))));
-      rules.add(output(host, Tracking.REPLY));
+      rules.addAll(towards(host, outside, tracking));
       for (PortForward forward : forwards) {
         Match requests = toGateway(forward.service(), outside).and(Field.ETH_SRC.is(host.mac()));
         rules.add(
@@ -84,16 +78,40 @@ record NatRules(List<Subnet> subnets, List<PortForward> forwards) {
     return rules;
   }
 
+  /** Returns the rules that translate the packets to a neighbour, and send them out. */
+  private static List<FlowRule> towards(Host host, Subnet outside, Tracking tracking) {
+    MatchField lookedUp = tracking.lookedUpIn(Tracking.Zone.OPENED_OUTSIDE);
+    return List.of(
+        RouterRules.rule(RouterLayout.translation(host))
+            .actions(
+                new Action.SetField(RouterLayout.IS_TRANSLATED.is(0)),
+                tracking.lookUp(Tracking.Zone.OPENED_OUTSIDE, CHECK_TABLE))
+            .build(),
+        // A reply gets no new translation. It keeps an existing one, or the outside could turn NAT
+        // off for a running flow, by sending to its inside address.
+        RouterRules.rule(check(host, 2, lookedUp, Tracking.REPLY))
+            .actions(MARK_TRANSLATED, tracking.translateBack(CHECK_TABLE))
+            .build(),
+        RouterRules.rule(check(host, 0, lookedUp))
+            .actions(tracking.translateSource(outside.gateway(), CHECK_TABLE))
+            .build(),
+        // The tracker passes on what it cannot translate. That matches none of these rules.
+        output(host, Field.IP_SRC.is(IpPrefix.of(outside.gateway()))),
+        output(host, RouterLayout.IS_TRANSLATED.is(1)),
+        output(host, Tracking.REPLY));
+  }
+
   private static FlowRule output(Host host, MatchField condition) {
+    return RouterRules.rule(check(host, 1, condition)).output(host.location().port()).build();
+  }
+
+  private static FlowKey check(Host host, int precedence, MatchField... conditions) {
     FlowKey translation = RouterLayout.translation(host);
-    return RouterRules.rule(
-            new FlowKey(
-                translation.dpid(),
-                CHECK_TABLE,
-                translation.priority() + 1,
-                translation.match().and(condition)))
-        .output(host.location().port())
-        .build();
+    return new FlowKey(
+        translation.dpid(),
+        CHECK_TABLE,
+        translation.priority() + precedence,
+        translation.match().and(conditions));
   }
 
   private static Match toGateway(Match packets, Subnet outside) {

@@ -34,7 +34,9 @@ public final class RouterLayout {
   /** The table that readdresses a frame to its next hop. */
   public static final int NEIGHBOUR_TABLE = Stage.NEIGHBOURS.ordinal();
 
-  /** Marks a reply whose destination has been restored, until the register gets the next hop. */
+  /**
+   * Marks a reply that has passed NAT. While a packet is routed, the register holds its next hop.
+   */
   public static final Field IS_TRANSLATED = Field.REG12;
 
   private static final int NAT_PRIORITY = TableLayout.ROUTER_PRIORITY + 3;

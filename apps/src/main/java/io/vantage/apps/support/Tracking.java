@@ -35,6 +35,8 @@ public record Tracking(DatapathId dpid) {
     ALLOWED,
     /** Those of them that the router has accepted, so that their source address is not spoofed. */
     ROUTED,
+    /** The connections that the outside has opened, whose replies keep their source address. */
+    OPENED_OUTSIDE,
     NAT
   }
 
@@ -48,12 +50,12 @@ public record Tracking(DatapathId dpid) {
     return Stream.of(Zone.values()).anyMatch(zone -> number(zone) == action.zone());
   }
 
-  /** Looks up a packet's connection for the access list, and continues in a table. */
+  /** Looks up a packet's connection, and continues in a table. */
   public Action lookUp(Zone zone, int table) {
     return action(false, zone, OptionalInt.of(table), Optional.empty());
   }
 
-  /** Remembers a packet's connection, so that the access list recognises its replies. */
+  /** Remembers a packet's connection, so that its replies are recognised. */
   public Action remember(Zone zone) {
     return action(true, zone, OptionalInt.empty(), Optional.empty());
   }
@@ -74,15 +76,12 @@ public record Tracking(DatapathId dpid) {
     return action(true, Zone.NAT, OptionalInt.of(table), Optional.of(Nat.source(address)));
   }
 
-  /**
-   * Remembers a connection that the outside has opened, so that {@link #translateSource} leaves its
-   * replies alone.
-   */
-  public Action exemptFromNat() {
-    return action(true, Zone.NAT, OptionalInt.empty(), Optional.empty());
+  /** Matches the packets that were last looked up in a zone. */
+  public MatchField lookedUpIn(Zone zone) {
+    return Field.CT_ZONE.is(number(zone));
   }
 
-  /** Restores the destination of a reply to {@link #translateSource}, and continues in a table. */
+  /** Applies the translation that a packet's connection already has, and continues in a table. */
   public Action translateBack(int table) {
     return action(false, Zone.NAT, OptionalInt.of(table), Optional.of(Nat.EXISTING));
   }

@@ -412,6 +412,7 @@ public final class PacketTracer {
                 .nat()
                 .map(nat -> traversal.translate(packet, nat))
                 .orElse(packet)
+                .with(Field.CT_ZONE.is(action.zone()))
                 .with(Field.CT_STATE.is(state)));
       }
       traversal.end(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Iterables;
 import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Bytes;
 import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.support.RouterLayout;
@@ -21,6 +22,7 @@ import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.text.MatchText;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -328,5 +330,79 @@ class RouterTest {
 
     assertThat(server.count("icmp")).isZero();
     assertThat(client.count("icmp,icmp_type=3,icmp_code=1")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldTranslateFromTheOutsideToTheOutsideInBothDirections() {
+    fabric.move(standby, at(3, 8));
+    configure(SUBNETS + " nat", DEFAULT_ROUTE, "");
+
+    send(standby, Frames.announcement(standby.mac(), standby.address(), 0));
+    send(standby, "10.0.2.2", "192.0.2.1");
+    send(server, datagram(server, "192.0.2.1", 7, "10.0.2.254", 5000, 8));
+
+    assertThat(server.count("udp,ip_src=10.0.2.254,ip_dst=192.0.2.1")).isEqualTo(1);
+    assertThat(standby.count("udp,ip_src=192.0.2.1,ip_dst=10.0.2.2")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldKeepTranslatingAFlowWhoseInsideAddressTheOutsideHasGuessed() {
+    configure(SUBNETS + " nat", DEFAULT_ROUTE, "");
+    route(client, server);
+
+    send(server, datagram(server, "10.0.2.1", 7, "10.0.1.1", 5000, 8));
+    route(client, server);
+
+    assertThat(server.count("udp,ip_src=10.0.2.254")).isEqualTo(2);
+  }
+
+  /** Path MTU discovery needs these errors, which travel in the direction of the request. */
+  @Test
+  void shouldPassAnIcmpErrorAboutAReply() {
+    fabric.configure(
+        acl, new Acl.Settings(List.of("allow reply", "allow proto=udp dport=7", "deny"), "edge"));
+    configure(SUBNETS, "", "");
+    route(client, server);
+    byte[] reply = datagram(server, "10.0.2.1", 7, "10.0.1.1", 5000, 8);
+    send(server, reply);
+
+    for (byte[] quoted : List.of(reply, datagram(server, "10.0.2.1", 8, "10.0.1.1", 5000, 8))) {
+      sendIcmp(
+          "10.0.1.1",
+          "10.0.2.1",
+          3,
+          4,
+          Bytes.concat(new byte[4], Arrays.copyOfRange(quoted, 14, 42)));
+    }
+
+    assertThat(server.count("icmp,icmp_type=3,icmp_code=4")).isEqualTo(1);
+  }
+
+  @Test
+  void shouldNotRouteNeighbourDiscovery() {
+    configure("fd00:1::fe/64;fd00:2::fe/64", "", "");
+    send(client, Frames.announcement(client.mac(), ip("fd00:1::1"), 0));
+    send(server, Frames.announcement(server.mac(), ip("fd00:2::1"), 0));
+
+    for (int type : List.of(128, 135, 136)) {
+      sendIcmp("fd00:1::1", "fd00:2::1", type, 0, new byte[20]);
+    }
+
+    assertThat(server.count("icmp6,ipv6_src=fd00:1::1,ipv6_dst=fd00:2::1"))
+        .isEqualTo(server.count("icmp6,icmpv6_type=128"))
+        .isEqualTo(1);
+  }
+
+  private void sendIcmp(String source, String target, int type, int code, byte[] body) {
+    send(
+        client,
+        Frames.icmp(
+            RouterLayout.MAC,
+            client.mac(),
+            0,
+            ip(source),
+            ip(target),
+            new TransportHeader.Icmp(type, code),
+            body));
   }
 }
