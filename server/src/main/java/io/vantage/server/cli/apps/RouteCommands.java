@@ -48,7 +48,7 @@ public final class RouteCommands {
               names = "--via",
               required = true,
               paramLabel = "ADDRESS",
-              description = "Next hop, in one of the router's subnets.")
+              description = "Next hop, in one of the router's subnets. Add standbys after commas.")
           String via) {
     change(
         api,
