@@ -1,12 +1,9 @@
 package io.vantage.openflow.discovery;
 
-import static io.vantage.openflow.discovery.Probe.Timing.UNKNOWN;
-
 import io.vantage.model.Link;
 import io.vantage.model.PortCounters;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
-import io.vantage.openflow.session.LatencyFilter;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,16 +16,8 @@ import java.util.OptionalLong;
 /**
  * Measures the latency and the load of the links that end at one switch (ADR 55). It commits a
  * value only after a clear change, so noise causes no commits. Confined to the switch's event loop.
- *
- * <p>A probe's travel time, without half the round-trip time of both control channels, is the
- * latency plus the offset between the clocks of the two masters. In the opposite direction, the
- * offset has the opposite sign. So the mean of both directions is the latency, whatever the clocks
- * show.
  */
 final class LinkMeter {
-  /** A lower sample shows that a master or the delay of a control channel has just changed. */
-  private static final long MIN_PLAUSIBLE_MICROS = -2_000;
-
   private static final long LOAD_NOISE_KBPS = 1_000;
   private static final double LOAD_NOISE_FRACTION = 0.25;
   private static final int ROUNDS_PER_LOAD = 2;
@@ -41,22 +30,14 @@ final class LinkMeter {
   /** The recent measurements of the link that ends at a port. */
   private static final class Samples {
     final Link link;
-    final LatencyFilter latencyOfRounds = new LatencyFilter();
-    long travelMicros = UNKNOWN;
-    long latencyOfThisRound = Long.MAX_VALUE;
+    final ProbeTimer timer = new ProbeTimer();
+    final LatencyFilter latencies = new LatencyFilter();
     long receivedBytes = -1;
     long readAtMillis;
     OptionalLong loadKbps = OptionalLong.empty();
 
     Samples(Link link) {
       this.link = link;
-    }
-
-    void endRound() {
-      if (latencyOfThisRound != Long.MAX_VALUE) {
-        latencyOfRounds.add(latencyOfThisRound);
-      }
-      latencyOfThisRound = Long.MAX_VALUE;
     }
 
     void count(long bytes, long nowMillis) {
@@ -72,12 +53,11 @@ final class LinkMeter {
      * Returns the measurement to store, which keeps each stored value unless it is clearly wrong.
      */
     Optional<LinkMeasurement> update(Optional<LinkMeasurement> stored) {
-      if (!latencyOfRounds.isReady()) {
+      if (!latencies.isReady()) {
         return stored;
       }
       long latency =
-          latencyOfRounds.correct(
-              stored.map(LinkMeasurement::latencyMicros).orElse(Long.MAX_VALUE));
+          latencies.correct(stored.map(LinkMeasurement::latencyMicros).orElse(Long.MAX_VALUE));
       long load = stored.map(LinkMeasurement::loadKbps).orElse(0L);
       long newLoad = loadKbps.orElse(load);
       boolean hasNewLoad =
@@ -95,46 +75,41 @@ final class LinkMeter {
     byPort.clear();
   }
 
-  /** Returns the timing for a probe that is sent out of a port now. */
-  Probe.Timing timing(int port) {
-    Samples samples = byPort.get(port);
-    return controlDelayMicros()
-        .map(
-            delay ->
-                new Probe.Timing(
-                    nowMicros() + delay, samples == null ? UNKNOWN : samples.travelMicros))
-        .orElse(Probe.Timing.NONE);
+  /** Returns the timing for the next probe of a port, or empty if its link is not measured. */
+  Optional<Probe.Timing> timing(int port) {
+    return Optional.ofNullable(byPort.get(port)).map(samples -> samples.timer.timing());
+  }
+
+  /** Records that the switch has returned the copy of a probe that it has sent. */
+  void departed(Probe probe, long nowMicros) {
+    Optional.ofNullable(byPort.get(probe.from().port()))
+        .ifPresent(samples -> samples.timer.departed(probe, nowMicros));
   }
 
   /**
    * Takes a sample from a probe. It ignores a port with several neighbours, because one probe
    * cannot answer them all.
    */
-  void heard(Link link, Probe.Timing timing, long arrivalMicros) {
-    Optional<Long> controlDelay = controlDelayMicros();
-    if (timing.departureMicros() == UNKNOWN
-        || controlDelay.isEmpty()
-        || view().topology().portAndNeighbours(link.to()).size() > 2) {
+  void heard(Link link, Probe probe, long nowMicros) {
+    if (view().topology().portAndNeighbours(link.to()).size() > 2) {
+      byPort.remove(link.to().port());
       return;
     }
     Samples samples =
         byPort.compute(
             link.to().port(),
             (port, known) -> known != null && known.link.equals(link) ? known : new Samples(link));
-    samples.travelMicros = arrivalMicros - controlDelay.get() - timing.departureMicros();
-    if (timing.reverseMicros() != UNKNOWN) {
-      long latency = (samples.travelMicros + timing.reverseMicros()) / 2;
-      if (latency >= MIN_PLAUSIBLE_MICROS) {
-        samples.latencyOfThisRound = Math.min(samples.latencyOfThisRound, Math.max(0, latency));
-      }
-    }
+    probe
+        .timing()
+        .ifPresent(
+            timing ->
+                samples.timer.arrived(probe, timing, nowMicros).ifPresent(samples.latencies::add));
   }
 
   /** Ends a round of probes, and commits what has changed. */
   void round() {
     List<Link> links = view().topology().linksTo(context.dpid());
     byPort.values().removeIf(samples -> !view().topology().links().contains(samples.link));
-    byPort.values().forEach(Samples::endRound);
     if (++rounds % ROUNDS_PER_LOAD == 0 && !byPort.isEmpty()) {
       context.whenDone(context.channel().portStatistics(), this::count, failure -> {});
     }
@@ -163,10 +138,6 @@ final class LinkMeter {
       Optional.ofNullable(byPort.get(port.port()))
           .ifPresent(samples -> samples.count(port.receivedBytes(), context.pacer().millis()));
     }
-  }
-
-  private Optional<Long> controlDelayMicros() {
-    return context.roundTrip().map(time -> time.toNanos() / 2_000);
   }
 
   long nowMicros() {

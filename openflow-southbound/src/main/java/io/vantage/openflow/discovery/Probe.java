@@ -2,6 +2,7 @@ package io.vantage.openflow.discovery;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
+import java.util.Optional;
 
 /**
  * A link discovery probe.
@@ -9,23 +10,32 @@ import io.vantage.model.MacAddress;
  * @param from the port that sent the probe
  * @param kind the frame type, which decides how far it travels
  * @param sentMillis the wall-clock time of the replica that sent it
+ * @param timing is present if the probe measures the latency
  */
-record Probe(ConnectPoint from, Kind kind, long sentMillis, Timing timing) {
+record Probe(ConnectPoint from, Kind kind, long sentMillis, Optional<Timing> timing) {
   /** Creates a probe that measures no latency. */
   Probe(ConnectPoint from, Kind kind, long sentMillis) {
-    this(from, kind, sentMillis, Timing.NONE);
+    this(from, kind, sentMillis, Optional.empty());
   }
 
   /**
-   * What {@link LinkMeter} needs to measure the latency. Either value may be {@link #UNKNOWN}.
+   * What the {@link ProbeTimer}s at the two ends of a link tell each other.
    *
-   * @param departureMicros when the probe leaves its switch, on the wall clock of that switch's
-   *     master
-   * @param reverseMicros how long the latest probe in the opposite direction seemed to take
+   * @param previousDeparture when the previous timed probe left this port
+   * @param reverseMicros how long the latest probe in the opposite direction seemed to take, or
+   *     {@link #UNKNOWN}
    */
-  record Timing(long departureMicros, long reverseMicros) {
+  record Timing(Stamp previousDeparture, long reverseMicros) {
     static final long UNKNOWN = Long.MIN_VALUE;
-    static final Timing NONE = new Timing(UNKNOWN, UNKNOWN);
+  }
+
+  /**
+   * The wall-clock time at which a master has received a probe from its switch.
+   *
+   * @param sentMillis identifies the probe
+   */
+  record Stamp(long sentMillis, long micros) {
+    static final Stamp NONE = new Stamp(Timing.UNKNOWN, Timing.UNKNOWN);
   }
 
   /** The kinds of frames. */

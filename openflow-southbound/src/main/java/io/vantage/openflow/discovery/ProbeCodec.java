@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  *
  * <pre>
  * 127 | length | OUI 56:41:4e | subtype 1 | version 1 | cluster 8 | datapath 8 | port 4 |
- *     sent millis 8 | departure micros 8 | reverse micros 8 |
+ *     sent millis 8 | is timed 1 | previous departure 16 | reverse micros 8 |
  *     signature 16, over everything before it and the Ethernet type
  * </pre>
  */
@@ -38,11 +38,13 @@ final class ProbeCodec {
   private static final int KEY_BYTES = 32;
   private static final int CLUSTER_BYTES = 8;
   private static final int SIGNATURE_BYTES = 16;
+  private static final int TIMING_BYTES = 3 * Long.BYTES;
 
   /** OUI, subtype and version. */
   private static final byte[] TLV_PREFIX = {0x56, 0x41, 0x4e, 1, 1};
 
-  private static final int SIGNED_BYTES = TLV_PREFIX.length + CLUSTER_BYTES + 8 + 4 + 3 * 8;
+  private static final int SIGNED_BYTES =
+      TLV_PREFIX.length + CLUSTER_BYTES + 8 + 4 + 8 + 1 + TIMING_BYTES;
   private static final int TTL_SECONDS = 10;
 
   private static final int END = 0;
@@ -76,12 +78,15 @@ final class ProbeCodec {
   }
 
   /**
-   * Returns the packet-out that sends a probe.
+   * Returns the packet-out that sends a probe. It also returns a timed probe to the controller.
    *
    * @param address the MAC address of the port that sends the probe
    */
   PacketOut packetOut(Probe probe, MacAddress address, int port) {
-    List<Action> output = List.of(new Action.Output(port));
+    List<Action> output =
+        probe.timing().isPresent()
+            ? List.of(new Action.Output(port), new Action.Output(PortNumbers.CONTROLLER))
+            : List.of(new Action.Output(port));
     return new PacketOut(
         PacketIn.NO_BUFFER, PortNumbers.CONTROLLER, output, encode(probe, address));
   }
@@ -101,7 +106,7 @@ final class ProbeCodec {
     out.putLong(probe.from().dpid().value());
     out.putInt(probe.from().port());
     out.putLong(probe.sentMillis());
-    out.putLong(probe.timing().departureMicros()).putLong(probe.timing().reverseMicros());
+    writeTiming(out, probe.timing());
     out.put(sign(out.array(), start, probe.kind()));
     writeTlvHeader(out, END, 0);
     return Arrays.copyOf(out.array(), out.position());
@@ -124,8 +129,23 @@ final class ProbeCodec {
     ByteBuffer in =
         ByteBuffer.wrap(lldpPayload).position(start + TLV_PREFIX.length + CLUSTER_BYTES);
     ConnectPoint from = new ConnectPoint(new DatapathId(in.getLong()), in.getInt());
-    return Optional.of(
-        new Probe(from, kind, in.getLong(), new Probe.Timing(in.getLong(), in.getLong())));
+    return Optional.of(new Probe(from, kind, in.getLong(), readTiming(in)));
+  }
+
+  private static void writeTiming(ByteBuffer out, Optional<Probe.Timing> timing) {
+    if (timing.isEmpty()) {
+      out.put(new byte[1 + TIMING_BYTES]);
+      return;
+    }
+    Probe.Stamp departure = timing.get().previousDeparture();
+    out.put((byte) 1).putLong(departure.sentMillis()).putLong(departure.micros());
+    out.putLong(timing.get().reverseMicros());
+  }
+
+  private static Optional<Probe.Timing> readTiming(ByteBuffer in) {
+    return in.get() == 0
+        ? Optional.empty()
+        : Optional.of(new Probe.Timing(new Probe.Stamp(in.getLong(), in.getLong()), in.getLong()));
   }
 
   private static Probe.Kind kind(byte[] frame) {

@@ -187,6 +187,10 @@ public final class SwitchDiscovery {
       }
       return;
     }
+    if (!PortNumbers.mayHaveHost(to.port()) && probe.from().dpid().equals(context.dpid())) {
+      meter.departed(probe, arrivalMicros);
+      return;
+    }
     long age = context.clock().millis() - probe.sentMillis();
     Link link = new Link(probe.from(), to);
     UpPort up = ports.get(to.port());
@@ -206,7 +210,7 @@ public final class SwitchDiscovery {
       sightings.seen(link, probe.kind(), !damped);
       watch.heard(link, age);
       discovery.heard(to, probe.kind());
-      meter.heard(link, probe.timing(), arrivalMicros);
+      meter.heard(link, probe, arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);
@@ -308,6 +312,11 @@ public final class SwitchDiscovery {
     return hasOutgoingLink(up) ? ALL_KINDS : List.of(Probe.Kind.BDDP);
   }
 
+  /** Returns the kind of probe that measures the latency, which must be able to cross the link. */
+  private Probe.Kind timedKind(UpPort up) {
+    return discovery.isDirect(up.port.connectPoint()) ? Probe.Kind.DIRECT : Probe.Kind.BDDP;
+  }
+
   private boolean hasOutgoingLink(UpPort up) {
     return topology().hasLinkFrom(up.port.connectPoint());
   }
@@ -380,8 +389,8 @@ public final class SwitchDiscovery {
         up == null || number == PortNumbers.LOCAL ? Optional.empty() : discovery.codec();
     List<SwitchMessage> probes = new ArrayList<>();
     for (Probe.Kind kind : codec.isPresent() ? kinds : List.<Probe.Kind>of()) {
-      Probe probe =
-          new Probe(up.port.connectPoint(), kind, context.clock().millis(), meter.timing(number));
+      Optional<Probe.Timing> timing = meter.timing(number).filter(it -> kind == timedKind(up));
+      Probe probe = new Probe(up.port.connectPoint(), kind, context.clock().millis(), timing);
       probes.add(codec.get().packetOut(probe, up.port.mac(), number));
     }
     return probes;

@@ -90,7 +90,6 @@ public final class SwitchRtt {
 
     private void answered(Duration rtt) {
       reachability.measured(context.dpid(), rtt);
-      context.recordRoundTrip(rtt);
       if (confirmationsLeft > 0) {
         confirmationsLeft--;
       } else if (differs(rtt.toNanos())) {

@@ -7,7 +7,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -23,8 +22,6 @@ public final class SwitchContext extends SwitchLoop {
   private final Clock clock;
   private final Pacer pacer;
   private volatile boolean master;
-  private final LatencyFilter roundTrips = new LatencyFilter();
-  private long roundTripMicros = Long.MAX_VALUE;
 
   public SwitchContext(SwitchChannel channel, Network network, Clock clock, Pacer pacer) {
     super(channel.eventLoop(), "switch " + channel.dpid());
@@ -83,23 +80,5 @@ public final class SwitchContext extends SwitchLoop {
   /** Commits a command. The future completes when the local view shows its effect. */
   public CompletableFuture<Void> commit(NetworkCommand command) {
     return network.submit(command).thenCompose(receipt -> network.await(receipt, APPLY_TIMEOUT));
-  }
-
-  /** Records the round-trip time of an echo request. Call it on the event loop. */
-  public void recordRoundTrip(Duration time) {
-    long micros = time.toNanos() / 1_000;
-    roundTrips.add(micros);
-    roundTripMicros =
-        Math.min(micros, roundTrips.isReady() ? roundTrips.correct(roundTripMicros) : micros);
-  }
-
-  /**
-   * Returns the round-trip time without its noise, once there are enough samples. Call it on the
-   * event loop.
-   */
-  public Optional<Duration> roundTrip() {
-    return roundTrips.isReady()
-        ? Optional.of(Duration.ofNanos(roundTripMicros * 1_000))
-        : Optional.empty();
   }
 }

@@ -1,4 +1,4 @@
-package io.vantage.openflow.session;
+package io.vantage.openflow.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,12 +15,17 @@ class LatencyFilterTest {
   private int measure(int samples, int latencyMicros, int noiseMicros) {
     int changes = 0;
     for (int i = 0; i < samples; i++) {
-      filter.add(latencyMicros + random.nextLong(noiseMicros));
+      filter.add(latencyMicros + delay(noiseMicros) - delay(noiseMicros));
       long next = filter.isReady() ? filter.correct(stored) : stored;
       changes += next == stored ? 0 : 1;
       stored = next;
     }
     return changes;
+  }
+
+  /** Returns how long a thread waits for a core. Two times out of three, it gets one at once. */
+  private long delay(int maxMicros) {
+    return random.nextInt(3) == 0 ? random.nextLong(maxMicros) : 0;
   }
 
   @BeforeEach
@@ -41,17 +46,17 @@ class LatencyFilterTest {
   @Test
   void shouldFollowAClearRiseAndFallQuickly() {
     measure(4, 10_000, 300);
-    assertThat(stored).isBetween(10_000L, 10_300L);
+    assertThat(stored).isBetween(9_850L, 10_150L);
     assertThat(measure(5, 10_000, 300)).isZero();
 
-    measure(2, 2_000, 300);
-    assertThat(stored).isBetween(2_000L, 2_300L);
+    measure(4, 2_000, 300);
+    assertThat(stored).isBetween(1_850L, 2_150L);
   }
 
   @Test
   void shouldFollowANoisyRiseThatLasts() {
-    measure(20, 50_000, 50_000);
+    measure(40, 50_000, 50_000);
 
-    assertThat(stored).isBetween(50_000L, 60_000L);
+    assertThat(stored).isBetween(45_000L, 55_000L);
   }
 }

@@ -1,0 +1,58 @@
+"""Compares the measured latencies of links with ping, and moves an intent by them. Needs root."""
+
+from __future__ import annotations
+
+import re
+from typing import Any
+
+import pytest
+from harness import LAUNCHER, controllers, eventually, openvswitch
+from test_forwarding_live import network
+from test_router_live import SECONDS, Client, command
+
+# isort: split
+from mininet.topo import Topo
+
+pytestmark = pytest.mark.alone
+
+DELAYS_MS = {(1, 2): 5, (2, 3): 25, (1, 3): 150, (1, 4): 0}
+
+
+class Delayed(Topo):
+    """The way from s1 to s3 takes 30 ms through s2, and 150 ms directly. s4 is next to s1."""
+
+    def build(self) -> None:
+        for number in 1, 2, 3, 4:
+            self.addLink(self.addHost(f"h{number}"), self.addSwitch(f"s{number}"))
+        for (a, b), delay in DELAYS_MS.items():
+            self.addLink(f"s{a}", f"s{b}", **({"delay": f"{delay}ms"} if delay else {}))
+
+
+def test_should_measure_latencies_and_move_an_intent():
+    def round_trip(a: int = 1, b: int = 3) -> float:
+        output = net[f"h{a}"].cmd(f"ping -c 2 -i 0.2 -W 2 10.0.0.{b}")
+        return float((re.findall(r"= ([\d.]+)/", output) or ["nan"])[0])
+
+    def is_accurate(link: Any) -> bool:
+        """The emulation adds to a delay, so the truth lies between the delay that was set and what ping measures."""
+        delay = DELAYS_MS[min(link.src, link.dst), max(link.src, link.dst)]
+        tolerance, by_ping = max(1, delay / 20), round_trip(link.src, link.dst) / 2 if delay else 0
+        print(f"set to {delay} ms, ping measures {by_ping:.1f}, and Vantage {link.latency_ms}")
+        return link.latency_ms is not None and delay - tolerance < link.latency_ms < by_ping + tolerance
+
+    openvswitch.ensure_open_vswitch()
+    with controllers(LAUNCHER, "--timeout", "240"), network(Delayed(), 3) as net:
+        vantage = Client()
+        eventually(lambda: all(map(is_accurate, vantage.links())), "the accuracy that the guide promises", SECONDS)
+        print("masters:", [each["master"] for each in vantage.request("GET", "switches")["switches"]])
+        assert vantage.graph()[1][3][3]["latency_ms"] == pytest.approx(150, rel=0.05)
+        assert round_trip() > 300
+        assert [[hop.switch for hop in path] for path in vantage.paths(1, 3, metric="latency")] == [[1, 2, 3], [1, 3]]
+        assert "installed" in command("intent", "add", "fast", "--hosts", "h1,h3", "--metric", "latency", "--wait")
+        eventually(lambda: round_trip() < 100, "the intent takes the fast path", SECONDS)
+
+        slow = net.linksBetween(net["s2"], net["s3"])[0]
+        for end in slow.intf1, slow.intf2:
+            end.config(delay="250ms")
+        assert round_trip() > 500
+        eventually(lambda: 300 < round_trip() < 400, "the intent takes the direct link")
