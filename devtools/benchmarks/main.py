@@ -48,7 +48,9 @@ BENCHMARKS = {
         Benchmark(
             real.forwarding, peers=[real.FixedRules(), TestController()], variants=[("tree,2,8",), ("fattree,4",)]
         ),
+        Benchmark(real.burst, functools.partial(Vantage, apps="reactive"), [TestController()]),
         Benchmark(real.repair),
+        Benchmark(real.latency, variants=[(False,), (True,)]),
         Benchmark(emulated.hosts),
         Benchmark(emulated.overload),
         Benchmark(emulated.growth, variants=[(size,) for size in SIZES]),

@@ -78,11 +78,10 @@ def ofctl(*arguments: str) -> str:
 
 
 @contextlib.contextmanager
-def network(name: str, controller: Vantage | TestController | Ofctl) -> Iterator[Emulation]:
+def network(topo: Any, controller: Vantage | TestController | Ofctl) -> Iterator[Emulation]:
     """Starts a Mininet network, and waits until the controller is ready for it."""
     if os.geteuid():
         raise BenchmarkError("needs root, for network namespaces and Open vSwitch")
-    topo = topology(name)
     with contextlib.closing(Emulation(topo, replicas_at(",".join(controller.hosts)), "OpenFlow13")) as emulation:
         emulation.start()
         if isinstance(controller, Vantage):
@@ -95,7 +94,7 @@ def network(name: str, controller: Vantage | TestController | Ofctl) -> Iterator
 def rules(writer: Vantage | Ofctl, _: float) -> Figures:
     """20,000 rules on 16 switches of Open vSwitch, beside ovs-ofctl"""
     body = json.dumps([{"table": 1, "match": match, "actions": "output:1"} for match in MATCHES]).encode()
-    with network(f"linear,{SWITCHES}", writer) as emulation, tempfile.NamedTemporaryFile("w") as file:
+    with network(topology(f"linear,{SWITCHES}"), writer) as emulation, tempfile.NamedTemporaryFile("w") as file:
         file.writelines(f"table=1,priority=100,{match},actions=output:1\n" for match in MATCHES)
         file.flush()
         names = [switch.name for switch in emulation.net.switches]
@@ -142,7 +141,7 @@ def forwarding(controller: Vantage | TestController | FixedRules, _: float, name
     """pings between all hosts, with and without the controller, beside fixed rules and ovs-testcontroller"""
     if isinstance(controller, TestController) and not name.startswith("tree"):
         return  # Its floods would circle.
-    with network(name, controller) as emulation:
+    with network(topology(name), controller) as emulation:
         net = emulation.net
         if isinstance(controller, FixedRules):
             controller.install(net)
@@ -156,6 +155,34 @@ def forwarding(controller: Vantage | TestController | FixedRules, _: float, name
         for host in net.hosts:
             host.cmd("ip neigh flush all")
         yield from all_at_once(net, f"{name}, without a controller")
+
+
+def burst(controller: Vantage | TestController, _: float) -> Figures:
+    """64 new hosts ping each other all at once, with the app reactive, beside ovs-testcontroller"""
+    with network(topology("tree,2,8"), controller) as emulation:
+        yield from all_at_once(emulation.net, "reactive, first burst")
+        time.sleep(15)
+        yield from all_at_once(emulation.net, "reactive, second burst")
+
+
+def latency(vantage: Vantage, seconds: float, busy: bool) -> Figures:
+    """measured latencies of 0, 5 and 25 ms beside ping, on an idle and on a busy machine"""
+    delays = {1: 0, 2: 5, 3: 25}
+    topo = topology("linear,4")
+    for first, delay in delays.items():
+        topo.linkInfo(f"s{first}", f"s{first + 1}")["delay"] = f"{delay}ms"
+    with contextlib.ExitStack() as cleanup:
+        for _ in range(2 * os.cpu_count() if busy else 0):
+            cleanup.callback(cleanup.enter_context(subprocess.Popen(["sha1sum", "/dev/zero"])).kill)
+        net = cleanup.enter_context(network(topo, vantage)).net
+        time.sleep(4 * seconds)
+        links = json.loads(vantage.call("/api/v1/links"))["links"]
+        measured = {(int(it["from"]["dpid"], 16), int(it["to"]["dpid"], 16)): it["latencyMillis"] for it in links}
+        for first, delay in delays.items():
+            pings = re.findall(r"time=(\S+)", net[f"h{first}"].cmd(f"ping -c 20 -i 0.05 10.0.0.{first + 1}"))
+            what = f"link of {delay} ms on {'a busy' if busy else 'an idle'} machine"
+            yield f"{what}: measured, µs", 1000 * measured[first, first + 1]
+            yield f"{what}: half the median ping, µs", 500 * statistics.median(map(float, pings))
 
 
 def longest_gap(source: Any, target: Any, change: Callable[[], object]) -> float:
@@ -172,7 +199,7 @@ def longest_gap(source: Any, target: Any, change: Callable[[], object]) -> float
 
 def repair(vantage: Vantage, _: float) -> Figures:
     """the time without service in ring,5 when a link fails or returns, or a silent host moves"""
-    with network("ring,5", vantage) as emulation:
+    with network(topology("ring,5"), vantage) as emulation:
         net = emulation.net
         net.pingAll(timeout="2")
         link, cable = net["s1"].connectionsTo(net["s2"])[0][0], net["s3"].connectionsTo(net["h3"])[0][0]
