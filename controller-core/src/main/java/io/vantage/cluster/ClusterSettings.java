@@ -75,16 +75,9 @@ public record ClusterSettings(
    * @param command the time after which an unanswered batch of updates is resent. It doubles with
    *     each attempt, up to {@link #maxResponseWait}
    * @param proposal the timeout of {@link PartitionLog#propose}
-   * @param session the timeout of the client session through which a replica sends updates to the
-   *     Raft engine. A replica that was away for longer opens a new session
    */
   public record Timing(
-      Duration election,
-      Duration heartbeat,
-      Duration peer,
-      Duration command,
-      Duration proposal,
-      Duration session) {
+      Duration election, Duration heartbeat, Duration peer, Duration command, Duration proposal) {
 
     public Timing {
       checkArgument(
@@ -101,8 +94,7 @@ public record ClusterSettings(
           Duration.ofMillis(heartbeatMillis),
           Duration.ofMillis(Math.max(electionMillis / 2, 50)),
           Duration.ofMillis(Math.max(electionMillis, 300)),
-          Duration.ofMillis(Math.max(10_000L, 8L * electionMillis)),
-          Duration.ofSeconds(30));
+          Duration.ofMillis(Math.max(10_000L, 8L * electionMillis)));
     }
 
     /** Returns the longest wait for the response to a batch. */
@@ -115,16 +107,13 @@ public record ClusterSettings(
      */
     public Timing withProposal(Duration timeout) {
       Duration resend = command.compareTo(timeout) < 0 ? command : timeout;
-      return new Timing(election, heartbeat, peer, resend, timeout, session);
+      return new Timing(election, heartbeat, peer, resend, timeout);
     }
   }
 
   /**
    * The size limits of queues and files.
    *
-   * @param queues the number of parallel proposal queues per partition and replica. Most of them
-   *     are used only when latency is high. Updates that one thread proposes keep their order in
-   *     the log
    * @param queuedUpdates the maximum number of waiting and in-flight updates, per partition and
    *     replica
    * @param entryBytes the maximum size of a log entry. An update must be at least {@link
@@ -133,13 +122,11 @@ public record ClusterSettings(
    * @param compactBytes the log size per partition that forces a snapshot. Normally a snapshot is
    *     taken much earlier, at one sixteenth of this size
    */
-  public record Limits(
-      int queues, int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {
+  public record Limits(int queuedUpdates, int entryBytes, int segmentBytes, long compactBytes) {
     /** Bytes of an entry that are not available to an update. */
     public static final int UPDATE_OVERHEAD = 1024;
 
     public Limits {
-      checkArgument(queues >= 1 && queues <= 64, "queues must be 1..64, not %s", queues);
       checkArgument(queuedUpdates >= 1, "queued updates must be positive, not %s", queuedUpdates);
       checkArgument(
           entryBytes >= 4096 && entryBytes <= segmentBytes / 2,
@@ -153,7 +140,7 @@ public record ClusterSettings(
     }
 
     public static Limits defaults() {
-      return new Limits(8, 20_000, 64 << 10, 256 << 10, 4L << 20);
+      return new Limits(20_000, 64 << 10, 256 << 10, 4L << 20);
     }
 
     /** Returns the bytes of an entry that are available to its updates. */

@@ -44,11 +44,12 @@ public interface PartitionLog {
   void onLeadership(Consumer<Leadership> listener);
 
   /**
-   * Commits an update exactly once, from any replica, even across leader changes and lost sessions.
-   * While no leader is known, the update waits.
+   * Commits an update exactly once, from any replica, even across leader changes. The updates of
+   * one replica take effect in the order of the calls. While no leader is known, the update waits.
    *
    * <p>The future completes once the replica that serves the request has applied the update. That
-   * may happen on the apply thread, so callbacks must not block.
+   * may happen on the apply thread, so callbacks must not block. The futures of several updates may
+   * complete in any order.
    *
    * <p>The future fails with {@link java.util.concurrent.TimeoutException} at the proposal timeout.
    * The update may still be committed after that. The update is resent only for a limited time, to

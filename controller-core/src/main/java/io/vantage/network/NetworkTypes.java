@@ -13,11 +13,12 @@ import java.util.List;
  * {@link PartitionState}, those of most snapshot records are in {@link Snapshots.Loader}, and all
  * others are here.
  *
- * <p>Never reuse an ID for another type. Raise {@link #VERSION} when the components of a stored
- * record or the constants of a stored enum change. A new type with a new ID needs no new version.
+ * <p>Never reuse an ID for another type. Raise {@link #VERSION} and {@link Cluster#DATA_FORMAT}
+ * when the components of a stored record or the constants of a stored enum change. A new type with
+ * a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = Cluster.DATA_FORMAT;
+  public static final int VERSION = 2;
 
   /** The shared codec, which is thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());

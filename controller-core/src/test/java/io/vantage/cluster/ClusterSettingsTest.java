@@ -40,7 +40,7 @@ class ClusterSettingsTest {
         .hasMessageContaining("at most a third of the election timeout");
     assertThatThrownBy(() -> TestSettings.lan(R1, MEMBERS, Path.of("x")).withCompactBytes(10))
         .hasMessageContaining("at least the segment size");
-    assertThatThrownBy(() -> new ClusterSettings.Limits(0, 1, 4096, 8192, 8192))
-        .hasMessageContaining("queues must be 1..64, not 0");
+    assertThatThrownBy(() -> new ClusterSettings.Limits(0, 4096, 8192, 8192))
+        .hasMessageContaining("queued updates must be positive, not 0");
   }
 }

@@ -59,8 +59,7 @@ public record TestSettings(ClusterSettings given) {
 
   public TestSettings withCompactBytes(long bytes) {
     Limits now = given.limits();
-    return withLimits(
-        new Limits(now.queues(), now.queuedUpdates(), now.entryBytes(), now.segmentBytes(), bytes));
+    return withLimits(new Limits(now.queuedUpdates(), now.entryBytes(), now.segmentBytes(), bytes));
   }
 
   public Timing timing() {

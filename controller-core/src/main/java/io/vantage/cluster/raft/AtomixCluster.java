@@ -3,8 +3,6 @@ package io.vantage.cluster.raft;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.atomix.storage.StorageException;
-import io.atomix.utils.concurrent.BlockingAwareThreadPoolContextFactory;
-import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterMessaging;
@@ -52,7 +50,6 @@ public final class AtomixCluster implements Cluster {
   private final Transport transport;
   private final ReplicaDirectory directory;
   final ReplicaMessaging messaging;
-  private final ThreadContextFactory sessionThreads;
   private final OpenPartitions openPartitions;
   final SortedMap<PartitionId, AtomixPartition> partitions;
   private final FeatureLevelUpdater levels;
@@ -103,13 +100,11 @@ public final class AtomixCluster implements Cluster {
     messaging = new ReplicaMessaging(settings);
     levels = new FeatureLevelUpdater(this);
     connectivity = new ConnectivityMonitor(this, messaging);
-    sessionThreads =
-        new BlockingAwareThreadPoolContextFactory("raft-" + local() + "-session-%d", 1, LOG);
     DiskGuard disk = new DiskGuard(diskFailed);
     var unused =
         diskWatch.scheduleWithFixedDelay(
             disk::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
-    ReplicaResources shared = new ReplicaResources(settings, messaging, disk, sessionThreads);
+    ReplicaResources shared = new ReplicaResources(settings, messaging, disk);
     openPartitions =
         new OpenPartitions(
             shared,
@@ -273,7 +268,6 @@ public final class AtomixCluster implements Cluster {
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("{}: not all partitions were closed cleanly", settings.local(), e);
     }
-    sessionThreads.close();
     directory.close();
   }
 }

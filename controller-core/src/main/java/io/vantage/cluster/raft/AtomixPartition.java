@@ -47,7 +47,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private final LeadershipTransfer transfers;
   private final FailoverElection failover;
   final Reconfiguration reconfiguration;
-  final ProposalQueues queues;
+  final ProposalQueue proposals;
   private final AppliedWaiters waiters;
   private final AtomicInteger queuedUpdates = new AtomicInteger();
   private final AtomicBoolean notifying = new AtomicBoolean();
@@ -74,14 +74,13 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     Duration maxPause = shared.settings().timing().election();
     reconfiguration = new Reconfiguration(replica, target -> transfer(target, maxPause));
     failover = new FailoverElection(replica);
-    queues = new ProposalQueues(replica, thread, incarnation);
+    proposals = new ProposalQueue(replica, thread, incarnation);
     waiters = new AppliedWaiters(replica, thread);
   }
 
   /** Starts to join the partition. {@link #ready()} reports when that is done. */
   void start() {
     replica.start();
-    queues.start();
   }
 
   /**
@@ -92,7 +91,6 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     onLeadership(
         leadership -> {
           if (leadership.leader().isPresent()) {
-            queues.prepare();
             completeIfReady();
           }
         });
@@ -161,7 +159,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     }
     CompletableFuture<Committed> future = new CompletableFuture<>();
     future.whenComplete((committed, error) -> queuedUpdates.decrementAndGet());
-    queues.offer(update, future);
+    proposals.offer(update, future);
     failIfStopped(future);
     return future;
   }
@@ -247,6 +245,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   @Override
   public void leadershipChanged() {
+    proposals.leadershipChanged();
     if (notifying.compareAndSet(false, true)) {
       thread.execute(this::publishLeadership);
     }
@@ -254,11 +253,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
 
   private void publishLeadership() {
     notifying.set(false);
-    replica.waitQueue.release();
     Notification current = new Notification(replica.leadership(), replica.isUpToDateLeader());
-    if (current.leadership.leader().isPresent()) {
-      queues.all.forEach(ProposalQueue::leadershipChanged);
-    }
     if (!current.equals(lastNotified)) {
       lastNotified = current;
       listeners.forEach(listener -> notifyListener(listener, current.leadership));
@@ -302,7 +297,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   private void failAll() {
-    queues.all.forEach(queue -> queue.fail(stopped));
+    proposals.fail(stopped);
     waiters.fail(stopped);
   }
 

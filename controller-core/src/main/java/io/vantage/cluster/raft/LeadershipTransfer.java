@@ -149,7 +149,7 @@ final class LeadershipTransfer {
   }
 
   /**
-   * One leadership transfer, run by the old leader. New requests are held in the wait queue while
+   * One leadership transfer, run by the old leader. New requests are held by their proposers while
    * the target catches up and runs its election. The old leader does not step down by itself, so
    * aborting a transfer only means releasing the requests.
    *
@@ -216,13 +216,13 @@ final class LeadershipTransfer {
      * so that a dead target causes no pause.
      */
     private void awaitTarget() {
-      if (replica.getRaftRole() != role || replica.waitQueue.isHeldForTransfer()) {
+      if (replica.getRaftRole() != role || replica.appender.isHeldForTransfer) {
         abort(
             Reason.TRANSFER_IN_PROGRESS,
             "the leader has changed, or another transfer is in progress");
       } else if (member.getFailureCount() == 0 && member.canInstall() && lag() <= MAX_LAG) {
         isHoldingRequests = true;
-        replica.waitQueue.hold(true);
+        replica.appender.isHeldForTransfer = true;
         holdStartNanos = System.nanoTime();
         step();
       } else if (System.nanoTime() - requestedNanos < limit.toNanos() / 3) {
@@ -234,16 +234,6 @@ final class LeadershipTransfer {
 
     private long lag() {
       return replica.getLogWriter().getLastIndex() - member.getMatchIndex();
-    }
-
-    /**
-     * Returns whether all requests that passed the wait queue have been answered. An unanswered
-     * request could still be appended, and the target would then start its election without that
-     * entry. The wait is limited, because a response can get lost.
-     */
-    private boolean areAllRequestsAnswered() {
-      return replica.waitQueue.inFlight() == 0
-          || System.nanoTime() - holdStartNanos > limit.toNanos() / 2;
     }
 
     private void step() {
@@ -267,7 +257,7 @@ final class LeadershipTransfer {
       } else {
         replica.getThreadContext().schedule(STEP_INTERVAL, this::step);
         boolean committedAll = replica.getCommitIndex() >= replica.getLogWriter().getLastIndex();
-        if (!electionRequested && areAllRequestsAnswered() && lag() <= 0 && committedAll) {
+        if (!electionRequested && lag() <= 0 && committedAll) {
           requestElection();
         }
       }
@@ -312,7 +302,7 @@ final class LeadershipTransfer {
 
     private void finish(TransferOutcome result) {
       if (isHoldingRequests) {
-        replica.waitQueue.hold(false);
+        replica.appender.isHeldForTransfer = false;
       }
       outcome.complete(result);
     }

@@ -114,7 +114,6 @@ final class OpenPartitions {
    *     ready
    */
   CompletableFuture<Void> follow(Executor thread) {
-    all.values().forEach(AtomixPartition::ready); // opens their sessions early
     AtomixPartition system = all.get(PartitionId.SYSTEM);
     CompletableFuture<Void> joined = system.ready();
     Runnable reconcile = () -> Async.tryExecute(thread, () -> reconcile(joined));

@@ -1,12 +1,14 @@
 package io.vantage.cluster.raft;
 
-import io.atomix.protocols.raft.RaftError;
-import io.atomix.protocols.raft.protocol.CommandRequest;
-import io.atomix.protocols.raft.protocol.CommandResponse;
-import io.atomix.protocols.raft.protocol.RaftResponse;
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.atomix.protocols.raft.RaftServer;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
+import io.vantage.cluster.Leadership;
 import io.vantage.cluster.UpdateFailedException;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
@@ -14,58 +16,53 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
 
 /**
- * Sends proposals to the log, in order and in batches. Only one batch is in flight at a time,
- * because the engine stalls when a session has several. Updates that arrive in the meantime form
- * the next batch.
- *
- * <p>A batch is resent until it is answered. The sequence number stays the same, so that the batch
- * is applied only once. When latency is high, a new batch waits briefly for more updates, which
- * would otherwise have to wait a whole round trip.
+ * Sends the proposals of one partition on this replica to its leader, in order and in batches (ADR
+ * 59).
  *
  * <pre>{@code
- *              +------- next batch -------+
- *              v                          |
- * offer --> waiting --> in flight --> answered --> futures complete
+ * offer --> waiting --> in flight --> answered
  *                        |     ^
  *                        +-----+ resend
  * }</pre>
  *
- * <p>This class is thread-safe. To avoid thread switches, several threads work under its lock. The
- * Raft thread sends a batch, and on a leader the apply thread completes its futures. The partition
- * thread handles all other responses and the timeouts, because the Raft thread may be stuck in a
- * flush. Proposers never take the lock.
+ * <p>Between distant replicas, many batches are in flight, so that no update waits for the round
+ * trip of another one. Between near replicas, one is, because few large batches cost less CPU time.
+ * After a failure, the unanswered batches are resent with the same numbers. Like TCP, the queue
+ * then starts slowly, because a batch is wasted if the one before it is lost.
+ *
+ * <p>All methods run on the Raft thread unless noted. Futures never complete there, because their
+ * callbacks could delay heartbeats. Their deadlines are checked on the partition thread, because
+ * the Raft thread may be stuck in a flush.
  */
 final class ProposalQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(ProposalQueue.class);
+  private static final int MAX_IN_FLIGHT = 32;
+
+  /** More would fill a slow link, and delay the heartbeats of other partitions. */
+  private static final int MAX_BYTES_IN_FLIGHT = 128 << 10;
+
+  private static final int MAX_BATCH_UPDATES = 512;
   private static final long MIN_BACKOFF_NANOS = 5_000_000;
   private static final long MAX_BACKOFF_NANOS = 100_000_000;
-  private static final int MAX_PROTOCOL_ERRORS = 3;
-  private static final long HIGH_LATENCY_NANOS = 5_000_000;
-
-  /** How long a new batch waits for more updates when latency is high. */
-  private static final Duration LINGER = Duration.ofMillis(1);
-
-  /** Each measured response time enters the average with the weight {@code 1 / SMOOTHING}. */
-  private static final int SMOOTHING = 4;
-
-  /** The maximum number of updates in one log entry. */
-  private static final int MAX_BATCH_UPDATES = 512;
+  private static final Duration RESEND_CHECK_INTERVAL = Duration.ofMillis(20);
+  private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(100);
 
   /**
    * How long a batch is still resent after all its updates have timed out, as a multiple of the
-   * proposal timeout. The batch is then abandoned.
+   * proposal timeout.
    */
   private static final int ABANDON_AFTER_TIMEOUTS = 2;
 
@@ -75,359 +72,323 @@ final class ProposalQueue {
     }
   }
 
-  /** A batch in flight. */
   private static final class InFlightBatch {
-    final byte[] batch;
+    final long sequence;
     final List<Proposal> proposals;
-    CommandRequest request;
-    int attempt;
-    long sentNanos;
-    long resendAtNanos;
-    long timeoutNanos;
-    long backoffNanos = MIN_BACKOFF_NANOS;
-    int protocolErrors;
+    final int bytes;
+    boolean isSent;
+    boolean isAnswered;
 
-    InFlightBatch(byte[] batch, List<Proposal> proposals) {
-      this.batch = batch;
+    InFlightBatch(long sequence, List<Proposal> proposals) {
+      this.sequence = sequence;
       this.proposals = proposals;
+      this.bytes = proposals.stream().mapToInt(proposal -> proposal.update.length).sum();
     }
   }
 
-  private final String name;
-  private final QueueSession session;
-  private final ClusterSettings.Timing timing;
   private final RaftReplica replica;
-  private final ThreadContext thread;
-  private final Runnable scheduleTick;
+  private final ClusterSettings.Timing timing;
+  private final ThreadContext raftThread;
+  private final ThreadContext partitionThread;
 
-  /**
-   * Whether a batch is in flight or about to be sent. If so, a new update does not have to schedule
-   * a send.
-   */
-  private final AtomicBoolean busy = new AtomicBoolean();
-
-  /** The updates that are not in a batch yet, in order. Any thread may add to them. */
+  /** The updates that are not in a batch yet. Any thread may add to them. */
   private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
+
+  /** All updates whose deadlines must still be checked, the oldest first. */
+  private final Queue<Proposal> byDeadline = new ConcurrentLinkedQueue<>();
+
+  /** Whether {@link #send} will run anyway, so that a new update need not wake the Raft thread. */
+  private final AtomicBoolean willSend = new AtomicBoolean();
+
+  private final AtomicBoolean willCheckDeadlines = new AtomicBoolean();
+
+  /** The oldest unanswered batch, and all later ones. */
+  private final Deque<InFlightBatch> inFlight = new ArrayDeque<>();
 
   private long incarnation;
   private long batchSequence;
-  private InFlightBatch inFlight;
+  private Leadership addressedLeadership;
 
-  /** The smoothed response time. Any thread may read it. */
-  private volatile long responseNanos;
+  /** Counts the resends, so that the failures of earlier attempts can be ignored. */
+  private int attempt;
+
+  /** Whether a batch of this attempt has failed, so that a resend is due soon. */
+  private boolean hasFailed;
+
+  /** How many of the oldest batches may be sent. It grows with each response. */
+  private int window;
+
+  private long resendAtNanos;
+  private long timeoutNanos;
+  private long backoffNanos;
+  private boolean willCheckForResend;
 
   /**
    * Creates an empty queue.
    *
    * @param incarnation a number that is larger than at any earlier start of this replica
-   * @param scheduleTick ensures that {@link #tick} is called soon
    */
-  ProposalQueue(
-      int number,
-      long incarnation,
-      RaftReplica replica,
-      ThreadContext thread,
-      Runnable scheduleTick) {
-    this.name = replica.settings.local() + "/" + number;
-    this.incarnation = incarnation;
-    this.timing = replica.settings.timing();
+  ProposalQueue(RaftReplica replica, ThreadContext partitionThread, long incarnation) {
     this.replica = replica;
-    this.thread = thread;
-    this.scheduleTick = scheduleTick;
-    this.session =
-        new QueueSession(
-            replica,
-            task -> thread.execute(() -> runUnderLock(task)),
-            scheduleTick,
-            this::sessionOpened);
+    this.timing = replica.settings.timing();
+    this.raftThread = replica.getThreadContext();
+    this.partitionThread = partitionThread;
+    this.incarnation = incarnation;
   }
 
-  private synchronized void runUnderLock(Runnable task) {
-    task.run();
-  }
-
-  /** Opens the session ahead of the first update. */
-  synchronized void prepare() {
-    session.prepare();
-  }
-
-  /** Returns the data for a keep-alive request, if a session is open. */
-  synchronized Optional<QueueSession.Progress> progress() {
-    return session.isOpen()
-        ? Optional.of(new QueueSession.Progress(session.id, session.acknowledged))
-        : Optional.empty();
-  }
-
-  /** Queues an update. */
+  /** Queues an update. Thread-safe. */
   void offer(byte[] update, CompletableFuture<Committed> future) {
-    waiting.add(new Proposal(update, System.nanoTime() + timing.proposal().toNanos(), future));
-    scheduleSend();
+    Proposal proposal =
+        new Proposal(update, System.nanoTime() + timing.proposal().toNanos(), future);
+    waiting.add(proposal);
+    byDeadline.add(proposal);
+    if (willSend.compareAndSet(false, true)) {
+      raftThread.execute(this::send);
+    }
+    checkDeadlinesSoon();
   }
 
-  private void scheduleSend() {
-    if (busy.compareAndSet(false, true)) {
-      if (hasLowLatency()) {
-        replica.getThreadContext().execute(this::sendNextBatch);
-      } else {
-        replica.getThreadContext().schedule(LINGER, this::sendNextBatch);
+  /** Sends everything to the new leader, if there is one. Thread-safe. */
+  void leadershipChanged() {
+    raftThread.execute(this::send);
+  }
+
+  /** Resends what is overdue, and then sends as many new batches as the window allows. */
+  private void send() {
+    willSend.set(false);
+    Leadership leadership = replica.leadership();
+    if (leadership.leader().isEmpty() || replica.getRole() == RaftServer.Role.INACTIVE) {
+      addressedLeadership = null;
+      return;
+    }
+    abandonExpiredBatches();
+    if (!leadership.equals(addressedLeadership)) {
+      addressedLeadership = leadership;
+      resetTimeouts();
+      startOver(MAX_IN_FLIGHT);
+    } else if (inFlight.isEmpty()) {
+      resetTimeouts();
+    } else if (System.nanoTime() - resendAtNanos >= 0) {
+      // Back off, to avoid overloading a leader that responds slowly.
+      timeoutNanos = Math.min(2 * timeoutNanos, timing.maxResponseWait().toNanos());
+      backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+      startOver(1);
+    }
+    while (hasRoom() && !waiting.isEmpty()) {
+      addBatch(takeWaiting());
+    }
+    transmitUnsent();
+    if (!hasRoom()) {
+      willSend.set(true);
+    }
+    checkForResendSoon();
+  }
+
+  private boolean hasRoom() {
+    return inFlight.isEmpty()
+        || (replica.messaging.distances.isAnyDistant()
+            && inFlight.size() < window
+            && inFlight.stream().mapToInt(batch -> batch.bytes).sum() < MAX_BYTES_IN_FLIGHT);
+  }
+
+  private void checkForResendSoon() {
+    if (!inFlight.isEmpty() && !willCheckForResend) {
+      willCheckForResend = true;
+      raftThread.schedule(
+          RESEND_CHECK_INTERVAL,
+          () -> {
+            willCheckForResend = false;
+            send();
+          });
+    }
+  }
+
+  private void resetTimeouts() {
+    timeoutNanos = timing.command().toNanos();
+    backoffNanos = MIN_BACKOFF_NANOS;
+    resendAtNanos = System.nanoTime() + timeoutNanos;
+    hasFailed = false;
+  }
+
+  private void startOver(int newWindow) {
+    attempt++;
+    hasFailed = false;
+    window = newWindow;
+    resendAtNanos = System.nanoTime() + timeoutNanos;
+    inFlight.forEach(batch -> batch.isSent = false);
+  }
+
+  private void transmitUnsent() {
+    long previous = Batch.NONE;
+    for (InFlightBatch batch : Iterables.limit(inFlight, window)) {
+      if (!batch.isSent && !batch.isAnswered) {
+        batch.isSent = true;
+        transmit(batch, previous);
       }
-      scheduleTick.run();
-    }
-  }
-
-  /** Returns whether responses arrive quickly, so that waiting for one costs little. */
-  boolean hasLowLatency() {
-    return responseNanos < HIGH_LATENCY_NANOS;
-  }
-
-  /** Returns whether the queue has nothing to do. The result may be out of date at once. */
-  boolean isIdle() {
-    return !busy.get();
-  }
-
-  private synchronized void sendNextBatch() {
-    if (inFlight != null) {
-      return;
-    }
-    if (!waiting.isEmpty()) {
-      inFlight = newBatch(takeBatch());
-      scheduleTick.run();
-      dispatch();
-      return;
-    }
-    busy.set(false);
-    if (!waiting.isEmpty()) {
-      // An update arrived just now, and saw the queue as busy.
-      scheduleSend();
+      previous = batch.sequence;
     }
   }
 
   /**
-   * Returns a new batch. Its sequence number is at least the current time in microseconds. So a
-   * virtual machine that is reverted to a memory snapshot does not reuse a number for different
-   * updates.
+   * Stops resending the batches whose updates timed out long ago. A copy could still be on its way,
+   * and would overwrite later updates. So another batch must follow, even an empty one. Once that
+   * is applied, the state machine refuses the old ones.
    */
-  private InFlightBatch newBatch(List<Proposal> proposals) {
-    List<byte[]> updates = proposals.stream().map(Proposal::update).toList();
-    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    batchSequence = Math.max(batchSequence + 1, micros);
-    byte[] batch = new Batch(name, incarnation, batchSequence, updates).encode();
-    return new InFlightBatch(batch, proposals);
+  private void abandonExpiredBatches() {
+    long longAgo = System.nanoTime() - ABANDON_AFTER_TIMEOUTS * timing.proposal().toNanos();
+    Predicate<InFlightBatch> isAbandoned =
+        batch ->
+            !batch.proposals.isEmpty() && Iterables.getLast(batch.proposals).isExpired(longAgo);
+    if (Iterables.any(inFlight, isAbandoned::test)) {
+      while (Iterables.any(inFlight, isAbandoned::test)) {
+        inFlight.remove();
+      }
+      removeAnswered();
+      if (inFlight.isEmpty()) {
+        addBatch(takeWaiting());
+      }
+      resendAtNanos = System.nanoTime();
+    }
   }
 
   /** Returns as many waiting updates as fit into an entry. */
-  private List<Proposal> takeBatch() {
+  private List<Proposal> takeWaiting() {
     List<Proposal> taken = new ArrayList<>();
+    long now = System.nanoTime();
     int freeBytes = replica.settings.limits().updateBytes();
-    while (!waiting.isEmpty() && taken.size() < MAX_BATCH_UPDATES) {
-      int bytes = waiting.peek().update.length + Batch.UPDATE_OVERHEAD;
-      if (!taken.isEmpty() && bytes > freeBytes) {
+    for (Iterator<Proposal> all = waiting.iterator(); all.hasNext(); all.remove()) {
+      Proposal next = all.next();
+      freeBytes -= next.update.length + Batch.UPDATE_OVERHEAD;
+      if (freeBytes < 0 || taken.size() == MAX_BATCH_UPDATES) {
         break;
+      } else if (!next.isExpired(now)) {
+        taken.add(next);
       }
-      freeBytes -= bytes;
-      taken.add(waiting.poll());
     }
     return taken;
   }
 
-  /** Sends the batch in flight as the session's next command, or opens a session first. */
-  private void dispatch() {
-    if (!session.isOpen()) {
-      session.prepare();
+  /**
+   * Numbers a new batch. The number is at least the current time in microseconds. So a virtual
+   * machine that is reverted to a memory snapshot does not reuse a number for different updates.
+   */
+  private void addBatch(List<Proposal> proposals) {
+    batchSequence =
+        Math.max(batchSequence + 1, ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+    inFlight.add(new InFlightBatch(batchSequence, proposals));
+  }
+
+  private void transmit(InFlightBatch sent, long previous) {
+    int sentInAttempt = attempt;
+    Batch batch =
+        new Batch(
+            replica.settings.local().name(),
+            incarnation,
+            sent.sequence,
+            previous,
+            inFlight.getFirst().sequence,
+            Lists.transform(sent.proposals, Proposal::update));
+    var unused =
+        replica
+            .appender
+            .submit(batch)
+            .whenComplete(
+                (response, error) -> {
+                  if (response instanceof Batch.Response.Applied applied) {
+                    Executor thread = replica.isOnApplyThread() ? Runnable::run : partitionThread;
+                    thread.execute(() -> complete(sent.proposals, applied));
+                  }
+                  raftThread.execute(
+                      () ->
+                          onResponse(
+                              sent,
+                              sentInAttempt,
+                              error == null ? response : new Batch.Response.Retry()));
+                });
+  }
+
+  private void onResponse(InFlightBatch sent, int sentInAttempt, Batch.Response response) {
+    if (sent.isAnswered || !inFlight.contains(sent)) {
       return;
     }
-    if (inFlight.request == null) {
-      inFlight.request = session.command(inFlight.batch);
+    if (response instanceof Batch.Response.Applied) {
+      sent.isAnswered = true;
+      window = Math.min(window + 1, MAX_IN_FLIGHT);
+      if (sent == inFlight.getFirst() && !hasFailed) {
+        resetTimeouts();
+      }
+      removeAnswered();
+      send();
+    } else if (response instanceof Batch.Response.Stale stale && sent == inFlight.getFirst()) {
+      renumber(stale.incarnation());
+    } else if (sentInAttempt == attempt && !hasFailed) {
+      hasFailed = true;
+      resendAtNanos = System.nanoTime() + backoffNanos;
     }
-    InFlightBatch sent = inFlight;
-    CommandRequest request = sent.request;
-    int attempt = ++sent.attempt;
-    sent.sentNanos = System.nanoTime();
-    // Back off, to avoid overloading a leader that responds slowly.
-    sent.timeoutNanos =
-        Math.min(
-            Math.max(2 * sent.timeoutNanos, timing.command().toNanos()),
-            timing.maxResponseWait().toNanos());
-    sent.resendAtNanos = sent.sentNanos + sent.timeoutNanos;
-    replica
-        .protocol()
-        .submit(request)
-        .whenComplete(
-            (response, error) ->
-                dispatchResponse(() -> onResponse(sent, request, attempt, response, error)));
+  }
+
+  private void removeAnswered() {
+    while (!inFlight.isEmpty() && inFlight.getFirst().isAnswered) {
+      inFlight.remove();
+    }
   }
 
   /**
-   * Handles a response away from the Raft thread, because callbacks may be slow and must not delay
-   * heartbeats.
+   * Starts a new incarnation, because an earlier process of this replica has used larger numbers.
+   * Since then, its disk was lost or its virtual machine was reverted. No batch in flight has been
+   * applied, because each needs the one before it.
    */
-  private void dispatchResponse(Runnable task) {
-    if (!replica.isOnApplyThread()) {
-      thread.execute(task);
-      return;
-    }
-    try {
-      task.run();
-    } catch (RuntimeException e) { // the future would swallow it
-      LOG.error("{} queue {}: cannot handle a response", replica.partition, name, e);
-    }
+  private void renumber(long usedIncarnation) {
+    incarnation = Math.max(incarnation, usedIncarnation) + 1;
+    List<InFlightBatch> stale = List.copyOf(inFlight);
+    inFlight.clear();
+    stale.forEach(batch -> addBatch(batch.proposals));
+    resendAtNanos = System.nanoTime();
+    send();
   }
 
-  private synchronized void onResponse(
-      InFlightBatch sent,
-      CommandRequest request,
-      int attempt,
-      CommandResponse response,
-      Throwable error) {
-    if (sent != inFlight) {
-      return;
-    }
-    boolean isLatestRequest = sent.request == request;
-    if (error == null && response.status() == RaftResponse.Status.OK) {
-      if (isLatestRequest) {
-        session.acknowledged = request.sequenceNumber();
-        responseNanos += (System.nanoTime() - sent.sentNanos - responseNanos) / SMOOTHING;
+  // ---- futures, on the partition thread or the apply thread
+
+  private void complete(List<Proposal> proposals, Batch.Response.Applied applied) {
+    // Two leaders may have judged an update differently. The results then fit no position, and the
+    // updates time out.
+    checkState(applied.results().size() == proposals.size(), "a response lacks some results");
+    for (int i = 0; i < proposals.size(); i++) {
+      Batch.Response.Result result = applied.results().get(i);
+      CompletableFuture<Committed> future = proposals.get(i).future;
+      if (result.ok()) {
+        future.complete(new Committed(replica.partition, applied.index(), result.bytes()));
       } else {
-        // The new session may have received the batch too, so its next number is unknown.
-        reopenSession();
-      }
-      complete(Batch.Response.decode(response.result()));
-    } else if (isLatestRequest && attempt == sent.attempt) {
-      retry(error == null ? response : null);
-    }
-  }
-
-  private void retry(CommandResponse response) {
-    RaftError.Type type =
-        response != null && response.error() != null ? response.error().type() : null;
-    boolean isSessionLost =
-        type == RaftError.Type.UNKNOWN_SESSION
-            || type == RaftError.Type.CLOSED_SESSION
-            || type == RaftError.Type.UNKNOWN_CLIENT;
-    boolean protocolError = type == RaftError.Type.PROTOCOL_ERROR;
-    if (isSessionLost || (protocolError && ++inFlight.protocolErrors >= MAX_PROTOCOL_ERRORS)) {
-      LOG.info("{} queue {}: session {} lost ({})", replica.partition, name, session.id, type);
-      reopenSession();
-      return;
-    }
-    inFlight.resendAtNanos = System.nanoTime() + inFlight.backoffNanos;
-    inFlight.backoffNanos = Math.min(2 * inFlight.backoffNanos, MAX_BACKOFF_NANOS);
-  }
-
-  /** Opens a new session, through which the batch in flight is sent again. */
-  synchronized void reopenSession() {
-    session.forget();
-    if (inFlight != null) {
-      inFlight.request = null;
-      inFlight.protocolErrors = 0;
-    }
-    session.prepare();
-  }
-
-  private void sessionOpened() {
-    if (inFlight != null) {
-      dispatch();
-    }
-  }
-
-  private void complete(Batch.Response outcome) {
-    if (!(outcome instanceof Batch.Response.Applied applied)) {
-      // An earlier process of this replica used larger numbers. Since then, its disk was lost or
-      // its virtual machine was reverted to a snapshot.
-      long newestIncarnation =
-          outcome instanceof Batch.Response.Stale stale ? stale.incarnation() : 0;
-      incarnation = Math.max(incarnation, newestIncarnation) + 1;
-      inFlight = newBatch(inFlight.proposals);
-      dispatch();
-      return;
-    }
-    List<Proposal> proposals = inFlight.proposals;
-    inFlight = null;
-    // Complete the futures first, so that proposals from their callbacks join the next batch.
-    try {
-      for (int i = 0; i < proposals.size(); i++) {
-        complete(proposals.get(i), applied.index(), applied.results().get(i));
-      }
-    } finally {
-      sendNextBatch(); // no other thread will, because the queue is marked as busy
-    }
-  }
-
-  private void complete(Proposal proposal, long index, Batch.Response.Result result) {
-    if (result.ok()) {
-      proposal.future.complete(new Committed(replica.partition, index, result.bytes()));
-    } else {
-      proposal.future.completeExceptionally(
-          new UpdateFailedException(new String(result.bytes(), StandardCharsets.UTF_8)));
-    }
-  }
-
-  /** Resends the batch in flight, because a new leader is known or has become up to date. */
-  synchronized void leadershipChanged() {
-    session.leadershipChanged();
-    if (inFlight != null && session.isOpen()) {
-      inFlight.backoffNanos = MIN_BACKOFF_NANOS;
-      inFlight.timeoutNanos = 0;
-      dispatch();
-    }
-  }
-
-  /**
-   * Fails the updates that have timed out, and resends the batch in flight if that is due.
-   *
-   * @return whether there is anything left to handle
-   */
-  synchronized boolean tick(long now) {
-    while (!waiting.isEmpty() && waiting.peek().isExpired(now)) {
-      expire(waiting.poll());
-    }
-    if (inFlight != null && !inFlight.proposals.isEmpty()) {
-      inFlight.proposals.stream().filter(p -> p.isExpired(now)).forEach(this::expire);
-      long earlier = now - ABANDON_AFTER_TIMEOUTS * timing.proposal().toNanos();
-      if (inFlight.proposals.stream().allMatch(p -> p.isExpired(earlier))) {
-        abandonBatch();
+        future.completeExceptionally(
+            new UpdateFailedException(new String(result.bytes(), StandardCharsets.UTF_8)));
       }
     }
-    boolean opening = session.tick(now);
-    if (isOverdue(now)) {
-      dispatch();
-    }
-    return inFlight != null || opening || !waiting.isEmpty();
   }
 
-  /**
-   * Abandons the batch in flight, whose updates timed out long ago. The batch could still take
-   * effect once there is a leader again, and would then overwrite later updates. So a new batch
-   * replaces it, even if the new batch is empty. Once the new batch is applied, the state machine
-   * refuses the old one.
-   */
-  private void abandonBatch() {
-    inFlight = newBatch(takeBatch());
-    reopenSession();
-  }
-
-  private boolean isOverdue(long now) {
-    return inFlight != null
-        && session.isOpen()
-        && now - inFlight.resendAtNanos >= 0
-        && !replica.waitQueue.mustWait();
-  }
-
-  private void expire(Proposal proposal) {
-    if (!proposal.future.isDone()) {
-      proposal.future.completeExceptionally(
-          new TimeoutException(
-              replica.partition + ": no answer within " + timing.proposal().toMillis() + " ms"));
+  private void checkDeadlinesSoon() {
+    if (!byDeadline.isEmpty() && willCheckDeadlines.compareAndSet(false, true)) {
+      partitionThread.schedule(DEADLINE_CHECK_INTERVAL, this::checkDeadlines);
     }
   }
 
-  /** Fails all pending updates. */
-  synchronized void fail(RuntimeException cause) {
-    List<Proposal> pending = new ArrayList<>(inFlight == null ? List.of() : inFlight.proposals);
-    inFlight = null;
-    for (Proposal next = waiting.poll(); next != null; next = waiting.poll()) {
-      pending.add(next);
+  private void checkDeadlines() {
+    willCheckDeadlines.set(false);
+    long now = System.nanoTime();
+    waiting.removeIf(proposal -> proposal.isExpired(now));
+    for (Proposal proposal : byDeadline) {
+      if (proposal.isExpired(now)) {
+        proposal.future.completeExceptionally(
+            new TimeoutException(
+                replica.partition + ": no answer within " + timing.proposal().toMillis() + " ms"));
+      }
     }
-    pending.forEach(proposal -> proposal.future.completeExceptionally(cause));
+    byDeadline.removeIf(proposal -> proposal.future.isDone());
+    checkDeadlinesSoon();
+  }
+
+  /** Fails all pending updates, because the partition has stopped. */
+  void fail(RuntimeException cause) {
+    waiting.clear();
+    byDeadline.forEach(proposal -> proposal.future.completeExceptionally(cause));
   }
 }

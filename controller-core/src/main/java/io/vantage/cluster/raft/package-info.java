@@ -1,6 +1,6 @@
 /**
  * Implements the interfaces of {@code io.vantage.cluster} with Atomix's Raft engine. There is one
- * Raft group per partition. Proposals ({@link io.vantage.cluster.raft.ProposalQueues}) and
+ * Raft group per partition. Proposals ({@link io.vantage.cluster.raft.ProposalQueue}) and
  * leadership transfers ({@link io.vantage.cluster.raft.LeadershipTransfer}) use our own code.
  *
  * <p>The subpackage {@code engine} embeds the engine and works around its defects, and {@code
@@ -9,9 +9,9 @@
  * <p>Each partition has three threads, which interact only through tasks and volatile fields:
  *
  * <pre>{@code
- * callers ---> partition thread ---> Raft thread ---> apply thread
- *              queues, waiting       log, roles       state machine
- *              callers, listeners    (the engine's)
+ * callers ---> Raft thread ---> apply thread        partition thread
+ *              batches, log,    state machine       deadlines, listeners, and
+ *              roles                                a remote leader's responses
  * }</pre>
  */
 package io.vantage.cluster.raft;

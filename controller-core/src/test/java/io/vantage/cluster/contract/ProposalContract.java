@@ -126,7 +126,7 @@ public abstract class ProposalContract extends Contract {
   @Test
   void shouldTakeUpdatesOfAMegabyteWhenToldSo() {
     try (TestCluster cluster =
-        cluster(s -> s.withLimits(new Limits(8, 20_000, 2 << 20, 8 << 20, 16 << 20))).start()) {
+        cluster(s -> s.withLimits(new Limits(20_000, 2 << 20, 8 << 20, 16 << 20))).start()) {
       ReplicaId follower = cluster.follower(P1);
       List<CompletableFuture<Committed>> all = new ArrayList<>();
       for (int i = 0; i < 12; i++) {
@@ -145,7 +145,7 @@ public abstract class ProposalContract extends Contract {
     try (TestCluster cluster =
         cluster(
                 s ->
-                    s.withLimits(new Limits(8, 100, 64 << 10, 256 << 10, 4 << 20))
+                    s.withLimits(new Limits(100, 64 << 10, 256 << 10, 4 << 20))
                         .withTiming(s.timing().withProposal(Duration.ofSeconds(3))))
             .start()) {
       ReplicaId alone = cluster.leader(P1);

@@ -4,13 +4,13 @@ import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.atomix.primitive.service.Commit;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome.Aborted;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.ApplyManager;
+import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -58,11 +58,11 @@ class BacklogTest {
         (id, onStop) ->
             new ReplicatedService(new RecordingMachine(), onStop) {
               @Override
-              public byte[] apply(Commit<byte[]> commit) {
+              public Batch.Response apply(long index, long term, Batch batch) {
                 if (id.equals(P1)) {
                   assertThat(Uninterruptibles.awaitUninterruptibly(free, SOON)).isTrue();
                 }
-                return super.apply(commit);
+                return super.apply(index, term, batch);
               }
             });
   }

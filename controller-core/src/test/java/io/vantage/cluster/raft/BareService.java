@@ -1,13 +1,10 @@
 package io.vantage.cluster.raft;
 
-import io.atomix.primitive.service.Commit;
+import com.google.common.primitives.Longs;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** The engine without our part of the state machine: counts updates. For comparison only. */
@@ -35,13 +32,11 @@ final class BareService extends ReplicatedService {
   }
 
   @Override
-  public byte[] apply(Commit<byte[]> commit) {
-
-    Batch batch = Batch.decode(commit.value());
-    List<Batch.Response.Result> results = new ArrayList<>(batch.updates().size());
-    for (int i = 0; i < batch.updates().size(); i++) {
-      results.add(new Batch.Response.Result(true, ByteBuffer.allocate(8).putLong(++count).array()));
-    }
-    return Batch.Response.encode(new Batch.Response.Applied(commit.index(), results));
+  public Batch.Response apply(long index, long term, Batch batch) {
+    return new Batch.Response.Applied(
+        index,
+        batch.updates().stream()
+            .map(update -> new Batch.Response.Result(true, Longs.toByteArray(++count)))
+            .toList());
   }
 }

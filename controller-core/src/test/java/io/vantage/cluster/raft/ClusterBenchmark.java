@@ -192,26 +192,10 @@ public final class ClusterBenchmark {
       longest = Math.max(longest, loads.get(i).quantileMillis(1));
       p99 = Math.max(p99, loads.get(i).quantileMillis(0.99));
     }
-    long rejected = 0;
-    long resubmittedCommands = 0;
-    for (ReplicaId id : cluster.running()) {
-      for (PartitionId partition : ids) {
-        rejected += cluster.at(id).engine(partition).replica.waitQueue.rejected.sum();
-        resubmittedCommands +=
-            cluster.at(id).engine(partition).replica.maintenance.resubmittedCommands.sum();
-      }
-    }
     say(
         "operations %d, failed %d, lost or doubled %d, longest %.0f ms, p99 %.1f ms;"
-            + " rejected %d, resubmittedCommands %d, rival leaders %d",
-        operations,
-        failed,
-        lost,
-        longest,
-        p99,
-        rejected,
-        resubmittedCommands,
-        cluster.rivals().size());
+            + "  rival leaders %d",
+        operations, failed, lost, longest, p99, cluster.rivals().size());
   }
 
   private static void commits(Path directory, int seconds) throws Exception {

@@ -10,6 +10,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.Load;
 import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.raft.engine.ApplyManager;
 import io.vantage.cluster.raft.engine.Compactor;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -142,10 +142,8 @@ class CompactionTest {
           new Indexed<>(
               replica.getCommitIndex() + 10, new InitializeEntry(replica.getTerm(), 1), 0);
 
-      CompletableFuture<?> applied =
-          LocalCluster.onRaftThread(replica, () -> replica.getServiceManager().apply(afterGap));
-
-      assertThat(applied).isCompletedExceptionally();
+      ApplyManager manager = (ApplyManager) replica.getServiceManager();
+      manager.executor().execute(() -> manager.applyOrStop(afterGap));
       Awaitility.await().atMost(SOON).until(() -> cluster.log(follower, P1).fault().isPresent());
       assertThat(cluster.log(follower, P1).fault().get()).contains("is missing");
       cluster.log(leader, P1).propose(RecordingMachine.update("alive")).join();

@@ -3,7 +3,8 @@ package io.vantage.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import com.google.common.primitives.Ints;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.ClusterSettings;
@@ -12,6 +13,9 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.raft.engine.EngineMessages;
+import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
@@ -22,9 +26,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 @InVirtualTime
 class FarProposalTest {
   private static final PartitionId P1 = PartitionId.data(1);
-  private static final int TO_GET_USED_TO_IT = 12;
-  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Duration TO_NOTICE_THE_DISTANCE = Duration.ofSeconds(2);
+  private static final Serializer WIRE = new EngineMessages();
 
   @TempDir private Path directory;
   private final InMemoryNetwork network = new InMemoryNetwork(1);
@@ -60,6 +61,7 @@ class FarProposalTest {
     ReplicaId leader = cluster.leader(P1);
     ReplicaId follower = cluster.follower(P1);
     network.delay(follower, leader, Duration.ofMillis(20));
+    Uninterruptibles.sleepUninterruptibly(TO_NOTICE_THE_DISTANCE);
     return cluster.log(follower, P1);
   }
 
@@ -68,22 +70,18 @@ class FarProposalTest {
   }
 
   @Test
-  void shouldCommitWhatAThreadProposesInOneGoAsOneEntry() {
+  void shouldCommitEachUpdateInOneRoundTripWhileOthersAreInFlight() {
     try (LocalCluster cluster = cluster()) {
       PartitionLog log = far(cluster);
-      for (int i = 0; i < TO_GET_USED_TO_IT; i++) {
-        propose(log, "first-" + i).join();
+      List<CompletableFuture<Long>> millis = new ArrayList<>();
+      for (int i = 0; i < 50; i++) {
+        long start = System.nanoTime();
+        millis.add(
+            propose(log, "u" + i).thenApply(done -> (System.nanoTime() - start) / 1_000_000));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(3));
       }
-      int rounds = 20;
-      int together = 0;
-      for (int round = 0; round < rounds; round++) {
-        String name = "round-" + round + "-";
-        List<CompletableFuture<Committed>> five =
-            IntStream.range(0, 5).mapToObj(i -> propose(log, name + i)).toList();
-        long entries = five.stream().map(each -> each.join().index()).distinct().count();
-        together += entries == 1 ? 1 : 0;
-      }
-      assertThat(together).as("of %d rounds", rounds).isGreaterThan(rounds / 2);
+
+      assertThat(millis).allSatisfy(each -> assertThat(each.join()).isBetween(20L, 22L));
     }
   }
 
@@ -120,55 +118,58 @@ class FarProposalTest {
             return true;
           });
       PartitionLog log = cluster.log(leader, P1);
-      ExecutorService callers = Executors.newFixedThreadPool(8);
-      try {
-        for (int caller = 0; caller < 8; caller++) {
-          String name = caller + "-";
-          callers.execute(() -> IntStream.range(0, 50).forEach(i -> propose(log, name + i).join()));
-        }
-        callers.shutdown();
-        assertThat(callers.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
-      } catch (InterruptedException e) {
-        throw new AssertionError(e);
-      } finally {
-        callers.shutdownNow();
+      Uninterruptibles.sleepUninterruptibly(TO_NOTICE_THE_DISTANCE);
+      for (int i = 0; i < 400; i++) {
+        var unused = propose(log, "u" + i);
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
       }
-      assertThat(cluster.agreed(P1)).hasSize(8 * 50);
+      propose(log, "last").join();
+      assertThat(cluster.agreed(P1)).hasSize(401);
     }
     assertThat(mostBehindHeartbeat.get()).isGreaterThan(2);
   }
 
-  /** Answers that come too late would open a session each time, until there are thousands. */
   @Test
-  void shouldAskForASessionMoreAndMoreSeldom() {
-    AtomicInteger asked = new AtomicInteger();
-    AtomicBoolean lost = new AtomicBoolean(true);
-    network.filter(
-        (from, to, subject, answer, payload) -> {
-          if (!subject.equals("raft/p1-open")) {
-            return true;
-          }
-          if (!answer) {
-            asked.incrementAndGet();
-          }
-          return !(answer && lost.get());
-        });
+  void shouldApplyUpdatesOnceAndInOrderWhenBatchesAndResponsesAreLost() {
+    Random random = new Random(1);
     try (LocalCluster cluster =
-        cluster(ClusterSettings.Timing.of(400, 80).withProposal(Duration.ofMinutes(2)))) {
-      cluster.ids().forEach(cluster::launch);
-      PartitionLog log = cluster.log(cluster.follower(P1), P1);
-      CompletableFuture<Committed> waiting = propose(log, "patient");
-      long term;
-      do {
-        term = log.leadership().term();
-        assertUnanswered(waiting, Duration.ofSeconds(3));
-        assertThat(asked.getAndSet(0)).isPositive();
-        assertUnanswered(waiting, Duration.ofSeconds(2));
-      } while (log.leadership().term() != term); // a new leader is asked often at first
-      // Two followers with two queues each.
-      assertThat(asked.get()).isLessThanOrEqualTo(4 * 3);
-      lost.set(false);
-      assertThat(waiting).succeedsWithin(Duration.ofSeconds(30));
+        cluster(ClusterSettings.Timing.of(1_000, 100).withProposal(Duration.ofMinutes(5)))
+            .start()) {
+      PartitionLog log = far(cluster);
+      network.filter(
+          (from, to, subject, answer, payload) ->
+              !subject.equals("raft/p1-batch") || random.nextInt(10) > 0);
+      List<String> ids = IntStream.range(0, 500).mapToObj(i -> "u" + i).toList();
+      List<CompletableFuture<Committed>> answers = new ArrayList<>();
+      for (String id : ids) {
+        answers.add(propose(log, id));
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(7));
+      }
+
+      assertThat(answers.stream().map(each -> Ints.fromByteArray(each.join().result())))
+          .isSorted()
+          .doesNotHaveDuplicates();
+      assertThat(cluster.agreed(P1)).isEqualTo(ids);
+    }
+  }
+
+  @Test
+  void shouldNotAppendAResentBatchThatStillWaitsForItsCommit() {
+    try (LocalCluster cluster = cluster()) {
+      PartitionLog log = cluster.log(cluster.leader(P1), P1);
+      RaftReplica leader = cluster.at(cluster.leader(P1)).engine(P1).replica;
+      long before = propose(log, "before").join().index();
+      Batch batch =
+          new Batch("r9", 1, 1, Batch.NONE, 1, List.of(RecordingMachine.update("resent")));
+
+      LocalCluster.onRaftThread(
+              leader,
+              () ->
+                  CompletableFuture.allOf(
+                      leader.appender.submit(batch), leader.appender.submit(batch)))
+          .join();
+
+      assertThat(propose(log, "after").join().index()).isEqualTo(before + 2);
     }
   }
 
@@ -183,7 +184,7 @@ class FarProposalTest {
       propose(log, "first").join();
       network.filter(
           (from, to, subject, answer, payload) -> {
-            if (!answer && subject.equals("raft/p1-command")) {
+            if (!answer && subject.equals("raft/p1-batch")) {
               asked.incrementAndGet();
             }
             return true;
@@ -195,13 +196,8 @@ class FarProposalTest {
     }
   }
 
-  private static void assertUnanswered(CompletableFuture<?> answer, Duration time) {
-    assertThatThrownBy(() -> answer.get(time.toMillis(), TimeUnit.MILLISECONDS))
-        .isInstanceOf(TimeoutException.class);
-  }
-
   @Test
-  void shouldKeepTheOrderOfEachThreadOnWhateverQueueItIs() {
+  void shouldKeepTheOrderOfEachThread() {
     try (LocalCluster cluster = cluster()) {
       PartitionLog log = far(cluster);
       int threads = 6;
@@ -238,13 +234,10 @@ class FarProposalTest {
     AtomicBoolean lost = new AtomicBoolean();
     network.filter(
         (from, to, subject, answer, payload) ->
-            answer || !subject.equals("raft/p1-command") || !lost.get());
+            answer || !subject.equals("raft/p1-batch") || !lost.get());
     ClusterSettings.Timing timing = ClusterSettings.Timing.of(1_000, 100);
     try (LocalCluster cluster = cluster(timing.withProposal(Duration.ofMillis(2500))).start()) {
       PartitionLog log = far(cluster);
-      for (int i = 0; i < TO_GET_USED_TO_IT; i++) {
-        propose(log, "first-" + i).join();
-      }
       lost.set(true); // it is sent again after one second, and after three
       assertThatThrownBy(() -> propose(log, "late").join())
           .hasCauseInstanceOf(TimeoutException.class);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.ClusterSettings;
@@ -16,7 +15,7 @@ import io.vantage.cluster.TransferOutcome.Aborted;
 import io.vantage.cluster.TransferOutcome.Reason;
 import io.vantage.cluster.contract.FaultContract;
 import io.vantage.cluster.contract.RecordingMachine;
-import io.vantage.cluster.raft.engine.LeaderMaintenance;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the contract with Atomix, and adds tests that look inside the engine. */
 @InVirtualTime
 class FaultTest extends FaultContract {
-  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Serializer WIRE = new EngineMessages();
 
   FaultTest() {
     super(LocalCluster::new);
@@ -53,7 +52,7 @@ class FaultTest extends FaultContract {
         onRaftThread(
             deposed,
             () -> {
-              LeaderMaintenance.appendEmpty(deposed);
+              deposed.appender.appendEmpty();
               return null;
             });
       }
@@ -129,7 +128,7 @@ class FaultTest extends FaultContract {
         onRaftThread(
             deposed,
             () -> {
-              LeaderMaintenance.appendEmpty(deposed);
+              deposed.appender.appendEmpty();
               return null;
             });
       }
@@ -280,7 +279,7 @@ class FaultTest extends FaultContract {
       ReplicaId late = receiver(cluster, leader);
       var outcome = cluster.log(leader, P1).transfer(late, Duration.ofSeconds(6));
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
-      assertThat(cluster.at(leader).engine(P1).replica.waitQueue.isHeldForTransfer()).isFalse();
+      assertThat(cluster.at(leader).engine(P1).replica.appender.isHeldForTransfer).isFalse();
       assertThat(outcome.join())
           .isInstanceOfSatisfying(
               Aborted.class, end -> assertThat(end.reason()).isEqualTo(Reason.TARGET_LAGS));

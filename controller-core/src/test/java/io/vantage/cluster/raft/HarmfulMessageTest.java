@@ -4,14 +4,9 @@ import static io.vantage.cluster.contract.RecordingMachine.update;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.atomix.primitive.operation.PrimitiveOperation;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
-import io.atomix.protocols.raft.protocol.CloseSessionRequest;
-import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.VoteRequest;
-import io.atomix.protocols.raft.session.RaftSession;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.Leadership;
@@ -19,8 +14,8 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.TestCluster;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.ByteBuffer;
@@ -74,14 +69,7 @@ class HarmfulMessageTest {
       PartitionLog log = cluster.log(cluster.leader(P1), P1);
       RaftReplica leader = cluster.at(cluster.leader(P1)).engine(P1).replica;
       log.propose(update("a")).join();
-      RaftSession session = leader.getSessions().getSessions().iterator().next();
-      PrimitiveOperation garbage =
-          PrimitiveOperation.operation(ReplicatedService.BATCH, new byte[3]);
-      leader // past all checks
-          .protocol()
-          .submit(
-              new CommandRequest(session.sessionId().id(), session.nextRequestSequence(), garbage))
-          .join();
+      LocalCluster.onRaftThread(leader, () -> leader.appender.append(new byte[3])).join();
       cluster.log(cluster.follower(P1), P1).propose(update("b")).join();
       assertThat(cluster.agreed(P1)).containsExactly("a", "b");
       for (ReplicaId id : cluster.ids()) {
@@ -108,10 +96,9 @@ class HarmfulMessageTest {
   }
 
   @Test
-  void shouldRefuseToDeleteTheServiceOrToRaiseALevelThatDoesNotExist() {
+  void shouldRefuseToRaiseALevelThatDoesNotExist() {
     try (LocalCluster cluster = three()) {
       ReplicaId leader = cluster.leader(P1);
-      refused(cluster, leader, "close", new CloseSessionRequest(2, true), "no replica sends");
       assertThatThrownBy(() -> cluster.at(leader).raiseLevel(new FeatureLevel(99)).join())
           .hasMessageContaining("this release supports only");
       assertThat(cluster.at(leader).level()).isEqualTo(FeatureLevel.SUPPORTED);
@@ -120,7 +107,7 @@ class HarmfulMessageTest {
 
   private static void refused(
       LocalCluster cluster, ReplicaId to, String kind, Object message, String why) {
-    byte[] bytes = RaftNamespaces.RAFT_PROTOCOL.serialize(message);
+    byte[] bytes = new EngineMessages().encode(message);
     assertThatThrownBy(
             () ->
                 cluster

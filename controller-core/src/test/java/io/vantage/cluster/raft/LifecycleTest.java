@@ -5,7 +5,6 @@ import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.Cluster;
@@ -17,6 +16,7 @@ import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.contract.LifecycleContract;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.contract.TestCluster;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.TcpTransport;
 import java.io.IOException;
@@ -65,7 +65,7 @@ class LifecycleTest extends LifecycleContract {
 
   @Test
   void shouldHaveStartedOnlyWhenItHasAppliedWhatWasCommittedBefore() {
-    Serializer wire = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+    Serializer wire = new EngineMessages();
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId late = cluster.follower(P1);
@@ -97,7 +97,7 @@ class LifecycleTest extends LifecycleContract {
   /** Or one that comes up then would take itself for up to date. */
   @Test
   void shouldTellNoCommitIndexOfAnEarlierTermAsANewLeader() {
-    Serializer wire = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+    Serializer wire = new EngineMessages();
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId next = cluster.follower(P1);

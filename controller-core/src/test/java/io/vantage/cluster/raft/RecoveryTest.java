@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.atomix.primitive.service.BackupInput;
-import io.atomix.primitive.service.BackupOutput;
-import io.atomix.primitive.service.Commit;
 import io.atomix.protocols.raft.RaftServer;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
@@ -16,6 +13,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.UpdateFailedException;
 import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -35,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -317,11 +316,11 @@ class RecoveryTest {
           (id, onStop) ->
               new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
-                public byte[] apply(Commit<byte[]> commit) {
+                public Batch.Response apply(long index, long term, Batch batch) {
                   if (id.equals(P1)) {
                     Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(seconds));
                   }
-                  return super.apply(commit);
+                  return super.apply(index, term, batch);
                 }
               });
       cluster.start();
@@ -343,12 +342,12 @@ class RecoveryTest {
                 private boolean slow = id.equals(P1);
 
                 @Override
-                public byte[] apply(Commit<byte[]> commit) {
+                public Batch.Response apply(long index, long term, Batch batch) {
                   if (slow) {
                     slow = false;
                     Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
                   }
-                  return super.apply(commit);
+                  return super.apply(index, term, batch);
                 }
               });
       cluster.start();
@@ -370,7 +369,7 @@ class RecoveryTest {
           (id, onStop) ->
               new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
-                public void restore(BackupInput input) {
+                public void restore(byte[] input) {
                   restores.incrementAndGet();
                   Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(200));
                   super.restore(input);
@@ -397,11 +396,11 @@ class RecoveryTest {
           (id, onStop) ->
               new ReplicatedService(new RecordingMachine(), onStop) {
                 @Override
-                public void backup(BackupOutput output) {
+                public Supplier<byte[]> capture() {
                   if (id.equals(P1) && !failed.getAndSet(true)) {
                     throw new StackOverflowError("a test");
                   }
-                  super.backup(output);
+                  return super.capture();
                 }
               });
       PartitionLog log = cluster.start().log(cluster.leader(P1), P1);

@@ -5,12 +5,12 @@ import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.engine.Compactor;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
@@ -60,7 +60,7 @@ class ReturnTest {
           if (answer || !subject.equals("raft/p1-install")) {
             return true;
           }
-          InstallRequest piece = RaftNamespaces.RAFT_PROTOCOL.deserialize(payload);
+          InstallRequest piece = new EngineMessages().decode(payload);
           pieces.add(piece);
           return !lost.test(piece);
         });

@@ -16,6 +16,7 @@ import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.SnapshotFiles;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Snapshots that are under way at the same time. */
 class SnapshotFilesTest {
   private static final PartitionId P1 = PartitionId.data(1);
-  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Serializer WIRE = new EngineMessages();
 
   @TempDir private Path directory;
   private final List<Throwable> failures = new ArrayList<>();

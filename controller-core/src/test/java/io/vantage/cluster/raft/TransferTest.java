@@ -51,7 +51,7 @@ class TransferTest extends TransferContract {
       assertThat(outcome)
           .isInstanceOfSatisfying(
               Aborted.class, a -> assertThat(a.reason()).isEqualTo(Reason.TIMEOUT));
-      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeldForTransfer());
+      Awaitility.await().atMost(SOON).until(() -> !replica.appender.isHeldForTransfer);
     }
   }
 
@@ -67,14 +67,8 @@ class TransferTest extends TransferContract {
         cluster.log(leader, P1).transfer(next(cluster, leader), LIMIT).join();
       }
       settle(loads);
-      assertThat(rejected(cluster)).isZero();
+      loads.forEach(load -> assertThat(load.failed()).isEmpty());
     }
-  }
-
-  private static long rejected(LocalCluster cluster) {
-    return cluster.ids().stream()
-        .mapToLong(id -> cluster.at(id).engine(P1).replica.waitQueue.rejected.sum())
-        .sum();
   }
 
   @Test
@@ -110,7 +104,7 @@ class TransferTest extends TransferContract {
             return true;
           });
       cluster.log(leader, P1).transfer(next(cluster, leader), Duration.ofMillis(300)).join();
-      Awaitility.await().atMost(SOON).until(() -> !replica.waitQueue.isHeldForTransfer());
+      Awaitility.await().atMost(SOON).until(() -> !replica.appender.isHeldForTransfer);
     }
   }
 }

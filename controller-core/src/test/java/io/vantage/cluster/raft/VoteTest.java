@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.impl.RaftContext;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.VoteRequest;
 import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
@@ -14,6 +13,7 @@ import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.RecordingMachine;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.EngineField;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** At most one vote per term (Raft, section 5.2). */
 @InVirtualTime
 class VoteTest {
-  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Serializer WIRE = new EngineMessages();
 
   @TempDir private Path directory;
 

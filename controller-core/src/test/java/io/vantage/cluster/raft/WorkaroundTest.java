@@ -6,24 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.atomix.cluster.MemberId;
-import io.atomix.primitive.operation.PrimitiveOperation;
 import io.atomix.protocols.raft.RaftServer;
-import io.atomix.protocols.raft.impl.PendingCommand;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
-import io.atomix.protocols.raft.protocol.CommandRequest;
-import io.atomix.protocols.raft.protocol.CommandResponse;
-import io.atomix.protocols.raft.session.RaftSession;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.utils.serializer.Serializer;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.RecordingMachine;
-import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.Compactor;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.cluster.raft.engine.RaftReplica;
-import io.vantage.cluster.raft.engine.ReplicatedService;
 import io.vantage.cluster.raft.storage.ReopeningLogReader;
 import io.vantage.cluster.raft.storage.WipingLogWriter;
 import io.vantage.cluster.transport.InMemoryNetwork;
@@ -53,7 +46,7 @@ class WorkaroundTest {
   private static final PartitionId P1 = PartitionId.data(1);
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  private static final Serializer WIRE = Serializer.using(RaftNamespaces.RAFT_PROTOCOL);
+  private static final Serializer WIRE = new EngineMessages();
 
   @TempDir private Path directory;
   private final InMemoryNetwork network = new InMemoryNetwork(1);
@@ -132,41 +125,6 @@ class WorkaroundTest {
       TimeUnit.SECONDS.sleep(10);
 
       assertThat(cluster.log(old, P1).isUpToDateLeader()).isFalse();
-    }
-  }
-
-  @Test
-  void shouldOfferAParkedCommandAgainWhoseGapHasClosed() {
-    try (LocalCluster cluster = cluster().start()) {
-      ReplicaId leader = cluster.leader(P1);
-      cluster.log(leader, P1).propose(RecordingMachine.update("a")).join();
-      RaftReplica replica = leaderOf(cluster);
-      CompletableFuture<CommandResponse> answer = new CompletableFuture<>();
-      // What the engine's two threads leave behind when the older sequence wins.
-      onRaftThread(
-          replica,
-          () -> {
-            RaftSession session =
-                replica.getSessions().getSessions().stream()
-                    .filter(s -> s.getCommandSequence() > 0)
-                    .findFirst()
-                    .orElseThrow();
-            CommandRequest request =
-                CommandRequest.builder()
-                    .withSession(session.sessionId().id())
-                    .withSequence(session.nextRequestSequence())
-                    .withOperation(
-                        PrimitiveOperation.operation(
-                            ReplicatedService.BATCH,
-                            new Batch("r9/0", 1, 1, List.of(RecordingMachine.update("parked")))
-                                .encode()))
-                    .build();
-            session.registerCommand(request.sequenceNumber(), new PendingCommand(request, answer));
-            return null;
-          });
-      answer.orTimeout(20, TimeUnit.SECONDS).join();
-      assertThat(cluster.agreed(P1)).containsExactly("a", "parked");
-      assertThat(replica.maintenance.resubmittedCommands.sum()).isPositive();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.vantage.devtools.faults;
 
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.protocol.VoteRequest;
@@ -8,6 +7,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.AtomixCluster;
+import io.vantage.cluster.raft.engine.EngineMessages;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,14 +51,14 @@ final class RaftChecker {
   void onMessage(ReplicaId from, ReplicaId to, String subject, boolean isResponse, byte[] payload) {
     if (subject.endsWith("-vote")) {
       RaftSafety partition = partition(subject.replaceAll("raft/|-vote", ""));
-      Object message = RaftNamespaces.RAFT_PROTOCOL.deserialize(payload);
+      Object message = new EngineMessages().decode(payload);
       if (message instanceof VoteRequest request) {
         partition.onCandidate(from, request.term(), request.lastLogIndex(), request.lastLogTerm());
       } else if (message instanceof VoteResponse response && response.voted()) {
         partition.onVote(from, to, response.term());
       }
     } else if (subject.endsWith("-install") && isResponse) {
-      InstallResponse response = RaftNamespaces.RAFT_PROTOCOL.deserialize(payload);
+      InstallResponse response = new EngineMessages().decode(payload);
       if (response.status() == RaftResponse.Status.OK) {
         history.reached(RareSituation.SNAPSHOT_CHUNK, from);
       }

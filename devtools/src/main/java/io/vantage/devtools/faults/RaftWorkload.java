@@ -61,18 +61,9 @@ final class RaftWorkload implements Workload {
     this.world = world;
     history = world.history;
     random = world.simulation.random("raft workload");
-    Timing usual = Timing.of(400, 80).withProposal(Duration.ofMillis(oneOf(400, 800, 2000)));
-    timing =
-        new Timing(
-            usual.election(),
-            usual.heartbeat(),
-            usual.peer(),
-            usual.command(),
-            usual.proposal(),
-            Duration.ofSeconds(oneOf(2, 30)));
+    timing = Timing.of(400, 80).withProposal(Duration.ofMillis(oneOf(400, 800, 2000)));
     int segmentBytes = oneOf(8 << 10, 8 << 10, 32 << 10);
-    limits =
-        new Limits(oneOf(1, 4, 8), 20_000, 4096, segmentBytes, segmentBytes * oneOf(1L, 1L, 64L));
+    limits = new Limits(20_000, 4096, segmentBytes, segmentBytes * oneOf(1L, 1L, 64L));
     meanPauseMillis = oneOf(30, 100, 500);
     hasIdlePeriods = random.nextBoolean();
     updateSizes = oneOf(List.of(4), List.of(900), List.of(2500), List.of(4, 4, 300, 2500));
@@ -342,25 +333,16 @@ final class RaftWorkload implements Workload {
     return problems;
   }
 
-  /** Checks that a healthy cluster transfers its leadership without rejecting a request. */
+  /** Checks that a healthy cluster keeps committing across a transfer of its leadership. */
   private void checkTransfer(PartitionId partition) {
     List<SimulatedReplica> replicas = List.copyOf(world.cluster.running());
     SimulatedReplica target = Plan.oneOf(replicas, random);
     PartitionLog log = target.cluster().partition(partition);
-    long rejectedBefore = rejected(partition);
     target.execute(0, () -> log.transfer(target.id(), timing.election().multipliedBy(4)));
     for (int i = 0; i < 10; i++) {
       propose(Plan.oneOf(replicas, random), partition);
       world.simulation.sleep(timing.heartbeat().dividedBy(4));
     }
-    if (awaitProgress(world.cluster.ids()) && rejected(partition) > rejectedBefore) {
-      history.violation(partition + ": requests were rejected during a transfer to " + target.id());
-    }
-  }
-
-  private long rejected(PartitionId partition) {
-    return world.cluster.running().stream()
-        .mapToLong(it -> ((AtomixCluster) it.cluster()).raft(partition).waitQueue.rejected.sum())
-        .sum();
+    awaitProgress(world.cluster.ids());
   }
 }

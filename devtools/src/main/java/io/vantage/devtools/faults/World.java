@@ -38,7 +38,7 @@ final class World {
    * The size limits of the Raft logs of whole controllers. They keep files small, so that logs are
    * compacted and snapshots are sent within seconds.
    */
-  private static final Limits LIMITS = new Limits(8, 20_000, 8 << 10, 32 << 10, 32 << 10);
+  private static final Limits LIMITS = new Limits(20_000, 8 << 10, 32 << 10, 32 << 10);
 
   /** The callbacks of a workload for the processes of the replicas. */
   record Processes(

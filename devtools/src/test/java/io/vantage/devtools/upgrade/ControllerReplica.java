@@ -24,7 +24,7 @@ public final class ControllerReplica implements AnyReplica {
   private static final PartitionId DATA = PartitionId.data(1);
 
   /** Small files, so that snapshots are written and sent. */
-  private static final Limits LIMITS = new Limits(8, 20_000, 16 << 10, 32 << 10, 64 << 10);
+  private static final Limits LIMITS = new Limits(20_000, 16 << 10, 32 << 10, 64 << 10);
 
   private Controller controller;
 

@@ -9,7 +9,6 @@ import io.atomix.utils.concurrent.ComposableFuture;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -29,15 +28,9 @@ import java.util.function.Supplier;
 final class AppendWindow {
   /**
    * The maximum number of appends that are hidden from the engine's count. More would gain little,
-   * and a leader that is short of CPU time needs larger batches (ADR 16).
+   * and a leader that is short of CPU time needs larger batches (ADR 59).
    */
   private static final int MAX_UNCOUNTED = 4;
-
-  /** A follower counts as distant if its round-trip time is longer than this. */
-  private static final long DISTANT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-  /** A longer round-trip time enters the estimate with the weight {@code 1 / SMOOTHING}. */
-  private static final int SMOOTHING = 32;
 
   private final RaftReplica replica;
   private final long halfHeartbeatNanos;
@@ -49,12 +42,6 @@ final class AppendWindow {
     /** Whether an uncounted heartbeat is in flight. */
     private boolean heartbeatInFlight;
 
-    /**
-     * An estimate of the shortest round-trip time. The estimate falls at once but rises slowly, so
-     * that a busy machine does not seem distant.
-     */
-    private long roundTripNanos;
-
     /** Whether an append sent after the last failure has succeeded. */
     private boolean healthy;
 
@@ -64,10 +51,6 @@ final class AppendWindow {
     private AppendRequest lastConfirmedHeartbeat;
 
     private long confirmedNanos;
-
-    private boolean isDistant() {
-      return roundTripNanos > DISTANT_NANOS;
-    }
 
     /** Returns whether this heartbeat would only repeat one that has just been confirmed. */
     private boolean isDuplicate(AppendRequest heartbeat, long sinceNanos) {
@@ -88,9 +71,6 @@ final class AppendWindow {
       }
       lastConfirmedHeartbeat = request.entries().isEmpty() ? request : null;
       confirmedNanos = sentNanos;
-      long elapsed = now - sentNanos;
-      long increase = (elapsed - roundTripNanos) / SMOOTHING;
-      roundTripNanos = elapsed < roundTripNanos ? elapsed : roundTripNanos + increase;
       healthy |= sentNanos - lastFailureNanos > 0;
     }
   }
@@ -115,7 +95,7 @@ final class AppendWindow {
     RaftMemberContext state = replica.getCluster().getMemberState(to);
     boolean uncounted =
         follower.healthy
-            && follower.isDistant()
+            && replica.messaging.distances.isDistant(EngineMembers.replicaOf(to))
             && follower.uncounted < MAX_UNCOUNTED
             && !state.getLogReader().hasNext();
     boolean heartbeat = request.entries().isEmpty();

@@ -1,184 +1,195 @@
 package io.vantage.cluster.raft.engine;
 
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.atomix.protocols.raft.impl.RaftServiceManager;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
-import io.atomix.protocols.raft.storage.snapshot.SnapshotReader;
 import io.atomix.storage.journal.Indexed;
-import io.atomix.utils.concurrent.ComposableFuture;
 import io.atomix.utils.concurrent.ThreadContext;
+import io.vantage.cluster.raft.engine.Batch.Response;
 import io.vantage.cluster.raft.storage.EngineField;
+import io.vantage.cluster.raft.storage.LogEntries;
+import io.vantage.cluster.raft.storage.SnapshotFiles;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Applies committed entries in order and without gaps, and passes the term of each entry to the
- * service. A long backlog, for example after a restart, goes to the apply thread in slices of a few
- * dozen entries. This keeps the Raft thread free for votes and heartbeats, and limits memory use.
- * All methods run on the Raft thread.
+ * Applies committed entries and snapshots, in order and without gaps. A long backlog, for example
+ * after a restart, goes to the apply thread in slices of a few dozen entries. This keeps the Raft
+ * thread free for votes and heartbeats, and limits memory use. All methods run on the Raft thread
+ * unless noted.
  */
 public final class ApplyManager extends RaftServiceManager {
   private static final int ENTRIES_PER_SLICE = 64;
   private static final int MAX_PENDING = 512;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
   private static final EngineField READER = EngineField.of(RaftServiceManager.class, "reader");
-  private static final EngineField LAST_ENQUEUED =
-      EngineField.of(RaftServiceManager.class, "lastEnqueued");
 
   private final RaftReplica replica;
   private final ReplicatedService service;
-  private long term = -1;
-  private long lastIndex;
 
-  /** The index just before the first entry of the log, at the last restart of applying. */
-  private long before;
+  /**
+   * Reads the entries that the apply thread has not received yet. It does not stop at the commit
+   * index, although the engine opens it in the mode for that.
+   */
+  private final RaftLogReader reader;
 
-  /** The index up to which entries should be applied. */
-  private long targetIndex;
+  /** The number of entries that wait for the apply thread. */
+  private final AtomicInteger pending = new AtomicInteger();
 
-  /** The index of the last entry that was handed to the apply thread. */
+  /** The proposers that wait for entries of this leader, by index. */
+  private final Map<Long, Waiter> waiters = new HashMap<>();
+
   private long handedOver;
-
   private boolean sliceScheduled;
-  private final Map<Long, ComposableFuture<Object>> waiting = new HashMap<>();
+
+  private record Waiter(long term, CompletableFuture<Response> response) {}
 
   ApplyManager(RaftReplica replica, ThreadContext applyThread) {
-    super(replica, applyThread, replica.shared.sessionThreads());
+    super(replica, applyThread, RaftReplica.NO_SESSIONS);
     this.replica = replica;
     this.service = replica.service;
+    this.reader = (RaftLogReader) READER.get(this);
     restartAtFirstEntry();
   }
 
   /**
    * Starts again at the first entry of the log. Entries that the newest snapshot covers are
-   * skipped. The engine restores the snapshot when it applies the next entry.
+   * skipped.
    */
   void restartAtFirstEntry() {
-    long first = replica.getLogReader().getFirstIndex();
-    ((RaftLogReader) READER.get(this)).reset(first);
-    before = first - 1;
-    LAST_ENQUEUED.set(this, before);
-    targetIndex = before;
-    handedOver = before;
-    lastIndex = 0;
-    term = -1;
-    waiting
-        .values()
-        .forEach(
-            each -> each.completeExceptionally(new IllegalStateException("skipped by a snapshot")));
-    waiting.clear();
+    handedOver = replica.getLogReader().getFirstIndex() - 1;
+    reader.reset(handedOver + 1);
   }
 
-  @Override
-  public <T> CompletableFuture<T> apply(Indexed<? extends RaftLogEntry> entry) {
-    if (lacksEntriesBefore(entry.index())) {
-      return stopBecauseOfGap(entry.index());
-    }
-    lastIndex = entry.index();
-    replica.compactor.count(entry);
-    long entryTerm = entry.entry().term();
-    if (entryTerm != term) {
-      term = entryTerm;
-      executor().execute(() -> service.enterTerm(entryTerm));
-    }
-    CompletableFuture<T> applied = restoreAndApply(entry);
-    replica.comparison.handedOver(entry);
-    return applied;
-  }
-
-  private <T> CompletableFuture<T> restoreAndApply(Indexed<? extends RaftLogEntry> entry) {
-    Snapshot before = replica.getSnapshotStore().getCurrentSnapshot();
-    if (before == null || before.index() != entry.index() - 1) {
-      return super.apply(entry);
-    }
-    executor().execute(() -> service.awaitsSnapshot = true);
-    CompletableFuture<T> applied = super.apply(entry); // restores the snapshot first
-    executor().execute(() -> requireRestored(before));
-    return applied;
+  /** Returns the future response to an entry that this leader has just appended. */
+  CompletableFuture<Response> responseTo(long index, long term) {
+    Waiter waiter = new Waiter(term, new CompletableFuture<>());
+    waiters.put(index, waiter);
+    return waiter.response;
   }
 
   /**
-   * Stops the service if the snapshot was not restored. The engine silently skips a snapshot that
-   * it cannot open.
+   * Tells the waiting proposers to ask the next leader, which may or may not have their entries.
    */
-  private void requireRestored(Snapshot snapshot) {
-    if (!service.awaitsSnapshot) {
+  void endLeadership() {
+    waiters.values().forEach(waiter -> waiter.response.complete(new Response.Retry()));
+    waiters.clear();
+  }
+
+  /** Hands the committed entries to the apply thread. */
+  void applyCommitted() {
+    if (sliceScheduled || replica.recovery.lost || replica.isClosed()) {
       return;
     }
-    if (replica.getSnapshotStore().getCurrentSnapshot() == snapshot && !isEmpty(snapshot)) {
-      service.stop(
-          new IllegalStateException("the snapshot at " + snapshot.index() + " cannot be read"));
-    }
-    service.awaitsSnapshot = false;
-    replica.observer.applied(replica.getLastApplied());
-  }
-
-  private static boolean isEmpty(Snapshot snapshot) {
-    try (SnapshotReader reader = snapshot.openReader()) {
-      return !reader.hasRemaining();
-    } catch (RuntimeException e) {
-      return false;
-    }
-  }
-
-  /** Applies entries up to this index, except committed ones that are not in the log yet. */
-  @Override
-  public void applyAll(long index) {
-    targetIndex = Math.max(targetIndex, Math.min(index, replica.getLogWriter().getLastIndex()));
-    submitSlice();
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // the caller knows the type of its result
-  public <T> CompletableFuture<T> apply(long index) {
-    targetIndex = Math.max(targetIndex, index);
-    if (index <= handedOver) {
-      return super.apply(index);
-    }
-    ComposableFuture<Object> result = waiting.computeIfAbsent(index, i -> new ComposableFuture<>());
-    submitSlice();
-    return (CompletableFuture<T>) result;
-  }
-
-  private void submitSlice() {
-    if (sliceScheduled || handedOver >= targetIndex || replica.recovery.lost) {
+    if (pending.get() > MAX_PENDING) {
+      continueAfter(POLL_INTERVAL);
       return;
     }
-    if (pending() > MAX_PENDING) {
-      sliceScheduled = true;
-      replica.getThreadContext().schedule(POLL_INTERVAL, this::submitNextSlice);
-      return;
+    List<Runnable> slice = new ArrayList<>();
+    while (slice.size() < ENTRIES_PER_SLICE
+        && reader.getNextIndex() <= replica.getCommitIndex()
+        && reader.hasNext()) {
+      slice.add(handOver(reader.next()));
     }
-    long end = Math.min(targetIndex, handedOver + ENTRIES_PER_SLICE);
-    while (handedOver < end) {
-      handOver(++handedOver);
-    }
-    if (handedOver < targetIndex) {
-      sliceScheduled = true;
-      replica.getThreadContext().execute(this::submitNextSlice);
+    pending.addAndGet(slice.size());
+    executor().execute(() -> slice.forEach(Runnable::run));
+    if (slice.size() == ENTRIES_PER_SLICE) {
+      continueAfter(Duration.ZERO);
     }
   }
 
-  private void submitNextSlice() {
-    sliceScheduled = false;
-    submitSlice();
+  private void continueAfter(Duration delay) {
+    sliceScheduled = true;
+    replica
+        .getThreadContext()
+        .schedule(
+            delay,
+            () -> {
+              sliceScheduled = false;
+              applyCommitted();
+            });
   }
 
-  private void handOver(long index) {
-    ComposableFuture<Object> result = waiting.remove(index);
-    if (result == null) {
-      super.applyAll(index);
-    } else {
-      super.apply(index).whenComplete(result);
+  private Runnable handOver(Indexed<RaftLogEntry> entry) {
+    handedOver = entry.index();
+    replica.compactor.count(entry);
+    Waiter waiter = waiters.remove(entry.index());
+    return () -> {
+      Response response = applyOrStop(entry);
+      pending.decrementAndGet();
+      replica.setLastApplied(entry.index());
+      if (waiter != null) {
+        waiter.response.complete(
+            waiter.term == entry.entry().term() ? response : new Response.Retry());
+      }
+    };
+  }
+
+  /** Brings the state up to an entry, or stops the service. Runs on the apply thread. */
+  public Response applyOrStop(Indexed<? extends RaftLogEntry> entry) {
+    try {
+      if (service.stopped == null) {
+        restoreNewerSnapshot();
+        if (entry.index() > service.stateIndex) {
+          return applyNext(entry);
+        }
+      }
+    } catch (RuntimeException | Error e) {
+      service.stop(e);
     }
+    return new Response.Retry();
   }
 
-  /** Returns the number of entries handed to the apply thread but not yet applied. */
-  private long pending() {
-    return handedOver - Math.max(replica.getLastApplied(), before);
+  private Response applyNext(Indexed<? extends RaftLogEntry> entry) {
+    long index = entry.index();
+    checkState(
+        index == service.stateIndex + 1,
+        "the log continues at entry %s, but entry %s is missing",
+        index,
+        service.stateIndex + 1);
+    Response response =
+        entry.entry() instanceof LogEntries.BatchEntry full
+            ? applyBatch(index, full)
+            : new Response.Retry();
+    service.stateIndex = index;
+    return response;
+  }
+
+  private Response applyBatch(long index, LogEntries.BatchEntry entry) {
+    Optional<Batch> batch = service.read(index, entry);
+    if (batch.isPresent() && !batch.get().isMarker()) {
+      return service.apply(index, entry.term(), batch.get());
+    }
+    batch.ifPresent(marker -> replica.comparison.capture(index, marker.sequence()));
+    return new Response.Retry();
+  }
+
+  private void restoreNewerSnapshot() {
+    while (replica.snapshotIndex() > service.stateIndex) {
+      Snapshot snapshot = replica.getSnapshotStore().getCurrentSnapshot();
+      byte[] content;
+      try {
+        content = SnapshotFiles.content(snapshot);
+      } catch (RuntimeException e) {
+        if (replica.snapshotIndex() > snapshot.index()) {
+          continue; // A newer snapshot has just replaced the file.
+        }
+        throw new IllegalStateException(
+            "the snapshot at " + snapshot.index() + " cannot be read", e);
+      }
+      service.restore(content);
+      service.stateIndex = snapshot.index();
+    }
   }
 
   /** Returns the index of the last entry handed to the apply thread. */
@@ -187,30 +198,14 @@ public final class ApplyManager extends RaftServiceManager {
   }
 
   /**
-   * Skips the entries covered by a snapshot from the leader. The log then begins far ahead, and the
-   * engine would queue one task for each index in between, perhaps millions.
+   * Does nothing, because {@link RaftReplica#setCommitIndex} has handed the entries over already.
    */
-  void skipEntriesInSnapshot() {
-    if (replica.getLogReader().getFirstIndex() > targetIndex + 1) {
-      restartAtFirstEntry();
-    }
-  }
+  @Override
+  public void applyAll(long index) {}
 
-  private boolean lacksEntriesBefore(long index) {
-    return index > lastIndex + 1 && replica.snapshotIndex() < index - 1;
-  }
-
-  private <T> CompletableFuture<T> stopBecauseOfGap(long index) {
-    IllegalStateException cause =
-        new IllegalStateException(
-            "the log continues at entry "
-                + index
-                + ", but entry "
-                + (lastIndex + 1)
-                + " is missing");
-    // Set this now, because the engine counts the entry as applied before the service is stopped.
-    replica.recovery.lost = true;
-    executor().execute(() -> service.stop(cause));
-    return CompletableFuture.failedFuture(cause);
+  /** Does nothing, like {@link #applyAll}. The engine ignores the result. */
+  @Override
+  public <T> CompletableFuture<T> apply(long index) {
+    return completedFuture(null);
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.cluster.raft.engine;
 
-import io.atomix.primitive.operation.OperationId;
 import io.vantage.cluster.IncompatibleUpdateException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -9,46 +8,57 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The updates in one log entry. Batches are numbered, so that the state machine can recognize a
- * duplicate.
+ * The updates in one log entry. A replica numbers its batches and links each to the one before it,
+ * so that they are applied once and in order, however they are lost or repeated (see {@link
+ * BatchHistory}).
  *
- * @param queue replica and queue that propose the batch, such as {@code r1/0}
+ * @param proposer the name of the replica
  * @param incarnation increases each time that the replica starts
  * @param sequence increases with each batch within an incarnation
+ * @param previous the sequence number of the batch that must be applied first, or {@link #NONE}
+ * @param oldestInFlight the lowest sequence number that the proposer may still resend
  */
-public record Batch(String queue, long incarnation, long sequence, List<byte[]> updates) {
-  private static final byte VERSION = 1;
+public record Batch(
+    String proposer,
+    long incarnation,
+    long sequence,
+    long previous,
+    long oldestInFlight,
+    List<byte[]> updates) {
+  public static final long NONE = 0;
+
+  private static final byte VERSION = 2;
 
   /** The overhead of each update in a batch, in bytes. */
   public static final int UPDATE_OVERHEAD = Integer.BYTES;
 
   public byte[] encode() {
-    byte[] name = queue.getBytes(StandardCharsets.UTF_8);
-    int size = 1 + Short.BYTES + name.length + 2 * Long.BYTES + Integer.BYTES;
+    byte[] name = proposer.getBytes(StandardCharsets.UTF_8);
+    int size = 1 + Short.BYTES + name.length + 4 * Long.BYTES + Integer.BYTES;
     for (byte[] update : updates) {
       size += UPDATE_OVERHEAD + update.length;
     }
     ByteBuffer out = ByteBuffer.allocate(size);
     out.put(VERSION).putShort((short) name.length).put(name);
-    out.putLong(incarnation).putLong(sequence).putInt(updates.size());
+    out.putLong(incarnation).putLong(sequence).putLong(previous).putLong(oldestInFlight);
+    out.putInt(updates.size());
     for (byte[] update : updates) {
       out.putInt(update.length).put(update);
     }
     return out.array();
   }
 
-  /**
-   * Returns the batch in a command of the engine.
-   *
-   * @throws IncompatibleUpdateException if the command is not a batch
-   */
-  static Batch of(OperationId operation, byte[] value) {
-    if (operation == null
-        || value == null
-        || !ReplicatedService.BATCH.id().equals(operation.id())) {
-      throw new IncompatibleUpdateException("operation " + operation + " is not a batch");
-    }
-    return decode(value);
+  /** Returns a batch that changes nothing, and starts a {@link StateComparison}. */
+  static Batch marker(long requestId) {
+    return new Batch("", 0, requestId, NONE, 0, List.of());
+  }
+
+  boolean isMarker() {
+    return proposer.isEmpty();
+  }
+
+  Batch withUpdates(List<byte[]> others) {
+    return new Batch(proposer, incarnation, sequence, previous, oldestInFlight, others);
   }
 
   public static Batch decode(byte[] bytes) {
@@ -62,13 +72,20 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       byte[] name = readBytes(in, in.getShort());
       long incarnation = in.getLong();
       long sequence = in.getLong();
+      long previous = in.getLong();
+      long oldestInFlight = in.getLong();
       int count = in.getInt();
       List<byte[]> updates = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         updates.add(readBytes(in, in.getInt()));
       }
       return new Batch(
-          new String(name, StandardCharsets.UTF_8), incarnation, sequence, List.copyOf(updates));
+          new String(name, StandardCharsets.UTF_8),
+          incarnation,
+          sequence,
+          previous,
+          oldestInFlight,
+          List.copyOf(updates));
     } catch (BufferUnderflowException e) {
       throw new IncompatibleUpdateException("truncated batch of " + bytes.length + " bytes", e);
     }
@@ -87,7 +104,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
   public sealed interface Response {
     byte APPLIED = 0;
     byte STALE = 1;
-    byte OUTDATED = 2;
+    byte RETRY = 2;
 
     /**
      * The batch was applied, now or when it first arrived.
@@ -96,11 +113,17 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
      */
     record Applied(long index, List<Result> results) implements Response {}
 
-    /** Nothing was applied, because a newer incarnation of this queue has already sent a batch. */
+    /**
+     * The batch will never be applied, because a later batch of this replica was applied first.
+     * That batch had this incarnation.
+     */
     record Stale(long incarnation) implements Response {}
 
-    /** Nothing was applied, because a later batch of this queue was applied first. */
-    record Outdated() implements Response {}
+    /**
+     * The batch must be sent again, because the receiver does not lead any more, or the previous
+     * batch is missing.
+     */
+    record Retry() implements Response {}
 
     /**
      * The result of one update.
@@ -115,7 +138,7 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
         return ByteBuffer.allocate(1 + Long.BYTES).put(STALE).putLong(stale.incarnation()).array();
       }
       if (!(response instanceof Applied applied)) {
-        return new byte[] {OUTDATED};
+        return new byte[] {RETRY};
       }
       int size = 1 + Long.BYTES + Integer.BYTES;
       for (Result result : applied.results()) {
@@ -135,8 +158,8 @@ public record Batch(String queue, long incarnation, long sequence, List<byte[]> 
       if (kind == STALE) {
         return new Stale(in.getLong());
       }
-      if (kind == OUTDATED) {
-        return new Outdated();
+      if (kind == RETRY) {
+        return new Retry();
       }
       long index = in.getLong();
       int count = in.getInt();

@@ -4,8 +4,6 @@ import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.protocol.AppendRequest;
-import io.atomix.protocols.raft.protocol.CommandRequest;
-import io.atomix.protocols.raft.session.RaftSession;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.storage.journal.Indexed;
@@ -14,10 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 
 /**
  * Notifies followers of a new commit index at once. The engine would wait for the next entry or
@@ -25,8 +20,8 @@ import java.util.function.Predicate;
  * entries, and their responses are ignored.
  *
  * <p>When commits are frequent, a notice is delayed briefly, because the next entry usually makes
- * it unnecessary. A notice to the proposer is never delayed, because the proposer may be waiting to
- * read its own update. All methods run on the Raft thread unless noted.
+ * it unnecessary. The proposer needs none, because the response to its batch has the index. All
+ * methods run on the Raft thread.
  */
 final class CommitNotices {
   /** Commits count as frequent if they are less than this far apart. */
@@ -41,7 +36,6 @@ final class CommitNotices {
   /** The commit index that each follower learns from the last append sent to it. */
   private final Map<MemberId, Long> announcedCommitIndex = new HashMap<>();
 
-  private final Set<MemberId> proposers = ConcurrentHashMap.newKeySet();
   private long committedNanos = System.nanoTime();
   private boolean isDelayScheduled;
 
@@ -56,23 +50,15 @@ final class CommitNotices {
         to, Math.min(append.commitIndex(), append.prevLogIndex() + append.entries().size()));
   }
 
-  /** Records which replica proposed a command. Thread-safe. */
-  void proposed(CommandRequest command) {
-    RaftSession session = replica.getSessions().getSession(command.session());
-    if (session != null) {
-      proposers.add(session.memberId());
-    }
-  }
-
   /** Sends the notices, after the entries have been handed to the apply thread. */
   void committed() {
     long now = System.nanoTime();
     boolean frequent = now - committedNanos < FREQUENT_NANOS;
     committedNanos = now;
     ThreadContext raft = replica.getThreadContext();
-    raft.execute(
-        () -> raft.execute(() -> notifyFollowers(to -> proposers.remove(to) || !frequent)));
-    if (frequent && !isDelayScheduled) {
+    if (!frequent) {
+      raft.execute(this::notifyFollowers);
+    } else if (!isDelayScheduled) {
       isDelayScheduled = true;
       raft.schedule(LINGER, () -> sendWhenCommitsPause(now));
     }
@@ -88,17 +74,13 @@ final class CommitNotices {
     if (isDelayScheduled) {
       replica.getThreadContext().schedule(LINGER, () -> sendWhenCommitsPause(newest));
     } else {
-      notifyFollowers(to -> true);
+      notifyFollowers();
     }
   }
 
-  private void notifyFollowers(Predicate<MemberId> isRecipient) {
+  private void notifyFollowers() {
     if (replica.getRole() == RaftServer.Role.LEADER && replica.knowsAllEarlierCommits()) {
-      for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
-        if (isRecipient.test(member.getMember().memberId())) {
-          notifyFollower(member);
-        }
-      }
+      replica.getCluster().getRemoteMemberStates().forEach(this::notifyFollower);
     }
   }
 

@@ -1,10 +1,8 @@
 package io.vantage.cluster.raft.engine;
 
 import com.google.common.primitives.Longs;
-import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.service.RaftServiceContext;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
@@ -23,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final long CLOSE_SECONDS = 3;
 
   /**
@@ -163,28 +161,15 @@ public final class Compactor {
     };
   }
 
-  /**
-   * Captures the state, and writes the header in the format that the engine expects. Runs on the
-   * apply thread.
-   */
+  /** Captures the state. Runs on the apply thread. */
   private void capture(CompletableFuture<Void> done) {
-    long index = replica.getLastApplied();
-    RaftServiceContext service = replica.getServices().getService(ServiceType.NAME);
-    if (service == null || !hasState() || replica.snapshotIndex() >= index) {
+    long index = replica.service.stateIndex;
+    if (!hasState() || replica.snapshotIndex() >= index) {
       done.complete(null);
       return;
     }
-    Snapshot snapshot =
-        replica.getSnapshotStore().newTemporarySnapshot(index, new WallClockTimestamp());
-    SnapshotWriter out = snapshot.openWriter();
-    out.writeInt(0); // placeholder for the length
-    out.writeLong(service.serviceId().id());
-    out.writeString(service.serviceType().name());
-    out.writeString(service.serviceName());
-    byte[] config = ServiceType.SERIALIZER.encode(new ServiceConfig());
-    out.writeInt(config.length).writeBytes(config);
-    Runnable state = replica.service.deferBackup(() -> service.takeSnapshot(out));
-    writer.execute(step(done, () -> write(state, out, done)));
+    Supplier<byte[]> state = replica.service.capture();
+    writer.execute(step(done, () -> write(state, index, done)));
   }
 
   private boolean hasState() {
@@ -192,31 +177,26 @@ public final class Compactor {
   }
 
   /** Writes the captured state to a draft file. Runs on the snapshot thread. */
-  private void write(Runnable state, SnapshotWriter out, CompletableFuture<Void> done) {
+  private void write(Supplier<byte[]> state, long index, CompletableFuture<Void> done) {
     long begin = System.nanoTime();
-    state.run();
-    out.buffer().writeInt(0, out.buffer().position() - Integer.BYTES);
-    out.close();
+    Snapshot snapshot =
+        replica.getSnapshotStore().newTemporarySnapshot(index, new WallClockTimestamp());
+    try (SnapshotWriter out = snapshot.openWriter()) {
+      out.write(state.get());
+    }
     if (!writer.isShutdown()) {
       // After a shutdown, another process may own the directory.
-      Snapshot draft = out.snapshot().persist();
+      Snapshot draft = snapshot.persist();
       pauseEndNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begin);
       replica.getThreadContext().execute(step(done, () -> finish(draft, done)));
     }
   }
 
-  /**
-   * Completes a snapshot. This method first waits until the next entry is applied, because the
-   * engine would otherwise restore the snapshot that was just written.
-   */
   private void finish(Snapshot draft, CompletableFuture<Void> done) {
     if (writer.isShutdown()) {
       return;
     } else if (!hasState()) {
       draft.delete();
-    } else if (replica.getLastApplied() <= draft.index() && !replica.isClosed()) {
-      replica.getThreadContext().schedule(POLL_INTERVAL, step(done, () -> finish(draft, done)));
-      return;
     } else {
       draft.complete();
       ownSnapshotIndex = draft.index();

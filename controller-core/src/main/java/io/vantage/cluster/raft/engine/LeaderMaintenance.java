@@ -2,17 +2,12 @@ package io.vantage.cluster.raft.engine;
 
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.impl.PendingCommand;
-import io.atomix.protocols.raft.protocol.KeepAliveRequest;
-import io.atomix.protocols.raft.session.RaftSession;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.utils.concurrent.Scheduled;
 import io.vantage.cluster.raft.storage.EngineField;
 import io.vantage.cluster.raft.storage.ReopeningLogReader;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Performs the housekeeping that the engine omits while a replica leads and when it stops leading.
@@ -20,14 +15,9 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class LeaderMaintenance {
   private static final EngineField READER = EngineField.of(RaftMemberContext.class, "reader");
-  private static final Duration CHECK_DELAY = Duration.ofMillis(5);
 
   private final RaftReplica replica;
 
-  /** The number of commands that were stuck in the engine and had to be resubmitted. */
-  public final LongAdder resubmittedCommands = new LongAdder();
-
-  private final AtomicBoolean checkScheduled = new AtomicBoolean();
   private Runnable heartbeatTask = () -> {};
   private Scheduled timer;
   private long clockAheadMillis;
@@ -65,18 +55,6 @@ public final class LeaderMaintenance {
     heartbeatTask = task;
   }
 
-  /** Schedules a check soon, because a new command may get stuck on this leader. Thread-safe. */
-  void onCommand() {
-    if (replica.getRole() == RaftServer.Role.LEADER && checkScheduled.compareAndSet(false, true)) {
-      Runnable check =
-          () -> {
-            checkScheduled.set(false);
-            checkLeader();
-          };
-      replica.getThreadContext().schedule(CHECK_DELAY, check);
-    }
-  }
-
   public void end() {
     if (timer != null) {
       timer.cancel();
@@ -91,7 +69,6 @@ public final class LeaderMaintenance {
 
   private void checkLeader() {
     if (replica.getRole() == RaftServer.Role.LEADER && !resignIfClockWasSetBack()) {
-      resubmitStuckCommands();
       forceStalledCommit();
     }
   }
@@ -134,29 +111,7 @@ public final class LeaderMaintenance {
     }
     if (System.nanoTime() - uncommittedSinceNanos > replica.getElectionTimeout().toNanos() / 2) {
       uncommittedSinceNanos = System.nanoTime();
-      appendEmpty(replica);
-    }
-  }
-
-  /** Makes the leader append an entry that changes nothing. */
-  public static void appendEmpty(RaftReplica leader) {
-    leader.getRaftRole().onKeepAlive(new KeepAliveRequest(new long[0], new long[0], new long[0]));
-  }
-
-  /**
-   * Resubmits commands that the engine keeps waiting although they are next in sequence. Two
-   * threads of the engine set a session's sequence number. If the older value wins, the next
-   * command waits forever for a predecessor that has already arrived.
-   */
-  private void resubmitStuckCommands() {
-    for (RaftSession session : replica.getSessions().getSessions()) {
-      if (!session.getCommands().isEmpty()) {
-        PendingCommand command = session.getCommand(session.nextRequestSequence());
-        if (command != null) {
-          resubmittedCommands.increment();
-          replica.getRaftRole().onCommand(command.request());
-        }
-      }
+      replica.appender.appendEmpty();
     }
   }
 }

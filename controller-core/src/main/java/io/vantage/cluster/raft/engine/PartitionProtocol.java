@@ -3,21 +3,13 @@ package io.vantage.cluster.raft.engine;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.atomix.cluster.MemberId;
-import io.atomix.protocols.raft.RaftError;
-import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
 import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
-import io.atomix.protocols.raft.protocol.CommandRequest;
-import io.atomix.protocols.raft.protocol.CommandResponse;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.protocol.ConfigureResponse;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
-import io.atomix.protocols.raft.protocol.KeepAliveRequest;
-import io.atomix.protocols.raft.protocol.KeepAliveResponse;
-import io.atomix.protocols.raft.protocol.OpenSessionRequest;
-import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.PollResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
@@ -34,9 +26,8 @@ import java.util.function.Function;
 
 /**
  * Sends and receives the engine's messages for one partition, and adds the safety checks that the
- * engine lacks. Incoming appends pass through {@link AppendHandler}, and requests that need a
- * leader pass through {@link LeaderWaitQueue}. Handlers run on network threads, and hand their work
- * to the Raft thread.
+ * engine lacks. Incoming appends pass through {@link AppendHandler}. Handlers run on network
+ * threads, and hand their work to the Raft thread.
  */
 public final class PartitionProtocol extends RaftServerCommunicator {
   private final AtomicLong installTerm = new AtomicLong();
@@ -47,11 +38,6 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile AppendWindow window;
   private volatile CommitNotices notices;
   volatile SnapshotSender sender;
-  private volatile Function<CommandRequest, CompletableFuture<CommandResponse>> commandHandler;
-  private volatile Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>>
-      openSessionHandler;
-  private volatile Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>>
-      keepAliveHandler;
 
   /** When this replica last heard from a leader that is not outdated. */
   private volatile long lastLeaderContactNanos;
@@ -75,70 +61,6 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     window = new AppendWindow(newReplica);
     notices = new CommitNotices(newReplica, super::append);
     sender = new SnapshotSender(newReplica, super::install);
-  }
-
-  // ---- requests that need a leader, both local and remote
-
-  /**
-   * Sends a command to the leader. A remote leader is called directly, because the engine would
-   * forward its response late. Thread-safe.
-   */
-  public CompletableFuture<CommandResponse> submit(CommandRequest request) {
-    return replica.waitQueue.pass(
-        () -> {
-          DefaultRaftMember leader = replica.getLeader();
-          return leader == null || leader.memberId().equals(replica.localMemberId())
-              ? commandHandler.apply(request)
-              : command(leader.memberId(), request).exceptionally(error -> noLeader());
-        });
-  }
-
-  private static CommandResponse noLeader() {
-    return CommandResponse.builder()
-        .withStatus(Status.ERROR)
-        .withError(RaftError.Type.NO_LEADER)
-        .build();
-  }
-
-  public CompletableFuture<OpenSessionResponse> submit(OpenSessionRequest request) {
-    return openSessionHandler.apply(request);
-  }
-
-  public CompletableFuture<KeepAliveResponse> submit(KeepAliveRequest request) {
-    return keepAliveHandler.apply(request);
-  }
-
-  @Override
-  public void registerCommandHandler(
-      Function<CommandRequest, CompletableFuture<CommandResponse>> handler) {
-    commandHandler =
-        request -> {
-          replica.maintenance.onCommand();
-          return handler.apply(request);
-        };
-    Function<CommandRequest, CompletableFuture<CommandResponse>> log =
-        request -> replica.waitQueue.pass(() -> commandHandler.apply(request));
-    super.registerCommandHandler(
-        request -> {
-          notices.proposed(request);
-          return BatchCheck.pass(request, replica.service, log);
-        });
-  }
-
-  @Override
-  public void registerOpenSessionHandler(
-      Function<OpenSessionRequest, CompletableFuture<OpenSessionResponse>> handler) {
-    // Never retry. If only the response was lost, a retry would open a second session, and the
-    // first one would stay open for a long time.
-    openSessionHandler = request -> replica.waitQueue.passOnce(() -> handler.apply(request));
-    super.registerOpenSessionHandler(openSessionHandler);
-  }
-
-  @Override
-  public void registerKeepAliveHandler(
-      Function<KeepAliveRequest, CompletableFuture<KeepAliveResponse>> handler) {
-    keepAliveHandler = request -> replica.waitQueue.pass(() -> handler.apply(request));
-    super.registerKeepAliveHandler(keepAliveHandler);
   }
 
   // ---- elections
@@ -256,18 +178,14 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   /**
    * Exchanges voter lists with a follower. The engine calls this before it sends the follower
    * anything else, in each term and after each membership change. The follower learns the members
-   * from {@link Voters}. The engine's own request is sent with index 0, so that the follower's
-   * engine ignores it.
+   * from {@link Voters}. The engine's own request carries only the term and the leader.
    */
   @Override
   public CompletableFuture<ConfigureResponse> configure(MemberId to, ConfigureRequest request) {
-    ConfigureRequest ignored =
-        new ConfigureRequest(
-            request.term(), request.leader().id(), 0, request.timestamp(), request.members());
     return replica
         .voters
         .exchange(EngineMembers.replicaOf(to))
-        .thenCombine(super.configure(to, ignored), (exchanged, response) -> response);
+        .thenCombine(super.configure(to, request), (exchanged, response) -> response);
   }
 
   // ---- entries

@@ -9,7 +9,6 @@ import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.impl.RaftServiceManager;
-import io.atomix.protocols.raft.session.RaftSessionRegistry;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
@@ -18,6 +17,7 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.protocols.raft.utils.LoadMonitor;
 import io.atomix.storage.journal.Indexed;
 import io.atomix.utils.concurrent.ThreadContext;
+import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
@@ -48,6 +48,12 @@ public final class RaftReplica extends RaftContext {
     void applied(long index);
   }
 
+  /** The engine asks for threads only for its sessions, which are not used. */
+  static final ThreadContextFactory NO_SESSIONS =
+      () -> {
+        throw new UnsupportedOperationException("sessions are not used");
+      };
+
   private static final long LARGE_BACKLOG = 256;
   private static final Duration FILE_CHECK_INTERVAL = Duration.ofMillis(500);
 
@@ -60,7 +66,7 @@ public final class RaftReplica extends RaftContext {
   public final ClusterSettings settings;
   public final ReplicaMessaging messaging;
   public final LeaderMaintenance maintenance;
-  public final LeaderWaitQueue waitQueue;
+  public final BatchAppender appender;
   public final Voters voters;
   public final NonVotingRejoin rejoin;
   public final Compactor compactor;
@@ -76,7 +82,6 @@ public final class RaftReplica extends RaftContext {
   final WipingLogWriter writer;
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
-  private final RaftSessionRegistry sessions = new SessionRegistry();
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
 
   /** The applied index below which this replica {@linkplain #lags lags} behind its leader. */
@@ -106,8 +111,8 @@ public final class RaftReplica extends RaftContext {
         new EngineMembers.LocalMembershipService(shared.settings().local()),
         new PartitionProtocol(partition, shared.messaging()),
         shared.open(partition),
-        new DefaultPrimitiveTypeRegistry(List.of(new ServiceType(service))),
-        shared.sessionThreads(),
+        new DefaultPrimitiveTypeRegistry(List.of()),
+        NO_SESSIONS,
         false);
     this.partition = partition;
     this.shared = shared;
@@ -119,7 +124,6 @@ public final class RaftReplica extends RaftContext {
     ClusterSettings.Timing timing = settings.timing();
     setElectionTimeout(timing.election());
     setHeartbeatInterval(timing.heartbeat());
-    setSessionTimeout(timing.session());
     EngineThread.guard(this, disk);
     ThreadContext applyThread = new EngineThread(super.getServiceManager().executor(), disk);
     // With a threshold of -1, the load always seems high. The engine then never compacts, and
@@ -131,7 +135,7 @@ public final class RaftReplica extends RaftContext {
     guard = new VoteGuard(shared.directory(partition), disk);
     manager = new ApplyManager(this, applyThread);
     maintenance = new LeaderMaintenance(this);
-    waitQueue = new LeaderWaitQueue(this);
+    appender = new BatchAppender(this);
     voters = new Voters(this);
     checkState(
         !voters.wasSoleVoter() || getLogWriter().getLastIndex() > 0 || snapshotIndex() > 0,
@@ -142,9 +146,6 @@ public final class RaftReplica extends RaftContext {
     recovery = new Recovery(this);
     comparison = new StateComparison(this);
     leadership = new Leadership(partition, getTerm(), Optional.empty());
-    // The engine refuses requests until it has caught up. Retry the waiting requests when it has.
-    addStateChangeListener(state -> observer.leadershipChanged());
-    addRoleChangeListener(role -> waitQueue.resetInFlight());
     protocol().bind(this, guard);
   }
 
@@ -245,17 +246,11 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Returns the index up to which the state can be read. This can be lower than the engine's
-   * applied index. The engine also counts entries in a snapshot that it has not restored yet, and
+   * Returns the index up to which the state can be read. The engine's applied index also counts
    * entries that the state machine failed to apply.
    */
   public long visibleIndex() {
-    long applied = getLastApplied();
-    // The service stops before it gives up waiting, so this order of the reads leaves no gap.
-    if (service.awaitsSnapshot || retired || recovery.lost) {
-      return service.stateIndex;
-    }
-    return applied > snapshotIndex() ? applied : Math.max(service.stateIndex, 0);
+    return service.stateIndex;
   }
 
   /** Returns the last index that the newest snapshot covers, or 0 if there is no snapshot. */
@@ -366,6 +361,7 @@ public final class RaftReplica extends RaftContext {
     if (wasLeader) {
       maintenance.end();
       protocol().sender.end();
+      manager.endLeadership();
     }
     if (getRole() == RaftServer.Role.LEADER) {
       // The engine has appended the first entry of the term before returning.
@@ -398,7 +394,6 @@ public final class RaftReplica extends RaftContext {
   @Override
   public void setFirstCommitIndex(long index) {
     flushNewEntries();
-    manager.skipEntriesInSnapshot();
     recordLeaderCommit(index);
     super.setFirstCommitIndex(index);
   }
@@ -416,8 +411,11 @@ public final class RaftReplica extends RaftContext {
   public long setCommitIndex(long index) {
     flushNewEntries();
     long before = disk.watch(() -> super.setCommitIndex(index));
-    if (index > before && getRole() == RaftServer.Role.LEADER) {
-      protocol().committed();
+    if (index > before) {
+      disk.watch(manager::applyCommitted);
+      if (getRole() == RaftServer.Role.LEADER) {
+        protocol().committed();
+      }
     }
     return before;
   }
@@ -456,11 +454,6 @@ public final class RaftReplica extends RaftContext {
       observer.leadershipChanged();
     }
     observer.applied(index);
-  }
-
-  @Override
-  public RaftSessionRegistry getSessions() {
-    return sessions;
   }
 
   @Override

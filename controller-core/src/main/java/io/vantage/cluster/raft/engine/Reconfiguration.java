@@ -144,7 +144,7 @@ public final class Reconfiguration {
     stepIndex = replica.getLogWriter().getLastIndex();
     stepNanos = System.nanoTime();
     voters.store(next);
-    LeaderMaintenance.appendEmpty(replica);
+    replica.appender.appendEmpty();
   }
 
   /** Returns whether a member responds, may vote, and has nearly all entries. */

@@ -115,7 +115,7 @@ public final class Recovery {
   /** Continues to apply entries. */
   private void regainState() {
     lost = false;
-    replica.manager.applyAll(replica.getCommitIndex());
+    replica.manager.applyCommitted();
   }
 
   private void stepDown() {
@@ -207,8 +207,7 @@ public final class Recovery {
   }
 
   /**
-   * Resumes applying entries once the apply thread is free. The engine restores the snapshot when
-   * it applies the next entry.
+   * Resumes applying entries once the apply thread is free. The first entry restores the snapshot.
    */
   private void resume(long snapshot) {
     if (resuming) {
@@ -248,8 +247,8 @@ public final class Recovery {
       member.setSnapshotIndex(0);
       member.getLogReader().reset(snapshot + 1);
     }
-    // A snapshot is completed and restored only when the entry after it is applied.
-    LeaderMaintenance.appendEmpty(replica);
+    // The snapshot may have to be newer than every entry so far, and one entry must follow it.
+    replica.appender.appendEmpty();
     return new byte[0];
   }
 }

@@ -37,6 +37,7 @@ public final class ReplicaMessaging
   private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
   private final ClusterSettings settings;
   public final Peers peers;
+  public final Distances distances = new Distances();
   private volatile Transport.Endpoint endpoint;
   private volatile Optional<PartitionId> partitionBeingOpened = Optional.empty();
 
@@ -137,7 +138,10 @@ public final class ReplicaMessaging
       return CompletableFuture.failedFuture(
           new IllegalStateException("the cluster has not been started"));
     }
-    return open.request(to, subject, payload, timeout);
+    long sentNanos = System.nanoTime();
+    CompletableFuture<byte[]> response = open.request(to, subject, payload, timeout);
+    var unused = response.thenRun(() -> distances.record(to, sentNanos));
+    return response;
   }
 
   @Override
@@ -156,16 +160,12 @@ public final class ReplicaMessaging
         .thenApply(decoder);
   }
 
-  /**
-   * Returns the timeout for an engine request. It is short for Raft's own requests, which are soon
-   * retried, and longer for requests that wait for a commit.
-   */
+  /** Returns the timeout for an engine request. It is short, because Raft soon retries. */
   private Duration timeoutOf(String subject) {
     return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
-      case "append", "configure" -> settings.timing().peer();
       case "vote", "poll" -> settings.timing().election();
       case "install" -> settings.timing().election().multipliedBy(4);
-      default -> settings.timing().maxResponseWait();
+      default -> settings.timing().peer();
     };
   }
 

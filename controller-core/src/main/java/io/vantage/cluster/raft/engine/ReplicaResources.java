@@ -4,23 +4,19 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
-import io.atomix.utils.concurrent.ThreadContextFactory;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.storage.DiskGuard;
+import io.vantage.cluster.raft.storage.LogEntries;
 import io.vantage.cluster.raft.storage.LogFiles;
-import io.vantage.cluster.raft.storage.LogStrings;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The resources that all partitions of a replica share. */
 public record ReplicaResources(
-    ClusterSettings settings,
-    ReplicaMessaging messaging,
-    DiskGuard disk,
-    ThreadContextFactory sessionThreads) {
+    ClusterSettings settings, ReplicaMessaging messaging, DiskGuard disk) {
 
   /** Returns the directory of a partition's log, snapshots and vote. */
   Path directory(PartitionId partition) {
@@ -73,7 +69,7 @@ public record ReplicaResources(
             .withDynamicCompaction(true)
             .withFreeDiskBuffer(Double.MIN_VALUE)
             .withFreeMemoryBuffer(Double.MIN_VALUE)
-            .withNamespace(LogStrings.ENTRIES)
+            .withNamespace(LogEntries.STORED_TYPES)
             .build();
     // The lock file holds the name of the first replica that used the directory.
     checkState(

@@ -4,31 +4,20 @@ import static io.vantage.cluster.PartitionAlarm.Kind.UPDATE_SKIPPED;
 
 import com.google.common.collect.Comparators;
 import com.google.common.primitives.Bytes;
-import io.atomix.primitive.operation.OperationId;
-import io.atomix.primitive.service.BackupInput;
-import io.atomix.primitive.service.BackupOutput;
-import io.atomix.primitive.service.Commit;
-import io.atomix.primitive.service.PrimitiveService;
-import io.atomix.primitive.service.ServiceContext;
-import io.atomix.primitive.session.Session;
-import io.atomix.primitive.session.SessionId;
-import io.atomix.utils.serializer.Serializer;
-import io.atomix.utils.time.WallClockTimestamp;
+import com.google.common.primitives.Longs;
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.StateMachine;
-import java.io.IOException;
+import io.vantage.cluster.raft.storage.LogEntries;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +25,8 @@ import org.slf4j.LoggerFactory;
  * Connects the engine to a {@link StateMachine}. It unpacks batches and skips duplicates. If the
  * state machine cannot continue, it stops, so that this replica's state does not diverge from the
  * others. All methods run on the apply thread unless noted.
- *
- * <p>To detect duplicates, it remembers the last batch of each proposal queue and the response to
- * it. That is enough, because a queue has only one batch in flight at a time.
  */
-public class ReplicatedService implements PrimitiveService {
-  public static final OperationId BATCH = OperationId.command("batch");
-
+public class ReplicatedService {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedService.class);
 
   /**
@@ -50,15 +34,12 @@ public class ReplicatedService implements PrimitiveService {
    */
   private static final byte[] RAISE_PREFIX = "\0level".getBytes(StandardCharsets.US_ASCII);
 
-  /** The last batch of a queue and the response to it. */
-  private record LastBatch(long incarnation, long sequence, byte[] response) {}
-
   final StateMachine machine;
 
   private final Consumer<Throwable> onStop;
-  private final SortedMap<String, LastBatch> queues = new TreeMap<>();
+  private final BatchHistory history = new BatchHistory();
 
-  /** The index of the newest update or snapshot in the state. */
+  /** The index of the last entry that the state contains. Thread-safe. */
   volatile long stateIndex;
 
   /** The feature level of the state. Thread-safe. */
@@ -67,17 +48,11 @@ public class ReplicatedService implements PrimitiveService {
   /** The alarm for the last skipped update, or null if none was skipped. Thread-safe. */
   public volatile PartitionAlarm skipped;
 
-  private long stateTerm;
+  private long lastBatchIndex;
   private long timeMillis;
-  private long term;
 
   /** The reason why this service stopped, or null if it is running. */
   volatile Throwable stopped;
-
-  /** Whether the next entry needs a snapshot that has not been restored. Thread-safe. */
-  volatile boolean awaitsSnapshot;
-
-  private Executor backups = Runnable::run;
 
   /**
    * Creates the service for an empty state machine.
@@ -122,37 +97,14 @@ public class ReplicatedService implements PrimitiveService {
     level = newLevel;
   }
 
-  /** Sets the term of the entries that follow. */
-  void enterTerm(long newTerm) {
-    term = newTerm;
-  }
-
-  @Override
-  public byte[] apply(Commit<byte[]> commit) {
-    if (stopped != null) {
-      throw new IllegalStateException("stopped", stopped);
-    } else if (awaitsSnapshot) {
-      throw new IllegalStateException("the snapshot before this entry was not restored");
-    }
-    timeMillis = Math.max(timeMillis, commit.wallClockTime().unixTimestamp());
+  /** Returns the batch in an entry. Every replica skips an entry that is not readable. */
+  Optional<Batch> read(long index, LogEntries.BatchEntry entry) {
+    timeMillis = Math.max(timeMillis, entry.timestamp());
     try {
-      byte[] response = apply(commit.index(), read(commit));
-      stateTerm = term;
-      stateIndex = commit.index();
-      return response;
-    } catch (IncompatibleUpdateException | Error e) {
-      stop(e);
-      throw e;
-    }
-  }
-
-  private Batch read(Commit<byte[]> commit) {
-    try {
-      return Batch.of(commit.operation(), commit.value());
+      return Optional.of(Batch.decode(entry.batch));
     } catch (IncompatibleUpdateException e) {
-
-      skip(commit.index(), e);
-      throw new IllegalArgumentException(e.getMessage(), e);
+      skip(index, e);
+      return Optional.empty();
     }
   }
 
@@ -162,29 +114,21 @@ public class ReplicatedService implements PrimitiveService {
     skipped = new PartitionAlarm(UPDATE_SKIPPED, Instant.ofEpochMilli(timeMillis), message);
   }
 
-  private byte[] apply(long index, Batch batch) {
-    LastBatch last = queues.get(batch.queue());
-    if (last != null && batch.incarnation() < last.incarnation()) {
-      return Batch.Response.encode(new Batch.Response.Stale(last.incarnation()));
-    }
-    if (last != null && batch.incarnation() == last.incarnation()) {
-      if (batch.sequence() == last.sequence()) {
-        return last.response();
-      }
-      if (batch.sequence() < last.sequence()) {
-        return Batch.Response.encode(new Batch.Response.Outdated());
-      }
-    }
-    List<Batch.Response.Result> results = new ArrayList<>(batch.updates().size());
-    for (byte[] update : batch.updates()) {
-      results.add(applyOne(index, update));
-    }
-    byte[] response = Batch.Response.encode(new Batch.Response.Applied(index, results));
-    queues.put(batch.queue(), new LastBatch(batch.incarnation(), batch.sequence(), response));
-    return response;
+  /** Applies a batch if it is that batch's turn. After an exception, the state is unusable. */
+  public Batch.Response apply(long index, long term, Batch batch) {
+    lastBatchIndex = index;
+    return history.admit(
+        batch,
+        () -> {
+          List<Batch.Response.Result> results = new ArrayList<>(batch.updates().size());
+          for (byte[] update : batch.updates()) {
+            results.add(applyOne(index, term, update));
+          }
+          return new Batch.Response.Applied(index, results);
+        });
   }
 
-  private Batch.Response.Result applyOne(long index, byte[] update) {
+  private Batch.Response.Result applyOne(long index, long term, byte[] update) {
     try {
       if (raisesLevel(update)) {
         enter(
@@ -206,7 +150,6 @@ public class ReplicatedService implements PrimitiveService {
   public void forget() {
     stopped = null;
     stateIndex = 0;
-    stateTerm = 0;
   }
 
   /** Stops this service. It then accepts no more batches or snapshots. */
@@ -217,116 +160,32 @@ public class ReplicatedService implements PrimitiveService {
     }
   }
 
-  @Override
-  public void backup(BackupOutput output) {
-    if (stopped != null) {
-      throw new IllegalStateException("stopped", stopped);
-    }
+  /** Captures the state. The result encodes it as a snapshot, and may be called on any thread. */
+  public Supplier<byte[]> capture() {
     FeatureLevel atLevel = level;
-    long[] position = {stateIndex, stateTerm, timeMillis};
-    SortedMap<String, LastBatch> lastBatches = new TreeMap<>(queues);
+    byte[] header =
+        Bytes.concat(
+            Longs.toByteArray(lastBatchIndex), Longs.toByteArray(timeMillis), history.encode());
     StateMachine.Image image = machine.capture();
-    SnapshotFormat.Writer content =
-        out -> {
-          for (long number : position) {
-            out.writeLong(number);
-          }
-          out.writeInt(lastBatches.size());
-          for (var queue : lastBatches.entrySet()) {
-            out.writeUTF(queue.getKey());
-            out.writeLong(queue.getValue().incarnation());
-            out.writeLong(queue.getValue().sequence());
-            out.writeInt(queue.getValue().response().length);
-            out.write(queue.getValue().response());
-          }
-          out.flush();
-          image.writeTo(out);
-        };
-    backups.execute(() -> SnapshotFormat.write(output, atLevel, content));
+    return () ->
+        SnapshotFormat.write(
+            atLevel,
+            out -> {
+              out.write(header);
+              image.writeTo(out);
+            });
   }
 
-  /**
-   * Runs a task whose last step is the engine's call of {@link #backup}. That call then only
-   * captures the state, and does not write it.
-   *
-   * @return a task that writes the captured state, and may run on any thread
-   */
-  Runnable deferBackup(Runnable task) {
-    List<Runnable> deferred = new ArrayList<>();
-    backups = deferred::add;
-    try {
-      task.run();
-    } finally {
-      backups = Runnable::run;
-    }
-    return () -> deferred.forEach(Runnable::run);
-  }
-
-  @Override
-  public void restore(BackupInput input) {
-    if (stopped != null) {
-      return;
-    }
-    try {
-      SnapshotFormat.read(input, this::restore);
-      awaitsSnapshot = false;
-    } catch (RuntimeException | Error e) {
-      stop(e);
-      throw e;
-    }
-  }
-
-  private void restore(FeatureLevel snapshotLevel, java.io.DataInputStream in) throws IOException {
-    long index = in.readLong();
-    long indexTerm = in.readLong();
-    if (index > 0 && index == stateIndex && indexTerm == stateTerm) {
-      // This is our own snapshot, and the state machine already has this state.
-      return;
-    }
-    enter(snapshotLevel);
-    timeMillis = in.readLong();
-    queues.clear();
-    int count = in.readInt();
-    for (int i = 0; i < count; i++) {
-      String queue = in.readUTF();
-      long incarnation = in.readLong();
-      long sequence = in.readLong();
-      byte[] response = in.readNBytes(in.readInt());
-      queues.put(queue, new LastBatch(incarnation, sequence, response));
-    }
-    machine.restore(index, in);
-    stateTerm = indexTerm;
-    stateIndex = index;
-  }
-
-  @Override
-  public void init(ServiceContext context) {
-    // Nothing in the engine's context is needed.
-  }
-
-  @Override
-  public void tick(WallClockTimestamp timestamp) {
-    // Updates carry their own time.
-  }
-
-  @Override
-  public Serializer serializer() {
-    return ServiceType.SERIALIZER;
-  }
-
-  @Override
-  @SuppressWarnings("rawtypes") // declared so by the engine
-  public void register(Session session) {
-    // Queues are identified by name, not by session.
-  }
-
-  @Override
-  public void expire(SessionId session) {
-    // Queues are identified by name, not by session.
-  }
-
-  @Override
-  public void close(SessionId session) {
-    // Queues are identified by name, not by session.
+  /** Replaces the state with a snapshot. After an exception, the state is unusable. */
+  public void restore(byte[] snapshot) {
+    SnapshotFormat.read(
+        snapshot,
+        (snapshotLevel, in) -> {
+          enter(snapshotLevel);
+          lastBatchIndex = in.readLong();
+          timeMillis = in.readLong();
+          history.restore(in);
+          machine.restore(lastBatchIndex, in);
+        });
   }
 }

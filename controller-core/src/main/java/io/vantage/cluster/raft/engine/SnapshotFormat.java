@@ -1,32 +1,28 @@
 package io.vantage.cluster.raft.engine;
 
-import io.atomix.primitive.service.BackupInput;
-import io.atomix.primitive.service.BackupOutput;
+import static com.google.common.base.Preconditions.checkState;
+
 import io.vantage.cluster.FeatureLevel;
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
-import java.util.Enumeration;
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
 
 /**
- * Writes and reads a snapshot in the engine's buffers. A checksum over the chunks detects a
- * truncated snapshot. The first field is a magic number plus the {@link FeatureLevel}. Sizes are in
- * bytes.
+ * Encodes and decodes the content of a snapshot. The checksum detects damage on the way to another
+ * replica. The first field is a magic number plus the {@link FeatureLevel}. Sizes are in bytes.
  *
  * <pre>{@code
- * magic 4 | length 4 | chunk | length 4 | chunk | ... | zero 4 | CRC-32 8
+ * magic 4 | state | CRC-32 4
  * }</pre>
  */
 final class SnapshotFormat {
   private static final int MAGIC = 0x56534E31;
-  private static final int CHUNK = 32 << 10;
 
   /** Writes the content. */
   interface Writer {
@@ -40,100 +36,32 @@ final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  static void write(BackupOutput output, FeatureLevel level, Writer writer) {
-    output.writeInt(MAGIC + level.number());
-    try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(new ChunkOutput(output), CHUNK))) {
+  static byte[] write(FeatureLevel level, Writer writer) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    CRC32 crc = new CRC32();
+    try (DataOutputStream out = new DataOutputStream(new CheckedOutputStream(bytes, crc))) {
+      out.writeInt(MAGIC + level.number());
       writer.write(out);
+      out.writeInt((int) crc.getValue());
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write a snapshot", e);
     }
+    return bytes.toByteArray();
   }
 
-  static void read(BackupInput input, Reader reader) {
-    int magic = input.readInt();
-    if (magic >>> Byte.SIZE != MAGIC >>> Byte.SIZE) {
-      throw new IllegalStateException(
-          "damaged snapshot: it starts with " + Integer.toHexString(magic));
-    }
-    FeatureLevel level = new FeatureLevel(magic - MAGIC).requireSupported();
-    try (DataInputStream in = new DataInputStream(new SequenceInputStream(new Chunks(input)))) {
-      try {
-        reader.read(level, in);
-      } finally {
-        // Always read up to the checksum. A wrong checksum overrides the reader's result or
-        // exception.
-        in.transferTo(OutputStream.nullOutputStream());
-      }
+  /** Checks the whole content first, so that damage is not taken for another version. */
+  static void read(byte[] content, Reader reader) {
+    int end = content.length - Integer.BYTES;
+    checkState(end >= Integer.BYTES, "damaged snapshot: it is too short");
+    CRC32 crc = new CRC32();
+    crc.update(content, 0, end);
+    checkState(
+        ByteBuffer.wrap(content).getInt(end) == (int) crc.getValue(),
+        "damaged snapshot: wrong checksum");
+    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(content, 0, end))) {
+      reader.read(new FeatureLevel(in.readInt() - MAGIC).requireSupported(), in);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read a snapshot", e);
-    }
-  }
-
-  /** A stream that writes its input as chunks, without buffering. */
-  private static final class ChunkOutput extends OutputStream {
-    private final BackupOutput output;
-    private final CRC32 crc = new CRC32();
-
-    ChunkOutput(BackupOutput output) {
-      this.output = output;
-    }
-
-    @Override
-    public void write(int value) {
-      write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) {
-      crc.update(bytes, offset, length);
-      for (int done = 0; done < length; done += CHUNK) {
-        int size = Math.min(CHUNK, length - done);
-        output.writeInt(size);
-        output.write(bytes, offset + done, size);
-      }
-    }
-
-    @Override
-    public void close() {
-      output.writeInt(0);
-      output.writeLong(crc.getValue());
-    }
-  }
-
-  /** Enumerates the chunks, and verifies the checksum after the last one. */
-  private static final class Chunks implements Enumeration<InputStream> {
-    private final BackupInput input;
-    private final CRC32 crc = new CRC32();
-    private int length;
-    private boolean ended;
-
-    Chunks(BackupInput input) {
-      this.input = input;
-    }
-
-    /** Reads the next chunk's length, so it must be called exactly once per chunk. */
-    @Override
-    public boolean hasMoreElements() {
-      if (ended) {
-        return false;
-      }
-      ended = true;
-      length = input.readInt();
-      if (length < 0 || length > CHUNK) {
-        throw new UncheckedIOException(new IOException("chunk of " + length + " bytes"));
-      } else if (length == 0 && input.readLong() != crc.getValue()) {
-        throw new UncheckedIOException(new IOException("wrong checksum"));
-      }
-      ended = length == 0;
-      return !ended;
-    }
-
-    @Override
-    public InputStream nextElement() {
-      byte[] chunk = input.readBytes(length);
-      crc.update(chunk);
-      return new ByteArrayInputStream(chunk);
     }
   }
 }

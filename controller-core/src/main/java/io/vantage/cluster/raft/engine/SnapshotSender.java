@@ -8,7 +8,7 @@ import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
-import io.atomix.protocols.raft.storage.snapshot.SnapshotReader;
+import io.vantage.cluster.raft.storage.SnapshotFiles;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -135,10 +135,7 @@ final class SnapshotSender {
 
     Transfer(Snapshot snapshot) {
       this.snapshot = snapshot;
-      try (SnapshotReader reader = snapshot.openReader()) {
-        content = new byte[reader.remaining()];
-        reader.read(content);
-      }
+      content = SnapshotFiles.content(snapshot);
       chunks = Math.max(1, (content.length + CHUNK_BYTES - 1) / CHUNK_BYTES);
     }
   }

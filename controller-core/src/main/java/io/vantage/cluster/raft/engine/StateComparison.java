@@ -6,10 +6,6 @@ import com.google.common.hash.Funnels;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
-import io.atomix.protocols.raft.protocol.KeepAliveRequest;
-import io.atomix.protocols.raft.storage.log.entry.KeepAliveEntry;
-import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
-import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.StateHashes;
@@ -19,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -41,13 +36,11 @@ import org.slf4j.LoggerFactory;
  * raises an alarm. A replica that differs from the majority discards its state and gets the
  * leader's (see {@link Recovery}).
  *
- * <p>The marker is a keep-alive entry for a session that cannot exist, so it does not change the
- * state. All methods run on the Raft thread unless noted.
+ * <p>All methods run on the Raft thread unless noted.
  */
 public final class StateComparison {
   private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
   private static final String SUBJECT = "hash";
-  private static final long[] MARKER = {-1};
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   /**
@@ -110,7 +103,9 @@ public final class StateComparison {
     long requestId = requestIds.incrementAndGet();
     CompletableFuture<StateHashes> result = new CompletableFuture<>();
     requests.put(requestId, result);
-    submit(requestId, replica.settings.timing().maxResponseWait());
+    replica
+        .getThreadContext()
+        .execute(() -> submit(requestId, replica.settings.timing().command()));
     return result
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .whenComplete((found, error) -> requests.remove(requestId));
@@ -122,31 +117,18 @@ public final class StateComparison {
    */
   private void submit(long requestId, Duration pause) {
     if (requests.containsKey(requestId) && !replica.isClosed()) {
-      var unused =
-          replica.protocol().submit(new KeepAliveRequest(MARKER, new long[] {requestId}, MARKER));
+      var unused = replica.appender.submit(Batch.marker(requestId));
       replica.getThreadContext().schedule(pause, () -> submit(requestId, pause.multipliedBy(2)));
     }
   }
 
   /**
-   * Starts a comparison if this entry is a marker. Called after the entry was handed to the apply
-   * thread. Markers from before this replica's start are ignored.
+   * Captures the state at a marker, and hashes it on another thread. Markers from before this
+   * replica's start are ignored. Runs on the apply thread.
    */
-  void handedOver(Indexed<? extends RaftLogEntry> entry) {
-    if (entry.entry() instanceof KeepAliveEntry marker
-        && Arrays.equals(marker.sessionIds(), MARKER)
-        && replica.isCaughtUp()) {
-      replica.onApplyThread(() -> capture(entry.index(), marker.commandSequenceNumbers()[0]));
-    }
-  }
-
-  /** Captures the state on the apply thread, and hashes it on another thread. */
-  private void capture(long index, long requestId) {
-    boolean hasStateAtIndex =
-        !replica.recovery.lost
-            && replica.service.stopped == null
-            && replica.snapshotIndex() < index;
-    if (!hasStateAtIndex
+  void capture(long index, long requestId) {
+    if (replica.recovery.lost
+        || !replica.isCaughtUp()
         || (hashes.size() == MAX_HASHES && !hashes.firstEntry().getValue().isDone())) {
       return;
     }

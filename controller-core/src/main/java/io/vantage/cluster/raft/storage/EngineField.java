@@ -1,6 +1,9 @@
 package io.vantage.cluster.raft.storage;
 
+import com.google.common.base.MoreObjects;
+import com.google.common.base.Throwables;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 
 /**
  * Gives a workaround access to a private field of the engine. Keep instances in static constants.
@@ -30,6 +33,27 @@ public record EngineField(Field field) {
     try {
       field.set(owner, value);
     } catch (IllegalAccessException e) {
+      throw new IllegalStateException("not the expected version of the Raft engine", e);
+    }
+  }
+
+  /** Returns a method of the field's type, which need not be public. */
+  public Method method(String name, Class<?> parameter) {
+    try {
+      Method method = field.getType().getDeclaredMethod(name, parameter);
+      method.setAccessible(true);
+      return method;
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException("not the expected version of the Raft engine", e);
+    }
+  }
+
+  /** Calls a {@link #method} on the field's value. */
+  public void call(Object owner, Method method, Object argument) {
+    try {
+      method.invoke(get(owner), argument);
+    } catch (ReflectiveOperationException e) {
+      Throwables.throwIfUnchecked(MoreObjects.firstNonNull(e.getCause(), e));
       throw new IllegalStateException("not the expected version of the Raft engine", e);
     }
   }

@@ -39,7 +39,7 @@ public final class SnapshotFiles extends SnapshotStore {
   private static final int CHECKSUM_OFFSET = SnapshotDescriptor.BYTES - Long.BYTES;
 
   private static final int CONTENT_OFFSET = SnapshotDescriptor.BYTES;
-  private static final int SERVICE_OFFSET = CONTENT_OFFSET + 2 * Integer.BYTES;
+  private static final int STATE_OFFSET = CONTENT_OFFSET + Integer.BYTES;
 
   private final RaftStorage storage;
   private final DiskGuard disk;
@@ -71,22 +71,18 @@ public final class SnapshotFiles extends SnapshotStore {
 
   /**
    * Returns whether a snapshot file is intact. It must have the index that its name states, or the
-   * engine would restore the state under a wrong index. It must contain exactly one service, or the
-   * engine might search it for more services forever. Its checksum must match, or the replica might
-   * lose sessions and skip updates that other replicas apply.
+   * state would be restored under a wrong index. Its checksum must match too.
    */
   private static boolean isIntact(Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-    if (bytes.capacity() < SERVICE_OFFSET) {
+    if (bytes.capacity() < STATE_OFFSET) {
       return false;
     }
     int contentLength = bytes.getInt(CONTENT_OFFSET);
-    int serviceLength = bytes.getInt(CONTENT_OFFSET + Integer.BYTES);
     long checksum = bytes.getLong(CHECKSUM_OFFSET);
     return file.toString().endsWith("-" + bytes.getLong(0) + SUFFIX)
-        && contentLength == Integer.BYTES + serviceLength
-        && serviceLength >= 0
-        && serviceLength <= bytes.capacity() - SERVICE_OFFSET
+        && contentLength >= 0
+        && contentLength <= bytes.capacity() - STATE_OFFSET
         && checksum == checksum(bytes.array(), contentLength);
   }
 
@@ -108,6 +104,17 @@ public final class SnapshotFiles extends SnapshotStore {
             .withIndex(index)
             .withTimestamp(timestamp.unixTimestamp())
             .build());
+  }
+
+  /** Reads a complete snapshot. It takes the same lock as the engine does. */
+  public static byte[] content(Snapshot snapshot) {
+    synchronized (snapshot) {
+      try (SnapshotReader reader = snapshot.openReader()) {
+        byte[] content = new byte[reader.remaining()];
+        reader.read(content);
+        return content;
+      }
+    }
   }
 
   private Path file(long index, String suffix) {

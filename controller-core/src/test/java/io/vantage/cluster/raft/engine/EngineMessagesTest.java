@@ -1,21 +1,29 @@
 package io.vantage.cluster.raft.engine;
 
-import static io.atomix.primitive.operation.PrimitiveOperation.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.esotericsoftware.kryo.io.Output;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Bytes;
 import com.sun.management.ThreadMXBean;
+import io.atomix.cluster.MemberId;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.protocol.AppendRequest;
-import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
-import io.atomix.protocols.raft.storage.log.entry.KeepAliveEntry;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.CloseSessionRequest;
+import io.atomix.protocols.raft.protocol.ConfigureResponse;
+import io.atomix.protocols.raft.protocol.InstallRequest;
+import io.atomix.protocols.raft.protocol.InstallResponse;
+import io.atomix.protocols.raft.protocol.PollRequest;
+import io.atomix.protocols.raft.protocol.PollResponse;
+import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.atomix.protocols.raft.protocol.VoteRequest;
+import io.atomix.protocols.raft.protocol.VoteResponse;
+import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
+import io.vantage.cluster.raft.storage.LogEntries;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,69 +43,47 @@ class EngineMessagesTest {
               2,
               1,
               Lists.newArrayList(
-                  new KeepAliveEntry(1, 2, new long[3], new long[3], new long[3]),
-                  new CommandEntry(1, 2, 3, 4, operation(ReplicatedService.BATCH, new byte[9]))),
+                  new InitializeEntry(1, 2), new LogEntries.BatchEntry(1, 2, new byte[9])),
               2));
 
   @Test
-  void shouldReadWhatTheEngineWrites() {
-    assertThat(codec.encode(codec.decode(append))).isEqualTo(append);
-  }
-
-  @Test
-  void shouldReadAnObjectThatOccursTwice() {
-    var shared = operation(ReplicatedService.BATCH, new byte[9]);
-    List<CommandEntry> entries =
-        Lists.newArrayList(
-            new CommandEntry(1, 2, 3, 4, shared), new CommandEntry(1, 2, 3, 5, shared));
-    byte[] message = codec.encode(entries);
-
-    assertThat(codec.encode(codec.decode(message))).isEqualTo(message);
-  }
-
-  @Test
-  void shouldRefuseACycle() {
-    List<Object> list = new ArrayList<>();
-    list.add(Lists.newArrayList(1, list));
-
-    assertThatThrownBy(() -> codec.decode(codec.encode(list))).hasMessageContaining("itself");
-  }
-
-  @Test
-  void shouldRefuseReferencesThatDoubleAtEachStep() {
-    List<Object> steps = Lists.newArrayList("first");
-    for (int i = 0; i < 64; i++) {
-      steps.add(Lists.newArrayList(steps.get(i), steps.get(i)));
+  void shouldReadWhatItWrites() {
+    RaftResponse.Status ok = RaftResponse.Status.OK;
+    for (Object message :
+        List.of(
+            new AppendRequest(
+                1,
+                "r1",
+                2,
+                3,
+                List.of(new InitializeEntry(4, 5), new LogEntries.BatchEntry(6, 7, new byte[] {8})),
+                9),
+            new VoteRequest(1, "r1", 2, 3),
+            new PollRequest(1, "r1", 2, 3),
+            new InstallRequest(1, MemberId.from("r1"), 2, 3, 4, 5, new byte[] {6}, true),
+            new AppendResponse(ok, null, 1, true, 2),
+            new VoteResponse(ok, null, 1, false),
+            new PollResponse(ok, null, 1, true),
+            new InstallResponse(ok, null),
+            new ConfigureResponse(ok, null))) {
+      assertThat(codec.<Object>decode(codec.encode(message)))
+          .hasSameClassAs(message)
+          .usingRecursiveComparison()
+          .isEqualTo(message);
     }
-
-    assertThatThrownBy(() -> codec.decode(codec.encode(steps))).hasMessageContaining("reference");
   }
 
   @Test
-  void shouldRefuseAFieldOfTheWrongType() {
-    byte[] list = codec.encode(new ArrayList<>());
-    byte[] message = codec.encode(new AppendRequest(1, "r", 2, 1, new ArrayList<>(), 2));
-    int at = Bytes.indexOf(message, list);
-    System.arraycopy(codec.encode(new HashSet<>()), 0, message, at, list.length);
+  void shouldRefuseTheOtherRequestsOfTheEngine() {
+    byte[] request = RaftNamespaces.RAFT_PROTOCOL.serialize(new CloseSessionRequest(2, true));
 
-    assertThatThrownBy(() -> codec.decode(message)).hasMessageContaining("HashSet");
+    assertThatThrownBy(() -> codec.decode(request)).hasMessageContaining("no replica sends");
   }
 
   @Test
   void shouldNotAllocateALengthThatIsDeclaredAnywhereInAMessage() {
     for (int at = 0; at < append.length; at++) {
       declareAfter(Arrays.copyOf(append, at));
-    }
-  }
-
-  @Test
-  void shouldNotAllocateALengthThatIsDeclaredForAnyType() {
-    for (int id = 0; id < 700; id++) {
-      Output head = new Output(8);
-      head.writeVarInt(id, true);
-      declareAfter(head.toBytes());
-      head.writeByte(1); // no reference to an earlier object
-      declareAfter(head.toBytes());
     }
   }
 

@@ -4,20 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.atomix.primitive.operation.OperationId;
-import io.atomix.protocols.raft.ReadConsistency;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
-import io.atomix.protocols.raft.storage.log.entry.OpenSessionEntry;
 import io.atomix.storage.StorageLevel;
-import io.atomix.utils.serializer.Namespace;
 import io.vantage.cluster.raft.engine.Compactor;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.nio.ReadOnlyBufferException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.List;
@@ -164,40 +159,16 @@ class LogTest {
     log.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void shouldNotWriteIntoTheLogWhileReadingIt(boolean enabled) {
-    Namespace entries = enabled ? LogStrings.ENTRIES : RaftNamespaces.RAFT_STORAGE;
+  /** Kryo would write to the buffer while it reads a string, and other readers would see that. */
+  @Test
+  void shouldNotWriteIntoTheLogWhileReadingIt() {
     ByteBuffer bytes = ByteBuffer.allocate(4096);
-    RaftNamespaces.RAFT_STORAGE.serialize(
-        new OpenSessionEntry(
-            1, 2, "member", "s", "", new byte[0], ReadConsistency.SEQUENTIAL, 3, 4),
-        bytes);
-    ByteBuffer log = bytes.flip().asReadOnlyBuffer();
-    if (enabled) {
-      assertThat((OpenSessionEntry) entries.deserialize(log))
-          .returns("member", OpenSessionEntry::memberId)
-          .returns("s", OpenSessionEntry::serviceName)
-          .returns("", OpenSessionEntry::serviceType);
-    } else {
-      assertThatThrownBy(() -> entries.deserialize(log))
-          .hasRootCauseInstanceOf(ReadOnlyBufferException.class);
-    }
-  }
+    LogEntries.STORED_TYPES.serialize(new LogEntries.BatchEntry(1, 2, new byte[] {3}), bytes);
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "ab",
-        "h\u00e9",
-        "\u7db2",
-        "0123456789012345678901234567890123456789012345678901234567890123456789"
-      })
-  void shouldReadEveryStringAsItWasWritten(String name) {
-    byte[] engines = RaftNamespaces.RAFT_STORAGE.serialize(OperationId.command(name));
-    assertThat(LogStrings.ENTRIES.serialize(OperationId.command(name))).isEqualTo(engines);
-    assertThat((OperationId) LogStrings.ENTRIES.deserialize(engines))
-        .returns(name, OperationId::id);
+    LogEntries.BatchEntry read =
+        LogEntries.STORED_TYPES.deserialize(bytes.flip().asReadOnlyBuffer());
+
+    assertThat(read.batch).containsExactly(3);
   }
 
   @ParameterizedTest
