@@ -23,6 +23,12 @@ final class LatencyFilter {
   /** The stored latency stays while it is within about this many standard errors of the median. */
   private static final int STANDARD_ERRORS = 2;
 
+  /**
+   * While the window fills, the stored latency rests on fewer samples than the median. So noise
+   * does not protect it, and it is replaced after every so many samples.
+   */
+  private static final int SAMPLES_PER_REFINEMENT = 4;
+
   private static final long MIN_CHANGE = 300;
   private static final double MIN_CHANGE_FRACTION = 0.02;
 
@@ -46,7 +52,9 @@ final class LatencyFilter {
    */
   long correct(long stored) {
     long median = Math.max(0, median(samples));
-    double tolerance = minChange(median) + STANDARD_ERRORS * jitter() / Math.sqrt(samples.size());
+    boolean refines = samples.size() < WINDOW && samples.size() % SAMPLES_PER_REFINEMENT == 0;
+    double uncertainty = refines ? 0 : STANDARD_ERRORS * jitter() / Math.sqrt(samples.size());
+    double tolerance = minChange(median) + uncertainty;
     return Math.abs(stored - median) > tolerance ? median : stored;
   }
 

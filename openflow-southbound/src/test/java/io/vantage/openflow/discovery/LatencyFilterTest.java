@@ -2,6 +2,7 @@ package io.vantage.openflow.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,5 +59,17 @@ class LatencyFilterTest {
     measure(40, 50_000, 50_000);
 
     assertThat(stored).isBetween(45_000L, 55_000L);
+  }
+
+  @Test
+  void shouldReplaceAnEarlyEstimateAlthoughTheSamplesAreNoisy() {
+    LatencyFilter young = new LatencyFilter();
+    List.of(1_000L, 9_000L, 2_500L).forEach(young::add);
+    long early = young.correct(Long.MAX_VALUE);
+
+    List.of(8_000L, 5_000L, 1_000L, 9_000L, 5_000L).forEach(young::add);
+
+    assertThat(early).isEqualTo(2_500);
+    assertThat(young.correct(early)).isEqualTo(5_000);
   }
 }
