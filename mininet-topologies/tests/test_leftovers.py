@@ -94,7 +94,7 @@ class LedgerTest(unittest.TestCase):
             "l = leftovers.Ledger(pathlib.Path(sys.argv[2])); l.bridge('s9'); os.kill(os.getpid(), signal.SIGKILL)"
         )
         here = str(Path(leftovers.__file__).parent)
-        killed = subprocess.run([sys.executable, "-c", code, here, str(self.directory)], timeout=30, check=False)
+        killed = subprocess.run([sys.executable, "-B", "-c", code, here, str(self.directory)], timeout=30, check=False)
         self.assertEqual(killed.returncode, -9)
         self.ledger().claim()
         self.assertIn({"bridge": "s9"}, self.removed[0])
