@@ -11,6 +11,7 @@ import json
 import re
 import shlex
 import signal
+import statistics
 import subprocess
 import sys
 from collections.abc import Callable
@@ -24,6 +25,8 @@ from programs import CHECKOUT, BenchmarkError, Etcd, OsKen, Program, PythonApp, 
 SIZES = (10, 100, 1_000, 5_000)
 Table = dict[str, dict[str, float]]
 """The value of each figure, by program."""
+Samples = dict[str, dict[str, list[float]]]
+"""The same, with a value for each run."""
 
 
 @dataclass
@@ -92,15 +95,15 @@ def plot(table: Table, builds: list[str], file: Path) -> None:
     picture.savefig(file, dpi=90)
 
 
-def run(benchmark: Benchmark, builds: dict[str, Path], seconds: float, table: Table) -> bool:
-    """Adds the figures of a benchmark to the table. Returns whether this checkout has finished it."""
+def run(benchmark: Benchmark, builds: dict[str, Path], seconds: float, samples: Samples) -> bool:
+    """Adds the figures of one run to the samples. Returns whether this checkout has finished it."""
     finished = True
     for variant in benchmark.variants:
         for program in [benchmark.vantage(*build) for build in builds.items()] + benchmark.peers:
             try:
                 with program:
                     for figure, value in benchmark.measure(program, seconds, *variant):
-                        table.setdefault(figure, {})[program.name] = value
+                        samples.setdefault(figure, {}).setdefault(program.name, []).append(value)
                         print(f"  {program.name}: {figure}: {number(value)}", file=sys.stderr)
             except (BenchmarkError, OSError, subprocess.SubprocessError) as error:
                 print(f"  {program.name} failed: {error}", file=sys.stderr)
@@ -119,6 +122,7 @@ def main() -> int:
     parser.add_argument("names", nargs="*", metavar="BENCHMARK", help="what to measure (default: all)")
     parser.add_argument("--before", type=Path, metavar="DIR", help="measures another checkout of Vantage too")
     parser.add_argument("--seconds", type=float, default=15, help="length of one measurement (default: 15)")
+    parser.add_argument("--runs", type=int, default=1, help="reports the medians of this many runs (default: 1)")
     parser.add_argument("--no-peers", action="store_true", help="measures only Vantage")
     parser.add_argument(
         "--out",
@@ -133,23 +137,24 @@ def main() -> int:
         parser.error(f"there is no benchmark {name}. Choose from {', '.join(BENCHMARKS)}")
     if options.before and not (options.before / "vantage").is_file():
         parser.error(f"--before: {options.before} is not a checkout of Vantage")
-    if not options.seconds >= 1:
-        parser.error("--seconds must be at least 1")
+    if not options.seconds >= 1 or options.runs < 1:
+        parser.error("--seconds and --runs must be at least 1")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     builds = {"Vantage": CHECKOUT} | ({"before": options.before.resolve()} if options.before else {})
     for checkout in builds.values():
         subprocess.run([checkout / "vantage", "build"], check=True)
 
-    table: Table = {}
+    samples: Samples = {}
     finished = True
     options.out.mkdir(parents=True, exist_ok=True)
     (options.out / "command.txt").write_text(shlex.join([parser.prog, *sys.argv[1:]]) + "\n")
-    for name in options.names or BENCHMARKS:
+    for name in options.runs * (options.names or [*BENCHMARKS]):
         benchmark = BENCHMARKS[name]
         print(f"{name}: {benchmark.measure.__doc__} ...", file=sys.stderr)
         benchmark.peers = [] if options.no_peers else benchmark.peers
-        finished &= run(benchmark, builds, options.seconds, table)
-        (options.out / "figures.json").write_text(json.dumps(table, indent=2) + "\n")
+        finished &= run(benchmark, builds, options.seconds, samples)
+        table = {figure: {who: statistics.median(runs) for who, runs in by.items()} for figure, by in samples.items()}
+        (options.out / "figures.json").write_text(json.dumps(samples, indent=2) + "\n")
         (options.out / "table.md").write_text(markdown(table, [*builds]))
     plot(table, [*builds], options.out / "growth.png")
     print(json.dumps(table) if options.json else markdown(table, [*builds]))

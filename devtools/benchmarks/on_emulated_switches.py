@@ -41,6 +41,7 @@ def idle(vantage: Vantage, seconds: float) -> Figures:
 
 def writes(store: Vantage | Etcd, seconds: float) -> Figures:
     """three replicas, idle and with writes, beside etcd"""
+    yield "three new replicas are ready, s", store.start_seconds
     time.sleep(2 * seconds)
     yield "three idle replicas just after the start, % of a core", store.cpu_percent(seconds)
     yield "memory of three idle replicas, MB", store.megabytes()

@@ -26,7 +26,7 @@ from cluster import replicas_at
 from emulation import Emulation
 from topologies import topology
 
-SWITCHES, RULES_PER_SWITCH, ROUNDS = 16, 1250, 10
+SWITCHES, RULES_PER_SWITCH = 16, 1250
 OUR_RULES = "table=1,ip,ip_dst=10.9.0.0/16"
 MATCHES = [f"ip,ip_dst=10.9.{i >> 8}.{i & 255}" for i in range(RULES_PER_SWITCH)]
 
@@ -91,7 +91,7 @@ def network(topo: Any, controller: Vantage | TestController | Ofctl) -> Iterator
         yield emulation
 
 
-def rules(writer: Vantage | Ofctl, _: float) -> Figures:
+def rules(writer: Vantage | Ofctl, seconds: float) -> Figures:
     """20,000 rules on 16 switches of Open vSwitch, beside ovs-ofctl"""
     body = json.dumps([{"table": 1, "match": match, "actions": "output:1"} for match in MATCHES]).encode()
     with network(topology(f"linear,{SWITCHES}"), writer) as emulation, tempfile.NamedTemporaryFile("w") as file:
@@ -106,13 +106,13 @@ def rules(writer: Vantage | Ofctl, _: float) -> Figures:
             began = time.monotonic()
             with ThreadPoolExecutor(SWITCHES) as pool:
                 list(pool.map(add, names))
-            seconds = time.monotonic() - began
+            elapsed = time.monotonic() - began
             if (found := count()) != SWITCHES * RULES_PER_SWITCH:
                 raise BenchmarkError(f"the switches have {found} of {SWITCHES * RULES_PER_SWITCH} rules")
-            return found / seconds
+            return found / elapsed
 
         rates = []
-        for _ in range(ROUNDS):
+        for _ in range(max(6, round(seconds * 2 / 3))):
             if isinstance(writer, Vantage):
                 path = "/api/v1/switches/%s/flows?wait=ADDED&timeoutMs=60000"
                 rates.append(rate(lambda name, path=path: writer.call(path % name, "POST", body, int(name[1:]) % 3)))
@@ -161,8 +161,9 @@ def burst(controller: Vantage | TestController, _: float) -> Figures:
     """64 new hosts ping each other all at once, with the app reactive, beside ovs-testcontroller"""
     with network(topology("tree,2,8"), controller) as emulation:
         yield from all_at_once(emulation.net, "reactive, first burst")
-        time.sleep(15)
-        yield from all_at_once(emulation.net, "reactive, second burst")
+        for nth in ("second", "third"):
+            time.sleep(15)
+            yield from all_at_once(emulation.net, f"reactive, {nth} burst")
 
 
 def latency(vantage: Vantage, seconds: float, busy: bool) -> Figures:

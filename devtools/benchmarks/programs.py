@@ -60,7 +60,9 @@ class Program:
         self._scratch = tempfile.TemporaryDirectory(prefix="vantage-bench-", dir="/var/tmp")  # /tmp may be in memory
         self.directory = Path(self._scratch.name)
         try:
+            began = time.monotonic()
             self.start()
+            self.start_seconds = time.monotonic() - began
         except BaseException:
             self.__exit__()
             raise
