@@ -226,7 +226,7 @@ public final class FlowProgrammer {
     FlowKey key = entry.rule().key();
     ledger.settle(key, FlowLedger.DELETED);
     outbox.put(Report.removed(key, entry.revision()));
-    outbox.flush();
+    outbox.flushWithNextCommit();
   }
 
   /**
@@ -240,7 +240,7 @@ public final class FlowProgrammer {
       outbox.put(
           Report.failed(
               key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
-      outbox.flushThrottled();
+      outbox.flushWithNextCommit();
     }
   }
 
@@ -254,7 +254,7 @@ public final class FlowProgrammer {
     repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
     outbox.put(Report.added(key, entry.revision()));
-    outbox.flushThrottled();
+    outbox.flushWithNextCommit();
   }
 
   /**
@@ -381,7 +381,7 @@ public final class FlowProgrammer {
       }
     }
     if (changes.stream().allMatch(FlowLedger.Change::isShortLived)) {
-      outbox.flushThrottled();
+      outbox.flushWithNextCommit();
     } else {
       outbox.flush();
     }
