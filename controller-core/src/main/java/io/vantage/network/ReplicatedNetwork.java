@@ -81,15 +81,6 @@ public final class ReplicatedNetwork implements Network {
 
   @Override
   public CompletableFuture<Receipt> submit(NetworkCommand command) {
-    return commit(command, /* mayLinger= */ false);
-  }
-
-  @Override
-  public CompletableFuture<Receipt> submitWithNext(NetworkCommand.ForSwitch command) {
-    return commit(command, /* mayLinger= */ true);
-  }
-
-  private CompletableFuture<Receipt> commit(NetworkCommand command, boolean mayLinger) {
     try {
       byte[] update = NetworkTypes.CODEC.encode(command);
       if (update.length > MAX_BYTES) {
@@ -98,7 +89,7 @@ public final class ReplicatedNetwork implements Network {
                 .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
       }
       CompletableFuture<Receipt> result = new CompletableFuture<>();
-      gate.pass(() -> propose(command, update, mayLinger))
+      gate.pass(() -> propose(command, update))
           .thenApply(ReplicatedNetwork::receipt)
           .whenComplete(
               (receipt, error) -> {
@@ -114,10 +105,9 @@ public final class ReplicatedNetwork implements Network {
     }
   }
 
-  private CompletableFuture<Committed> propose(
-      NetworkCommand command, byte[] update, boolean mayLinger) {
+  private CompletableFuture<Committed> propose(NetworkCommand command, byte[] update) {
     if (command instanceof NetworkCommand.ForSwitch forSwitch) {
-      return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
+      return queue(forSwitch.dpid()).submit(forSwitch, update);
     } else if (command instanceof NetworkCommand.AssignSwitch assign) {
       requirePartition(assign.dpid(), assign.partition());
     } else if (command instanceof NetworkCommand.BeginMove move) {
@@ -217,8 +207,7 @@ public final class ReplicatedNetwork implements Network {
      *
      * @param encoded the encoded command, as it is sent if the switch has never been moved
      */
-    CompletableFuture<Committed> submit(
-        NetworkCommand.ForSwitch command, byte[] encoded, boolean mayLinger) {
+    CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] encoded) {
       Waiting submission;
       Runnable handleResult;
       synchronized (this) {
@@ -228,7 +217,7 @@ public final class ReplicatedNetwork implements Network {
           hold(submission);
           return submission.result;
         }
-        handleResult = send(submission, address.get(), encoded, mayLinger);
+        handleResult = send(submission, address.get(), encoded);
       }
       handleResult.run();
       return submission.result;
@@ -247,12 +236,7 @@ public final class ReplicatedNetwork implements Network {
         }
         resending = true;
         for (Waiting next : waiting.values()) {
-          sent.add(
-              send(
-                  next,
-                  address.get(),
-                  NetworkTypes.CODEC.encode(next.command),
-                  /* mayLinger= */ false));
+          sent.add(send(next, address.get(), NetworkTypes.CODEC.encode(next.command)));
         }
         waiting.clear();
       }
@@ -304,7 +288,7 @@ public final class ReplicatedNetwork implements Network {
      * Proposes a command. Returns a task that handles the result, and must run outside the queue's
      * lock.
      */
-    private Runnable send(Waiting command, Address address, byte[] encoded, boolean mayLinger) {
+    private Runnable send(Waiting command, Address address, byte[] encoded) {
       if (inFlight == 0) {
         lastAddress = address;
       }
@@ -314,8 +298,7 @@ public final class ReplicatedNetwork implements Network {
               ? encoded
               : NetworkTypes.CODEC.encode(
                   new NetworkCommand.AfterMove(address.moveId, command.command));
-      CompletableFuture<Committed> proposal =
-          cluster.partition(address.partition).propose(update, mayLinger);
+      CompletableFuture<Committed> proposal = cluster.partition(address.partition).propose(update);
       return () ->
           proposal.whenComplete((committed, error) -> onResponse(command, committed, error));
     }

@@ -68,7 +68,6 @@ final class SwitchHandle implements Switch {
   private final PacketRouter router;
   private final PacketInterceptors interceptors;
   private final LongSupplier nanoTime;
-  private final QueueingDelay queueingDelay;
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
   private final AtomicInteger unconfirmedRules = new AtomicInteger();
   private final AtomicBoolean isRemovingRules = new AtomicBoolean();
@@ -99,7 +98,6 @@ final class SwitchHandle implements Switch {
     this.router = router;
     this.interceptors = interceptors;
     this.nanoTime = nanoTime;
-    this.queueingDelay = new QueueingDelay(channel::echo, nanoTime);
   }
 
   /**
@@ -168,11 +166,6 @@ final class SwitchHandle implements Switch {
   @Override
   public DatapathId id() {
     return channel.dpid();
-  }
-
-  @Override
-  public Duration measureQueueingDelay() {
-    return queueingDelay.ofNextPacket();
   }
 
   @Override

@@ -99,13 +99,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   private static boolean hasAnyField(Match match, Set<Field> fields) {
-    // This runs for every change of any rule, where a stream would be the largest cost.
-    for (MatchField field : match.fields()) {
-      if (fields.contains(field.field())) {
-        return true;
-      }
-    }
-    return false;
+    return match.fields().stream().anyMatch(field -> fields.contains(field.field()));
   }
 
   private static boolean isIpv6(Match match) {

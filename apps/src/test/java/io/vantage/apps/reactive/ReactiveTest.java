@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -206,33 +205,5 @@ class ReactiveTest {
     fabric.advance(Duration.ofSeconds(2));
     assertThat(other.heard("hello")).isEqualTo(1);
     assertThat(fabric.rules(1)).isEmpty();
-  }
-
-  @Test
-  void shouldDropPacketsOnlyWhileManyWaitBehindASlowEcho() {
-    List<FakeHost> hosts = fabric.linear(2);
-    fabric.refuse(1, true);
-    fabric.network().apply(known(hosts.get(0)), known(hosts.get(1)));
-    CompletableFuture<Duration> echo = new CompletableFuture<>();
-    fabric.delayEchoes(echo);
-
-    tell(hosts, "first", 1);
-    fabric.advance(Duration.ofSeconds(1));
-    tell(hosts, "after a pause", 10);
-    tell(hosts, "burst", 100);
-    echo.complete(Duration.ofSeconds(1));
-    fabric.advance(Duration.ofSeconds(1));
-    tell(hosts, "later", 100);
-
-    assertThat(hosts.get(1).heard("after a pause")).isEqualTo(10);
-    assertThat(hosts.get(1).heard("burst")).isEqualTo(5);
-    assertThat(hosts.get(1).heard("later")).isEqualTo(100);
-  }
-
-  private void tell(List<FakeHost> hosts, String text, int times) {
-    for (int i = 0; i < times; i++) {
-      hosts.get(0).tell(hosts.get(1), text);
-    }
-    fabric.rest();
   }
 }

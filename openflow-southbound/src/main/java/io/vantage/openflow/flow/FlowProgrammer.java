@@ -226,7 +226,7 @@ public final class FlowProgrammer {
     FlowKey key = entry.rule().key();
     ledger.settle(key, FlowLedger.DELETED);
     outbox.put(Report.removed(key, entry.revision()));
-    outbox.flushWithNextCommit();
+    outbox.flush();
   }
 
   /**
@@ -240,7 +240,7 @@ public final class FlowProgrammer {
       outbox.put(
           Report.failed(
               key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
-      outbox.flushWithNextCommit();
+      outbox.flushThrottled();
     }
   }
 
@@ -254,7 +254,7 @@ public final class FlowProgrammer {
     repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
     outbox.put(Report.added(key, entry.revision()));
-    outbox.flushWithNextCommit();
+    outbox.flushThrottled();
   }
 
   /**
@@ -381,7 +381,7 @@ public final class FlowProgrammer {
       }
     }
     if (changes.stream().allMatch(FlowLedger.Change::isShortLived)) {
-      outbox.flushWithNextCommit();
+      outbox.flushThrottled();
     } else {
       outbox.flush();
     }

@@ -4,7 +4,6 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
-import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommands;
@@ -22,13 +21,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Commits reports to the replicated state. A report says whether the switch has added, removed or
  * refused a rule, group or meter. The outbox keeps only the newest report for each key, so its size
- * is limited by the number of keys. Reports are sent in batches, and retried until they are
- * committed. Confined to the switch's event loop.
+ * is limited by the number of keys. Reports are sent in batches, one batch at a time, and retried
+ * until they are committed. Confined to the switch's event loop.
  */
 final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
   private static final int MAX_BATCH_SIZE = 500;
+  private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(250);
 
   private final SwitchContext context;
 
@@ -37,17 +37,13 @@ final class ReportOutbox {
 
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  /** Whether a batch of {@link #flush} is in flight. */
-  private boolean isFlushing;
-
-  /**
-   * Whether a batch of {@link #flushWithNextCommit} is in flight. It does not hold up a flush,
-   * which just repeats its reports.
-   */
-  private boolean isLingering;
+  private boolean batchInFlight;
 
   /** Whether {@link #flush} was called, and some of the waiting reports have not been sent yet. */
   private boolean flushRequested;
+
+  /** Whether {@link #flushThrottled} has sent reports within the last interval. */
+  private boolean throttling;
 
   ReportOutbox(SwitchContext context) {
     this.context = context;
@@ -68,46 +64,44 @@ final class ReportOutbox {
    * committed.
    */
   void flush() {
-    flushRequested = !waiting.isEmpty();
+    flushRequested = true;
     send();
   }
 
   /**
-   * Lets the waiting reports ride on this replica's next log entry, so that they need no commit of
-   * their own. This suits short-lived rules, which come in large numbers.
+   * Sends the waiting reports, but at most four times a second. This suits short-lived rules, which
+   * come in large numbers.
    */
-  void flushWithNextCommit() {
-    send();
+  void flushThrottled() {
+    if (!throttling) {
+      throttling = true;
+      context.after(THROTTLE_INTERVAL, this::endThrottling);
+      send();
+    }
+  }
+
+  private void endThrottling() {
+    throttling = false;
+    if (!waiting.isEmpty()) {
+      flushThrottled();
+    }
   }
 
   private void send() {
-    boolean lingers = !flushRequested && waiting.size() < MAX_BATCH_SIZE;
-    if (isFlushing || (lingers && isLingering) || waiting.isEmpty()) {
+    if (batchInFlight || waiting.isEmpty()) {
       return;
     }
-    setInFlight(lingers, true);
+    batchInFlight = true;
     List<Report<DesiredKey>> batch = waiting.values().stream().limit(MAX_BATCH_SIZE).toList();
     flushRequested &= waiting.size() > batch.size();
-    Network network = context.network();
     context.whenDone(
-        Async.allOf(
-            commands(batch).stream()
-                .map(each -> lingers ? network.submitWithNext(each) : network.submit(each))
-                .toList()),
-        receipts -> finishBatch(batch, lingers),
-        error -> onBatchFailed(batch, lingers, error));
-  }
-
-  private void setInFlight(boolean lingers, boolean isInFlight) {
-    if (lingers) {
-      isLingering = isInFlight;
-    } else {
-      isFlushing = isInFlight;
-    }
+        Async.allOf(commands(batch).stream().map(context.network()::submit).toList()),
+        receipts -> finishBatch(batch),
+        error -> onBatchFailed(batch, error));
   }
 
   /** Returns commands that are each small enough to be accepted. */
-  private List<NetworkCommand.ForSwitch> commands(List<Report<DesiredKey>> reports) {
+  private List<NetworkCommand> commands(List<Report<DesiredKey>> reports) {
     List<Report<FlowKey>> rules = new ArrayList<>();
     List<Report<Integer>> groups = new ArrayList<>();
     List<Report<Integer>> meters = new ArrayList<>();
@@ -118,7 +112,7 @@ final class ReportOutbox {
         rules.add(withKey(report, (FlowKey) report.key()));
       }
     }
-    List<NetworkCommand.ForSwitch> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
+    List<NetworkCommand> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
     if (!groups.isEmpty()) {
       commands.add(new NetworkCommand.ReportGroups(context.dpid(), groups));
     }
@@ -138,27 +132,29 @@ final class ReportOutbox {
     waiting.clear();
   }
 
-  private void finishBatch(List<Report<DesiredKey>> batch, boolean lingers) {
+  private void finishBatch(List<Report<DesiredKey>> batch) {
     backoff.reset();
-    setInFlight(lingers, false);
+    batchInFlight = false;
     for (Report<DesiredKey> report : batch) {
       // Compare by identity, because a newer report may be equal to the committed one.
       waiting.computeIfPresent(report.key(), (key, latest) -> latest == report ? null : latest);
     }
-    send();
+    if (flushRequested || !throttling) {
+      send();
+    }
   }
 
-  private void onBatchFailed(List<Report<DesiredKey>> batch, boolean lingers, Throwable error) {
+  private void onBatchFailed(List<Report<DesiredKey>> batch, Throwable error) {
     if (error instanceof CommandRejectedException || error instanceof UnknownSwitchException) {
       LOG.warn(
           "The cluster rejected the reports for switch {}: {}", context.dpid(), error.getMessage());
-      finishBatch(batch, lingers);
+      finishBatch(batch);
       return;
     }
     context.after(
         backoff.next(),
         () -> {
-          setInFlight(lingers, false);
+          batchInFlight = false;
           send();
         });
   }
