@@ -27,7 +27,8 @@ import picocli.CommandLine.Command;
 /**
  * Loads the classes that replicas and commands need, so that {@code scripts/warm-up} can put them
  * into a class data sharing archive, which speeds up the start of the JVM. Two replicas briefly
- * control a small network. Then one of them is restarted and queried with the list commands.
+ * control a small network. Then one of them is restarted, gets a rule, and is queried with the list
+ * commands.
  */
 @Command(name = "warm-up", hidden = true)
 final class WarmUpCommand implements Callable<Integer> {
@@ -47,7 +48,7 @@ final class WarmUpCommand implements Callable<Integer> {
         pingThrough(ready(first), ready(second));
       }
       try (ReplicaServer second = start("r2", scratch.path())) {
-        runListCommands(ready(second));
+        runCommands(ready(second));
       }
     }
     return ExitCode.OK;
@@ -101,8 +102,10 @@ final class WarmUpCommand implements Callable<Integer> {
     }
   }
 
-  private static void runListCommands(ReplicaServer replica) {
-    LIST_COMMANDS.forEach(list -> run(list + " list --url http://127.0.0.1:" + replica.httpPort()));
+  private static void runCommands(ReplicaServer replica) {
+    String url = " --url http://127.0.0.1:" + replica.httpPort();
+    run("flow add 1 priority=7,ip,nw_dst=192.0.2.1,actions=drop" + url);
+    LIST_COMMANDS.forEach(list -> run(list + " list" + url));
   }
 
   private static void run(String command) {

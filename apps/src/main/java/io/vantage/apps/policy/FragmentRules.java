@@ -99,7 +99,13 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
   }
 
   private static boolean hasAnyField(Match match, Set<Field> fields) {
-    return match.fields().stream().anyMatch(field -> fields.contains(field.field()));
+    // This runs for every change of any rule, where a stream would be the largest cost.
+    for (MatchField field : match.fields()) {
+      if (fields.contains(field.field())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isIpv6(Match match) {

@@ -37,12 +37,8 @@ final class AppliedWaiters {
     CompletableFuture<Void> future = new CompletableFuture<>();
     Waiter waiter = new Waiter(index, nextNumber.incrementAndGet(), future);
     waiting.add(waiter);
-    String timeoutMessage =
-        "%s: index %d not applied within %d ms"
-            .formatted(replica.partition, index, timeout.toMillis());
     Scheduled timer =
-        thread.schedule(
-            timeout, () -> future.completeExceptionally(new TimeoutException(timeoutMessage)));
+        thread.schedule(timeout, () -> future.completeExceptionally(timedOut(index, timeout)));
     future.whenComplete(
         (reached, error) -> {
           timer.cancel();
@@ -50,6 +46,12 @@ final class AppliedWaiters {
         });
     onEntryApplied(); // the index may have been reached in the meantime
     return future;
+  }
+
+  private TimeoutException timedOut(long index, Duration timeout) {
+    return new TimeoutException(
+        "%s: index %d not applied within %d ms"
+            .formatted(replica.partition, index, timeout.toMillis()));
   }
 
   /** Completes the waiters whose index has been reached. Called after each applied entry. */

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class FlowConfirmation {
   private final NetworkView view;
+  private final Confirmations confirmations;
   private final List<FlowKey> keys;
 
   /**
@@ -27,7 +28,8 @@ final class FlowConfirmation {
    *
    * @param keys the keys of at least one rule, without duplicates
    */
-  FlowConfirmation(NetworkView view, List<FlowKey> keys) {
+  FlowConfirmation(NetworkView view, Confirmations confirmations, List<FlowKey> keys) {
+    this.confirmations = confirmations;
     this.view = view;
     this.keys = keys;
   }
@@ -100,11 +102,10 @@ final class FlowConfirmation {
    * the first rule that failed. The future fails after the timeout.
    */
   CompletableFuture<Optional<FlowEntry>> added(Duration timeout) {
-    Confirmations confirmations = new Confirmations(view);
+
     return confirmations
         .installed(keys)
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((refused, failure) -> confirmations.close())
         .thenApply(refused -> refused.stream().map(FlowEntry.class::cast).findFirst());
   }
 }

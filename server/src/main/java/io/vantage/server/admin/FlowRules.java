@@ -15,6 +15,7 @@ import io.vantage.model.FlowState;
 import io.vantage.model.Stage;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.Confirmations;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
@@ -41,7 +42,11 @@ import java.util.stream.Stream;
 
 /** Lists, adds and removes the flow rules of operators. */
 public record FlowRules(
-    ReplicatedState state, RulesOnSwitches onSwitches, SwitchRequests requests, AppControl apps) {
+    ReplicatedState state,
+    Confirmations confirmations,
+    RulesOnSwitches onSwitches,
+    SwitchRequests requests,
+    AppControl apps) {
 
   private static final Comparator<FlowResponse> ORDER =
       Comparator.comparing(FlowResponse::dpid)
@@ -109,7 +114,8 @@ public record FlowRules(
     List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
       List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
-      new FlowConfirmation(state.view(), keys).await(state, commits, confirmationTimeout.get());
+      new FlowConfirmation(state.view(), confirmations, keys)
+          .await(state, commits, confirmationTimeout.get());
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
     return new Added(commits, warnings);

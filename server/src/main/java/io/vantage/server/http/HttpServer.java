@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
@@ -77,6 +78,8 @@ public final class HttpServer implements AutoCloseable {
               config.startup.startupWatcherEnabled = false;
               config.startup.showOldJavalinVersionWarning = false;
               config.jetty.threadPool = threads;
+              // Javalin adds Jetty's statistics to every request, but nothing reads them.
+              config.jetty.modifyServer(jetty -> jetty.setHandler((Handler) null));
               config.jetty.addConnector(
                   (jetty, http) -> new DirectConnector(jetty, http, bind, port, tls));
               config.http.prefer405over404 = true;

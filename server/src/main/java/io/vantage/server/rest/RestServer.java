@@ -10,6 +10,7 @@ import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.network.Confirmations;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.elector.Seer;
@@ -183,7 +184,9 @@ public final class RestServer implements AutoCloseable {
     SwitchResource switchResource = new SwitchResource(state, switches.access, moves);
     PartitionResource partitions = new PartitionResource(state, moves);
     Maintenance maintenance = new Maintenance(state, health, switches.access);
-    FlowRules flows = new FlowRules(state, switches.rules, switches.requests, apps);
+    FlowRules flows =
+        new FlowRules(
+            state, new Confirmations(state.view()), switches.rules, switches.requests, apps);
     ConcurrencyLimit counterStreams =
         ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemDetails.class);

@@ -6,6 +6,7 @@ import io.vantage.model.FlowEntry;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
+import io.vantage.network.Confirmations;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.server.rest.TestApi;
@@ -27,7 +28,8 @@ class FlowConfirmationTest {
   private final AtomicInteger looks = new AtomicInteger();
   private final List<FlowKey> keys = desire(1);
   private final CompletableFuture<Optional<FlowEntry>> added =
-      new FlowConfirmation(counted(api.network.view()), keys).added(Duration.ofSeconds(20));
+      new FlowConfirmation(api.network.view(), new Confirmations(counted(api.network.view())), keys)
+          .added(Duration.ofSeconds(20));
 
   @AfterEach
   void stopApi() {
