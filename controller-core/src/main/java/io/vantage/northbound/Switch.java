@@ -5,6 +5,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
+import java.time.Duration;
 import java.util.List;
 
 /** A connected switch on the replica that leads it. Messages are sent in the order of the calls. */
@@ -12,6 +13,15 @@ public interface Switch {
   DatapathId id();
 
   OpenFlowVersion version();
+
+  /**
+   * Estimates how long the current packet-in has waited behind others. An app can use it to drop
+   * packets early during an overload. Call it once for each packet, because the calls drive the
+   * measurement.
+   *
+   * @return zero unless many packets have waited within the last second
+   */
+  Duration measureQueueingDelay();
 
   /**
    * Sends a packet-in back out with these actions, from the switch's buffer if it is kept there.

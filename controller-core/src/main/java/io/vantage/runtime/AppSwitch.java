@@ -11,6 +11,7 @@ import io.vantage.model.text.RuleText;
 import io.vantage.northbound.Refusal;
 import io.vantage.northbound.Switch;
 import io.vantage.southbound.SwitchMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,6 +27,11 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports) implements Switch {
   @Override
   public DatapathId id() {
     return handle.id();
+  }
+
+  @Override
+  public Duration measureQueueingDelay() {
+    return handle.measureQueueingDelay();
   }
 
   @Override

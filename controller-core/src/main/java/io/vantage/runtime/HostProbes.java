@@ -77,6 +77,13 @@ final class HostProbes {
    */
   private final ConcurrentMap<Host, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
+  /**
+   * The probes that other replicas send for this one, with the same keys. Concurrent callers share
+   * them.
+   */
+  private final ConcurrentMap<Host, CompletableFuture<Boolean>> pendingElsewhere =
+      new ConcurrentHashMap<>();
+
   private final ExpiringSet<Host> recentlySearched;
   private final PortRateLimiter searchRateLimiter;
 
@@ -137,10 +144,14 @@ final class HostProbes {
     if (sw.isPresent()) {
       return probe(target, address, sw.get());
     }
-    byte[] message = CODEC.encode(target);
+    CompletableFuture<Boolean> answer = pendingElsewhere.computeIfAbsent(target, this::askMaster);
+    return answer.whenComplete((answered, error) -> pendingElsewhere.remove(target, answer));
+  }
+
+  private CompletableFuture<Boolean> askMaster(Host target) {
     return switches
-        .otherLeader(dpid)
-        .map(to -> messaging.request(to, SUBJECT, message, REMOTE_TIMEOUT))
+        .otherLeader(target.location().dpid())
+        .map(to -> messaging.request(to, SUBJECT, CODEC.encode(target), REMOTE_TIMEOUT))
         .orElseGet(() -> CompletableFuture.completedFuture(NO))
         .handle((answer, error) -> error == null && Arrays.equals(answer, YES));
   }

@@ -68,6 +68,7 @@ final class SwitchHandle implements Switch {
   private final PacketRouter router;
   private final PacketInterceptors interceptors;
   private final LongSupplier nanoTime;
+  private final QueueingDelay queueingDelay;
   private final AtomicReference<Long> retiredAt = new AtomicReference<>();
   private final AtomicInteger unconfirmedRules = new AtomicInteger();
   private final AtomicBoolean isRemovingRules = new AtomicBoolean();
@@ -98,6 +99,7 @@ final class SwitchHandle implements Switch {
     this.router = router;
     this.interceptors = interceptors;
     this.nanoTime = nanoTime;
+    this.queueingDelay = new QueueingDelay(channel::echo, nanoTime);
   }
 
   /**
@@ -166,6 +168,11 @@ final class SwitchHandle implements Switch {
   @Override
   public DatapathId id() {
     return channel.dpid();
+  }
+
+  @Override
+  public Duration measureQueueingDelay() {
+    return queueingDelay.ofNextPacket();
   }
 
   @Override

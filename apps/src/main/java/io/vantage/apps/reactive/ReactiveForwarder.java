@@ -40,10 +40,13 @@ final class ReactiveForwarder {
   /** Keeps spoofed addresses from filling the flow tables. */
   private final PortRateLimiter rateLimiter;
 
+  private final LoadShedding shedding;
+
   ReactiveForwarder(AppContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
     held = new HeldPackets(context);
+    shedding = new LoadShedding(context::nanoTime);
     installing = new ExpiringSet<>(65_536, Duration.ofSeconds(1), context::nanoTime);
     rateLimiter =
         new PortRateLimiter(
@@ -64,8 +67,12 @@ final class ReactiveForwarder {
       return true;
     }
     EthernetFrame frame = parsed.get();
-    if (context.isEdge(packet.receivedAt())) {
+    boolean isAtEdge = context.isEdge(packet.receivedAt());
+    if (isAtEdge) {
       neighbours.learnSender(frame, packet.receivedAt());
+    }
+    if (shedding.drops(frame, isAtEdge, from.measureQueueingDelay())) {
+      return true;
     }
     if (!frame.dst().isMulticast()) {
       HostPair pair = new HostPair(frame.src(), frame.dst(), frame.vlan());
@@ -121,7 +128,10 @@ final class ReactiveForwarder {
 
   /** Installs the rules of both directions, because most packets get a reply. */
   private void install(HostPair pair, Path path) {
-    if (!installing.contains(pair) && rateLimiter.tryAcquire(path.from()) && installing.add(pair)) {
+    if (!installing.contains(pair)
+        && shedding.admitsRules(path.from())
+        && rateLimiter.tryAcquire(path.from())
+        && installing.add(pair)) {
       Topology topology = context.network().topology();
       List<FlowRule> rules = pair.rules(path, topology);
       if (installing.add(pair.reversed())) {

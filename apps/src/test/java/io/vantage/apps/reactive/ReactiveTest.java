@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -205,5 +206,36 @@ class ReactiveTest {
     fabric.advance(Duration.ofSeconds(2));
     assertThat(other.heard("hello")).isEqualTo(1);
     assertThat(fabric.rules(1)).isEmpty();
+  }
+
+  @Test
+void shouldDropPacketsOnlyWhileAQueueStands() {
+List<FakeHost> hosts = fabric.linear(2);
+fabric.refuse(1, true);
+fabric.network().apply(known(hosts.get(0)), known(hosts.get(1)));
+
+tellBehindEcho(hosts, "quiet", Duration.ZERO);
+tellBehindEcho(hosts, "after a pause", Duration.ofSeconds(1));
+tellBehindEcho(hosts, "overload", Duration.ofSeconds(1));
+fabric.advance(Duration.ofSeconds(1));
+tellBehindEcho(hosts, "later", Duration.ZERO);
+
+assertThat(hosts.get(1).heard("after a pause")).isEqualTo(100);
+assertThat(hosts.get(1).heard("overload")).isEqualTo(16);
+assertThat(hosts.get(1).heard("later")).isEqualTo(100); }
+
+private void tellBehindEcho(List<FakeHost> hosts, String text, Duration roundTrip) {
+CompletableFuture<Duration> echo = new CompletableFuture<>();
+fabric.delayEchoes(echo);
+tell(hosts, text, 1);
+fabric.advance(roundTrip);
+tell(hosts, text, 99);
+echo.complete(roundTrip); }
+
+  private void tell(List<FakeHost> hosts, String text, int times) {
+    for (int i = 0; i < times; i++) {
+      hosts.get(0).tell(hosts.get(1), text);
+    }
+    fabric.rest();
   }
 }

@@ -1,0 +1,76 @@
+package io.vantage.apps.reactive;
+import java.util.OptionalInt;
+import io.vantage.model.ConnectPoint;
+import io.vantage.northbound.ExpiringSet;
+
+import com.google.common.hash.Hashing;
+import io.vantage.model.packet.EthernetFrame;
+import io.vantage.model.packet.Payload;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Chooses the packets to drop during an overload. A first ping passes the controller about eight
+ * times, so dropping packets at random would spoil nearly all pings. Instead, each pair of
+ * addresses has its own limit on the queueing delay, which is the same for ARP, for both directions
+ * and on all replicas. So whole conversations are dropped, and the others are served in time.
+ * Thread-safe.
+ */
+final class LoadShedding {
+  private static final int LOWEST_LIMIT_MILLIS = 50;
+  private static final int HIGHEST_LIMIT_MILLIS = 300;
+
+  /** A packet that is on its way may wait this much longer, because work has been spent on it. */
+  private static final int TRANSIT_FACTOR = 4;
+
+  /** How long an overload is remembered. */
+  private static final Duration OVERLOAD_PERIOD = Duration.ofSeconds(1);
+
+  private static final Duration RULE_INTERVAL = Duration.ofMillis(100);
+
+  private final LongSupplier nanoTime;
+  private final ExpiringSet<ConnectPoint> portsWithNewRules;
+private long overloadedUntilNanos;
+  private long nextRulesAtNanos;
+
+  LoadShedding(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime; this.portsWithNewRules = new ExpiringSet<>(64, OVERLOAD_PERIOD, nanoTime);
+    this.overloadedUntilNanos = nanoTime.getAsLong();
+    this.nextRulesAtNanos = overloadedUntilNanos;
+  }
+
+  /**
+   * Returns whether a packet's pair may get its rules now. During an overload, only ten pairs a
+   * second do, because rules cost far more than a packet and many pairs never send a second one.
+   * The pairs with the most packets are the most likely to be chosen, but one port gets only one of the ten.
+   */
+  synchronized boolean admitsRules(ConnectPoint port) {
+    long now = nanoTime.getAsLong();
+    if (now - overloadedUntilNanos < 0 && (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port))) {
+      return false;
+    }
+    nextRulesAtNanos = now + RULE_INTERVAL.toNanos();
+    return true;
+  }
+
+  /** Returns whether a packet that has waited this long should be dropped. Only ARP and IP ever are, because their senders are known to retry. */
+  synchronized boolean drops(EthernetFrame frame, boolean isAtEdge, Duration queueingDelay) {
+    if (queueingDelay.toMillis() <= LOWEST_LIMIT_MILLIS || conversation(frame).isEmpty()) {
+      return false;
+    }
+    overloadedUntilNanos = nanoTime.getAsLong() + OVERLOAD_PERIOD.toNanos();
+    boolean isUnderWay = !isAtEdge && !frame.dst().isMulticast();
+    long excessMillis =
+        queueingDelay.toMillis() / (isUnderWay ? TRANSIT_FACTOR : 1) - LOWEST_LIMIT_MILLIS;
+    return excessMillis
+        > Math.floorMod(conversation(frame).getAsInt(), HIGHEST_LIMIT_MILLIS - LOWEST_LIMIT_MILLIS);
+  }
+
+private static OptionalInt conversation(EthernetFrame frame) {
+if (frame.payload() instanceof Payload.Arp arp) { return OptionalInt.of(hash(arp.senderAddress()) + hash(arp.targetAddress())); }
+return frame.payload() instanceof Payload.Ip ip ? OptionalInt.of(hash(ip.src()) + hash(ip.dst())) : OptionalInt.empty(); }
+
+  private static int hash(Object address) {
+    return Hashing.murmur3_32_fixed().hashInt(address.hashCode()).asInt();
+  }
+}
