@@ -59,7 +59,17 @@ public interface PartitionLog {
    * and with {@link IllegalArgumentException} if the update is too large or fails {@link
    * StateMachine#check}. In both cases the update was not accepted.
    */
-  CompletableFuture<Committed> propose(byte[] update);
+  default CompletableFuture<Committed> propose(byte[] update) {
+    return propose(update, /* mayLinger= */ false);
+  }
+
+  /**
+   * Commits an update like {@link #propose(byte[])}.
+   *
+   * @param mayLinger whether the update may wait up to 200 ms, to share the log entry of this
+   *     replica's next update. It then costs no message and no flush of its own.
+   */
+  CompletableFuture<Committed> propose(byte[] update, boolean mayLinger);
 
   /**
    * Returns a future that completes once the local state machine has applied {@code index}, or

@@ -35,6 +35,14 @@ public interface Network {
   CompletableFuture<Receipt> submit(NetworkCommand command);
 
   /**
+   * Commits a command like {@link #submit}, but may hold it back for up to 200 ms, so that it
+   * shares the log entry of the next command. Use it for commands that nobody waits for.
+   */
+  default CompletableFuture<Receipt> submitWithNext(NetworkCommand.ForSwitch command) {
+    return submit(command);
+  }
+
+  /**
    * Completes when this replica's view shows the effect of a command.
    *
    * @param receipt the result of {@link #submit} for that command

@@ -81,6 +81,15 @@ public final class ReplicatedNetwork implements Network {
 
   @Override
   public CompletableFuture<Receipt> submit(NetworkCommand command) {
+    return commit(command, /* mayLinger= */ false);
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submitWithNext(NetworkCommand.ForSwitch command) {
+    return commit(command, /* mayLinger= */ true);
+  }
+
+  private CompletableFuture<Receipt> commit(NetworkCommand command, boolean mayLinger) {
     try {
       byte[] update = NetworkTypes.CODEC.encode(command);
       if (update.length > MAX_BYTES) {
@@ -89,7 +98,7 @@ public final class ReplicatedNetwork implements Network {
                 .formatted(command.getClass().getSimpleName(), update.length, MAX_BYTES));
       }
       CompletableFuture<Receipt> result = new CompletableFuture<>();
-      gate.pass(() -> propose(command, update))
+      gate.pass(() -> propose(command, update, mayLinger))
           .thenApply(ReplicatedNetwork::receipt)
           .whenComplete(
               (receipt, error) -> {
@@ -105,9 +114,10 @@ public final class ReplicatedNetwork implements Network {
     }
   }
 
-  private CompletableFuture<Committed> propose(NetworkCommand command, byte[] update) {
+  private CompletableFuture<Committed> propose(
+      NetworkCommand command, byte[] update, boolean mayLinger) {
     if (command instanceof NetworkCommand.ForSwitch forSwitch) {
-      return queue(forSwitch.dpid()).submit(forSwitch, update);
+      return queue(forSwitch.dpid()).submit(forSwitch, update, mayLinger);
     } else if (command instanceof NetworkCommand.AssignSwitch assign) {
       requirePartition(assign.dpid(), assign.partition());
     } else if (command instanceof NetworkCommand.BeginMove move) {
@@ -207,7 +217,8 @@ public final class ReplicatedNetwork implements Network {
      *
      * @param encoded the encoded command, as it is sent if the switch has never been moved
      */
-    CompletableFuture<Committed> submit(NetworkCommand.ForSwitch command, byte[] encoded) {
+    CompletableFuture<Committed> submit(
+        NetworkCommand.ForSwitch command, byte[] encoded, boolean mayLinger) {
       Waiting submission;
       Runnable handleResult;
       synchronized (this) {
@@ -217,7 +228,7 @@ public final class ReplicatedNetwork implements Network {
           hold(submission);
           return submission.result;
         }
-        handleResult = send(submission, address.get(), encoded);
+        handleResult = send(submission, address.get(), encoded, mayLinger);
       }
       handleResult.run();
       return submission.result;
@@ -236,7 +247,12 @@ public final class ReplicatedNetwork implements Network {
         }
         resending = true;
         for (Waiting next : waiting.values()) {
-          sent.add(send(next, address.get(), NetworkTypes.CODEC.encode(next.command)));
+          sent.add(
+              send(
+                  next,
+                  address.get(),
+                  NetworkTypes.CODEC.encode(next.command),
+                  /* mayLinger= */ false));
         }
         waiting.clear();
       }
@@ -288,7 +304,7 @@ public final class ReplicatedNetwork implements Network {
      * Proposes a command. Returns a task that handles the result, and must run outside the queue's
      * lock.
      */
-    private Runnable send(Waiting command, Address address, byte[] encoded) {
+    private Runnable send(Waiting command, Address address, byte[] encoded, boolean mayLinger) {
       if (inFlight == 0) {
         lastAddress = address;
       }
@@ -298,7 +314,8 @@ public final class ReplicatedNetwork implements Network {
               ? encoded
               : NetworkTypes.CODEC.encode(
                   new NetworkCommand.AfterMove(address.moveId, command.command));
-      CompletableFuture<Committed> proposal = cluster.partition(address.partition).propose(update);
+      CompletableFuture<Committed> proposal =
+          cluster.partition(address.partition).propose(update, mayLinger);
       return () ->
           proposal.whenComplete((committed, error) -> onResponse(command, committed, error));
     }

@@ -112,7 +112,7 @@ public final class SharedLogReplica implements FixedCluster {
     }
 
     @Override
-    public CompletableFuture<Committed> propose(byte[] update) {
+    public CompletableFuture<Committed> propose(byte[] update, boolean mayLinger) {
       return closed ? new CompletableFuture<>() : whileAlive(log.propose(update));
     }
 

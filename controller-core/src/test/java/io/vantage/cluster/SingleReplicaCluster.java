@@ -259,7 +259,7 @@ public final class SingleReplicaCluster implements FixedCluster {
     }
 
     @Override
-    public CompletableFuture<Committed> propose(byte[] update) {
+    public CompletableFuture<Committed> propose(byte[] update, boolean mayLinger) {
       return commits
           ? CompletableFuture.supplyAsync(() -> apply(update), thread)
           : new CompletableFuture<>();

@@ -286,7 +286,7 @@ final class LaggingCluster {
     }
 
     @Override
-    public CompletableFuture<Committed> propose(byte[] update) {
+    public CompletableFuture<Committed> propose(byte[] update, boolean mayLinger) {
       CompletableFuture<Committed> answer = new CompletableFuture<>();
       if (hooked) {
         onProposal.accept(log.member);

@@ -4,7 +4,6 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.vantage.cluster.PartitionLog;
 import io.vantage.model.Action;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
@@ -167,19 +166,19 @@ class FlowTest {
   }
 
   @Test
-  void shouldReportOneShortLivedRuleAtOnceAndManyTogether() {
-    scenario.desire(sw, timed(8));
-    assertThat(scenario.until(() -> scenario.state(timed(8).key()).equals(added())))
-        .isLessThan(Duration.ofMillis(50));
+  void shouldLetOnlyTheReportsOfShortLivedRulesWaitForTheNextCommit() {
+    scenario.pass(Duration.ofSeconds(4)); int before = scenario.cluster().urgentUpdates();
 
-    PartitionLog log = scenario.cluster().member(1).partition(scenario.partitionOf(sw));
-    long before = log.appliedIndex();
     for (int i = 0; i < 25; i++) {
       scenario.desire(sw, timed(100 + i));
       scenario.pass(Duration.ofMillis(20));
     }
+    scenario.until(() -> scenario.allFlowsAdded(sw, 25 + BASE_RULES));
+    assertThat(scenario.cluster().urgentUpdates() - before).as("25 rules and the first report").isEqualTo(26);
+
+    scenario.desire(sw, FlowRule.on(sw.id()).priority(8).output(2).build());
     scenario.until(() -> scenario.allFlowsAdded(sw, 26 + BASE_RULES));
-    assertThat(log.appliedIndex() - before).as("25 rules and their reports").isBetween(27L, 29L);
+    assertThat(scenario.cluster().urgentUpdates() - before).isEqualTo(28);
   }
 
   @Test

@@ -134,7 +134,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   @Override
-  public CompletableFuture<Committed> propose(byte[] update) {
+  public CompletableFuture<Committed> propose(byte[] update, boolean mayLinger) {
     ClusterSettings.Limits limits = replica.settings.limits();
     int limit = limits.updateBytes() - Batch.UPDATE_OVERHEAD;
     if (update.length > limit) {
@@ -159,7 +159,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     }
     CompletableFuture<Committed> future = new CompletableFuture<>();
     future.whenComplete((committed, error) -> queuedUpdates.decrementAndGet());
-    proposals.offer(update, future);
+    proposals.offer(update, mayLinger, future);
     failIfStopped(future);
     return future;
   }

@@ -10,6 +10,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.UpdateFailedException;
+import io.vantage.cluster.raft.Proposals.Proposal;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import java.nio.charset.StandardCharsets;
@@ -17,15 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
@@ -45,8 +41,7 @@ import java.util.function.Predicate;
  * then starts slowly, because a batch is wasted if the one before it is lost.
  *
  * <p>All methods run on the Raft thread unless noted. Futures never complete there, because their
- * callbacks could delay heartbeats. Their deadlines are checked on the partition thread, because
- * the Raft thread may be stuck in a flush.
+ * callbacks could delay heartbeats.
  */
 final class ProposalQueue {
   private static final int MAX_IN_FLIGHT = 32;
@@ -54,23 +49,15 @@ final class ProposalQueue {
   /** More would fill a slow link, and delay the heartbeats of other partitions. */
   private static final int MAX_BYTES_IN_FLIGHT = 128 << 10;
 
-  private static final int MAX_BATCH_UPDATES = 512;
   private static final long MIN_BACKOFF_NANOS = 5_000_000;
   private static final long MAX_BACKOFF_NANOS = 100_000_000;
   private static final Duration RESEND_CHECK_INTERVAL = Duration.ofMillis(20);
-  private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(100);
 
   /**
    * How long a batch is still resent after all its updates have timed out, as a multiple of the
    * proposal timeout.
    */
   private static final int ABANDON_AFTER_TIMEOUTS = 2;
-
-  private record Proposal(byte[] update, long deadlineNanos, CompletableFuture<Committed> future) {
-    boolean isExpired(long now) {
-      return now - deadlineNanos >= 0;
-    }
-  }
 
   private static final class InFlightBatch {
     final long sequence;
@@ -82,7 +69,7 @@ final class ProposalQueue {
     InFlightBatch(long sequence, List<Proposal> proposals) {
       this.sequence = sequence;
       this.proposals = proposals;
-      this.bytes = proposals.stream().mapToInt(proposal -> proposal.update.length).sum();
+      this.bytes = proposals.stream().mapToInt(proposal -> proposal.update().length).sum();
     }
   }
 
@@ -91,16 +78,10 @@ final class ProposalQueue {
   private final ThreadContext raftThread;
   private final ThreadContext partitionThread;
 
-  /** The updates that are not in a batch yet. Any thread may add to them. */
-  private final Queue<Proposal> waiting = new ConcurrentLinkedQueue<>();
-
-  /** All updates whose deadlines must still be checked, the oldest first. */
-  private final Queue<Proposal> byDeadline = new ConcurrentLinkedQueue<>();
+  private final Proposals waiting;
 
   /** Whether {@link #send} will run anyway, so that a new update need not wake the Raft thread. */
   private final AtomicBoolean willSend = new AtomicBoolean();
-
-  private final AtomicBoolean willCheckDeadlines = new AtomicBoolean();
 
   /** The oldest unanswered batch, and all later ones. */
   private final Deque<InFlightBatch> inFlight = new ArrayDeque<>();
@@ -134,18 +115,19 @@ final class ProposalQueue {
     this.raftThread = replica.getThreadContext();
     this.partitionThread = partitionThread;
     this.incarnation = incarnation;
+    this.waiting =
+        new Proposals(replica.partition, replica.settings, partitionThread, this::sendSoon);
   }
 
-  /** Queues an update. Thread-safe. */
-  void offer(byte[] update, CompletableFuture<Committed> future) {
-    Proposal proposal =
-        new Proposal(update, System.nanoTime() + timing.proposal().toNanos(), future);
-    waiting.add(proposal);
-    byDeadline.add(proposal);
+  /** Queues an update, see {@link Proposals#add}. Thread-safe. */
+  void offer(byte[] update, boolean mayLinger, CompletableFuture<Committed> future) {
+    waiting.add(update, mayLinger, future);
+  }
+
+  private void sendSoon() {
     if (willSend.compareAndSet(false, true)) {
       raftThread.execute(this::send);
     }
-    checkDeadlinesSoon();
   }
 
   /** Sends everything to the new leader, if there is one. Thread-safe. */
@@ -174,8 +156,8 @@ final class ProposalQueue {
       backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
       startOver(1);
     }
-    while (hasRoom() && !waiting.isEmpty()) {
-      addBatch(takeWaiting());
+    while (hasRoom() && waiting.isAnyDue()) {
+      addBatch(waiting.takeBatch());
     }
     transmitUnsent();
     if (!hasRoom()) {
@@ -245,27 +227,10 @@ final class ProposalQueue {
       }
       removeAnswered();
       if (inFlight.isEmpty()) {
-        addBatch(takeWaiting());
+        addBatch(waiting.takeBatch());
       }
       resendAtNanos = System.nanoTime();
     }
-  }
-
-  /** Returns as many waiting updates as fit into an entry. */
-  private List<Proposal> takeWaiting() {
-    List<Proposal> taken = new ArrayList<>();
-    long now = System.nanoTime();
-    int freeBytes = replica.settings.limits().updateBytes();
-    for (Iterator<Proposal> all = waiting.iterator(); all.hasNext(); all.remove()) {
-      Proposal next = all.next();
-      freeBytes -= next.update.length + Batch.UPDATE_OVERHEAD;
-      if (freeBytes < 0 || taken.size() == MAX_BATCH_UPDATES) {
-        break;
-      } else if (!next.isExpired(now)) {
-        taken.add(next);
-      }
-    }
-    return taken;
   }
 
   /**
@@ -355,7 +320,7 @@ final class ProposalQueue {
     checkState(applied.results().size() == proposals.size(), "a response lacks some results");
     for (int i = 0; i < proposals.size(); i++) {
       Batch.Response.Result result = applied.results().get(i);
-      CompletableFuture<Committed> future = proposals.get(i).future;
+      CompletableFuture<Committed> future = proposals.get(i).future();
       if (result.ok()) {
         future.complete(new Committed(replica.partition, applied.index(), result.bytes()));
       } else {
@@ -365,30 +330,8 @@ final class ProposalQueue {
     }
   }
 
-  private void checkDeadlinesSoon() {
-    if (!byDeadline.isEmpty() && willCheckDeadlines.compareAndSet(false, true)) {
-      partitionThread.schedule(DEADLINE_CHECK_INTERVAL, this::checkDeadlines);
-    }
-  }
-
-  private void checkDeadlines() {
-    willCheckDeadlines.set(false);
-    long now = System.nanoTime();
-    waiting.removeIf(proposal -> proposal.isExpired(now));
-    for (Proposal proposal : byDeadline) {
-      if (proposal.isExpired(now)) {
-        proposal.future.completeExceptionally(
-            new TimeoutException(
-                replica.partition + ": no answer within " + timing.proposal().toMillis() + " ms"));
-      }
-    }
-    byDeadline.removeIf(proposal -> proposal.future.isDone());
-    checkDeadlinesSoon();
-  }
-
   /** Fails all pending updates, because the partition has stopped. */
   void fail(RuntimeException cause) {
-    waiting.clear();
-    byDeadline.forEach(proposal -> proposal.future.completeExceptionally(cause));
+    waiting.fail(cause);
   }
 }

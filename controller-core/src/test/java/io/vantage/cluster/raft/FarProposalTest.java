@@ -85,6 +85,21 @@ class FarProposalTest {
     }
   }
 
+  @Test
+  void shouldLetALingeringUpdateShareTheNextEntryOrGoAloneSoon() {
+    try (LocalCluster cluster = cluster()) {
+      PartitionLog log = far(cluster);
+      CompletableFuture<Committed> rider =
+          log.propose(RecordingMachine.update("rider"), /* mayLinger= */ true);
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(90));
+      assertThat(propose(log, "next").join().index()).isEqualTo(rider.join().index());
+
+      long start = System.nanoTime();
+      log.propose(RecordingMachine.update("alone"), /* mayLinger= */ true).join();
+      assertThat((System.nanoTime() - start) / 1_000_000).isBetween(120L, 222L);
+    }
+  }
+
   /**
    * The engine alone has two appends under way to a follower, heartbeats among them, and lets what
    * comes in wait.

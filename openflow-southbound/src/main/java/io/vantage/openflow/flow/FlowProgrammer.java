@@ -225,12 +225,9 @@ public final class FlowProgrammer {
   void expired(FlowEntry entry) {
     FlowKey key = entry.rule().key();
     ledger.settle(key, FlowLedger.DELETED);
-    outbox.put(Report.removed(key, entry.revision()));
-    outbox.flush();
-  }
+    outbox.put(Report.removed(key, entry.revision())); outbox.flush(); }
 
-  /**
-   * Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
+/** Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
    * the entry is reported as failed until {@link #reportFound} is called.
    *
    * @param how how it was lost, as text for the user
@@ -240,7 +237,7 @@ public final class FlowProgrammer {
       outbox.put(
           Report.failed(
               key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
-      outbox.flushThrottled();
+      outbox.flushWithNextCommit();
     }
   }
 
@@ -254,7 +251,7 @@ public final class FlowProgrammer {
     repairBackoff.setLost(key, false);
     ledger.seen(key, entry.revision());
     outbox.put(Report.added(key, entry.revision()));
-    outbox.flushThrottled();
+    outbox.flushWithNextCommit();
   }
 
   /**
@@ -380,8 +377,8 @@ public final class FlowProgrammer {
         added |= error.isEmpty() && change.mayUnblockRules();
       }
     }
-    if (changes.stream().allMatch(FlowLedger.Change::isShortLived)) {
-      outbox.flushThrottled();
+    if (errors.isEmpty() && changes.stream().allMatch(FlowLedger.Change::isShortLived)) {
+      outbox.flushWithNextCommit();
     } else {
       outbox.flush();
     }

@@ -4,6 +4,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommands;
@@ -21,14 +22,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Commits reports to the replicated state. A report says whether the switch has added, removed or
  * refused a rule, group or meter. The outbox keeps only the newest report for each key, so its size
- * is limited by the number of keys. Reports are sent in batches, one batch at a time, and retried
- * until they are committed. Confined to the switch's event loop.
+ * is limited by the number of keys. Reports are sent in batches, and retried until they are
+ * committed. Confined to the switch's event loop.
  */
 final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
   private static final int MAX_BATCH_SIZE = 500;
-  private static final Duration THROTTLE_INTERVAL = Duration.ofMillis(250);
+private static final long QUIET_MILLIS = 3_000;
 
   private final SwitchContext context;
 
@@ -37,13 +38,19 @@ final class ReportOutbox {
 
   private final Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-  private boolean batchInFlight;
+  /** Whether a batch of {@link #flush} is in flight. */
+  private boolean isFlushing;
+
+  /**
+   * Whether a batch of {@link #flushWithNextCommit} is in flight. It does not hold up a flush,
+   * which just repeats its reports.
+   */
+  private boolean isLingering;
 
   /** Whether {@link #flush} was called, and some of the waiting reports have not been sent yet. */
   private boolean flushRequested;
 
-  /** Whether {@link #flushThrottled} has sent reports within the last interval. */
-  private boolean throttling;
+private long quietFromMillis = Long.MIN_VALUE;
 
   ReportOutbox(SwitchContext context) {
     this.context = context;
@@ -64,44 +71,45 @@ final class ReportOutbox {
    * committed.
    */
   void flush() {
-    flushRequested = true;
+    flushRequested = !waiting.isEmpty();
     send();
   }
 
-  /**
-   * Sends the waiting reports, but at most four times a second. This suits short-lived rules, which
-   * come in large numbers.
-   */
-  void flushThrottled() {
-    if (!throttling) {
-      throttling = true;
-      context.after(THROTTLE_INTERVAL, this::endThrottling);
-      send();
-    }
-  }
-
-  private void endThrottling() {
-    throttling = false;
-    if (!waiting.isEmpty()) {
-      flushThrottled();
-    }
-  }
+  /** Lets the waiting reports ride on this replica's next log entry, so that they need no commit of their own. This suits short-lived rules, which come in large numbers. The first report after a quiet time is sent at once, because a user may be waiting for it. */
+void flushWithNextCommit() {
+long nowMillis = context.clock().millis();
+flushRequested |= nowMillis >= quietFromMillis && !waiting.isEmpty();
+quietFromMillis = nowMillis + QUIET_MILLIS;
+send(); }
 
   private void send() {
-    if (batchInFlight || waiting.isEmpty()) {
+    boolean lingers = !flushRequested && waiting.size() < MAX_BATCH_SIZE;
+    if (isFlushing || (lingers && isLingering) || waiting.isEmpty()) {
       return;
     }
-    batchInFlight = true;
+    setInFlight(lingers, true);
     List<Report<DesiredKey>> batch = waiting.values().stream().limit(MAX_BATCH_SIZE).toList();
     flushRequested &= waiting.size() > batch.size();
+    Network network = context.network();
     context.whenDone(
-        Async.allOf(commands(batch).stream().map(context.network()::submit).toList()),
-        receipts -> finishBatch(batch),
-        error -> onBatchFailed(batch, error));
+        Async.allOf(
+            commands(batch).stream()
+                .map(each -> lingers ? network.submitWithNext(each) : network.submit(each))
+                .toList()),
+        receipts -> finishBatch(batch, lingers),
+        error -> onBatchFailed(batch, lingers, error));
+  }
+
+  private void setInFlight(boolean lingers, boolean isInFlight) {
+    if (lingers) {
+      isLingering = isInFlight;
+    } else {
+      isFlushing = isInFlight;
+    }
   }
 
   /** Returns commands that are each small enough to be accepted. */
-  private List<NetworkCommand> commands(List<Report<DesiredKey>> reports) {
+  private List<NetworkCommand.ForSwitch> commands(List<Report<DesiredKey>> reports) {
     List<Report<FlowKey>> rules = new ArrayList<>();
     List<Report<Integer>> groups = new ArrayList<>();
     List<Report<Integer>> meters = new ArrayList<>();
@@ -112,7 +120,7 @@ final class ReportOutbox {
         rules.add(withKey(report, (FlowKey) report.key()));
       }
     }
-    List<NetworkCommand> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
+    List<NetworkCommand.ForSwitch> commands = new ArrayList<>(NetworkCommands.reportFlows(rules));
     if (!groups.isEmpty()) {
       commands.add(new NetworkCommand.ReportGroups(context.dpid(), groups));
     }
@@ -132,29 +140,27 @@ final class ReportOutbox {
     waiting.clear();
   }
 
-  private void finishBatch(List<Report<DesiredKey>> batch) {
+  private void finishBatch(List<Report<DesiredKey>> batch, boolean lingers) {
     backoff.reset();
-    batchInFlight = false;
+    setInFlight(lingers, false);
     for (Report<DesiredKey> report : batch) {
       // Compare by identity, because a newer report may be equal to the committed one.
       waiting.computeIfPresent(report.key(), (key, latest) -> latest == report ? null : latest);
     }
-    if (flushRequested || !throttling) {
-      send();
-    }
+    send();
   }
 
-  private void onBatchFailed(List<Report<DesiredKey>> batch, Throwable error) {
+  private void onBatchFailed(List<Report<DesiredKey>> batch, boolean lingers, Throwable error) {
     if (error instanceof CommandRejectedException || error instanceof UnknownSwitchException) {
       LOG.warn(
           "The cluster rejected the reports for switch {}: {}", context.dpid(), error.getMessage());
-      finishBatch(batch);
+      finishBatch(batch, lingers);
       return;
     }
-    context.after(
-        backoff.next(),
+    flushRequested |= !lingers;
+context.after(backoff.next(),
         () -> {
-          batchInFlight = false;
+          setInFlight(lingers, false);
           send();
         });
   }

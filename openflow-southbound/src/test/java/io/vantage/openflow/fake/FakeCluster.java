@@ -49,6 +49,7 @@ public final class FakeCluster {
   private final Map<PartitionId, Leadership> leaders = new TreeMap<>();
   private final Map<ReplicaId, Member> members = new LinkedHashMap<>();
   private Duration commitTime = Duration.ofMillis(1);
+  private int urgentUpdates;
 
   private record Entry(long term, byte[] update) {}
 
@@ -253,7 +254,8 @@ public final class FakeCluster {
     }
 
     @Override
-    public CompletableFuture<Committed> propose(byte[] update) {
+    public CompletableFuture<Committed> propose(byte[] update, boolean mayLinger) {
+      urgentUpdates += mayLinger ? 0 : 1;
       CompletableFuture<Committed> answer = new CompletableFuture<>();
       commit(update, answer, time.clock().instant().plus(DEADLINE).toEpochMilli());
       return answer;
@@ -335,5 +337,10 @@ public final class FakeCluster {
     public void handle(String subject, Handler handler) {
       handlers.put(subject, handler);
     }
+  }
+
+  /** Returns how many updates have asked for a log entry of their own. */
+  public int urgentUpdates() {
+    return urgentUpdates;
   }
 }

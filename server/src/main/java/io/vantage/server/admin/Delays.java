@@ -54,6 +54,11 @@ public final class Delays implements NetworkListener {
       }
 
       @Override
+      public CompletableFuture<Receipt> submitWithNext(NetworkCommand.ForSwitch command) {
+        return network.submitWithNext(command);
+      }
+
+      @Override
       public CompletableFuture<Void> await(Receipt receipt, Duration timeout) {
         return network.await(receipt, timeout);
       }
