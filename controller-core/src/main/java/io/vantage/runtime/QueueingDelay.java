@@ -18,22 +18,24 @@ final class QueueingDelay {
   private static final int MIN_PACKETS = 16;
 
   private static final double FADE_NANOS = 1e9;
-private static final long LATE_NANOS = 10_000_000;
+  private static final long LATE_NANOS = 10_000_000;
 
   private final Supplier<CompletableFuture<Duration>> echo;
   private final LongSupplier nanoTime;
 
-  /** A longer round trip that lasts for twice this time counts as a longer path, and not as a queue. */
-private static final long PERIOD_NANOS = 5_000_000_000L;
+  /**
+   * A longer round trip that lasts for twice this time counts as a longer path, and not as a queue.
+   */
+  private static final long PERIOD_NANOS = 5_000_000_000L;
 
-/** The shortest round trips of this period and of the one before. */
-private long shortestEchoNanos = Long.MAX_VALUE;
+  /** The shortest round trips of this period and of the one before. */
+  private long shortestEchoNanos = Long.MAX_VALUE;
 
-private long earlierShortestEchoNanos = Long.MAX_VALUE;
-private long periodEndNanos;
+  private long earlierShortestEchoNanos = Long.MAX_VALUE;
+  private long periodEndNanos;
 
-/** A single late echo shows a pause, and only the next one shows a standing queue. */
-private boolean wasLastEchoLate;
+  /** A single late echo shows a pause, and only the next one shows a standing queue. */
+  private boolean wasLastEchoLate;
 
   private boolean isEchoInFlight;
   private long echoSentNanos;
@@ -49,7 +51,8 @@ private boolean wasLastEchoLate;
 
   QueueingDelay(Supplier<CompletableFuture<Duration>> echo, LongSupplier nanoTime) {
     this.echo = echo;
-    this.nanoTime = nanoTime; this.periodEndNanos = nanoTime.getAsLong();
+    this.nanoTime = nanoTime;
+    this.periodEndNanos = nanoTime.getAsLong();
   }
 
   /** Counts a packet, and returns about how long it has waited. */
@@ -62,7 +65,8 @@ private boolean wasLastEchoLate;
       var unused = echo.get().whenComplete((rtt, error) -> onEchoEnded(error == null));
     }
 
-    return Duration.ofNanos(Math.max(fadedPeak(now), isEchoInFlight && wasLastEchoLate ? delayOfEcho(now) : 0));
+    return Duration.ofNanos(
+        Math.max(fadedPeak(now), isEchoInFlight && wasLastEchoLate ? delayOfEcho(now) : 0));
   }
 
   private long fadedPeak(long now) {
@@ -78,10 +82,19 @@ private boolean wasLastEchoLate;
   private synchronized void onEchoEnded(boolean isAnswered) {
     isEchoInFlight = false;
     long now = nanoTime.getAsLong();
-if (!isAnswered) { return; }
-if (now - periodEndNanos >= 0) { periodEndNanos = now + PERIOD_NANOS; earlierShortestEchoNanos = shortestEchoNanos; shortestEchoNanos = Long.MAX_VALUE; }
-shortestEchoNanos = Math.min(shortestEchoNanos, now - echoSentNanos);
-if (wasLastEchoLate && delayOfEcho(now) > fadedPeak(now)) { peakNanos = delayOfEcho(now); peakAtNanos = now; }
-wasLastEchoLate = delayOfEcho(now) > LATE_NANOS;
+    if (!isAnswered) {
+      return;
+    }
+    if (now - periodEndNanos >= 0) {
+      periodEndNanos = now + PERIOD_NANOS;
+      earlierShortestEchoNanos = shortestEchoNanos;
+      shortestEchoNanos = Long.MAX_VALUE;
+    }
+    shortestEchoNanos = Math.min(shortestEchoNanos, now - echoSentNanos);
+    if (wasLastEchoLate && delayOfEcho(now) > fadedPeak(now)) {
+      peakNanos = delayOfEcho(now);
+      peakAtNanos = now;
+    }
+    wasLastEchoLate = delayOfEcho(now) > LATE_NANOS;
   }
 }

@@ -167,14 +167,17 @@ class FlowTest {
 
   @Test
   void shouldLetOnlyTheReportsOfShortLivedRulesWaitForTheNextCommit() {
-    scenario.pass(Duration.ofSeconds(4)); int before = scenario.cluster().urgentUpdates();
+    scenario.pass(Duration.ofSeconds(4));
+    int before = scenario.cluster().urgentUpdates();
 
     for (int i = 0; i < 25; i++) {
       scenario.desire(sw, timed(100 + i));
       scenario.pass(Duration.ofMillis(20));
     }
     scenario.until(() -> scenario.allFlowsAdded(sw, 25 + BASE_RULES));
-    assertThat(scenario.cluster().urgentUpdates() - before).as("25 rules and the first report").isEqualTo(26);
+    assertThat(scenario.cluster().urgentUpdates() - before)
+        .as("25 rules and the first report")
+        .isEqualTo(26);
 
     scenario.desire(sw, FlowRule.on(sw.id()).priority(8).output(2).build());
     scenario.until(() -> scenario.allFlowsAdded(sw, 26 + BASE_RULES));

@@ -1,12 +1,12 @@
 package io.vantage.apps.reactive;
-import java.util.OptionalInt;
-import io.vantage.model.ConnectPoint;
-import io.vantage.northbound.ExpiringSet;
 
 import com.google.common.hash.Hashing;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Payload;
+import io.vantage.northbound.ExpiringSet;
 import java.time.Duration;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
 /**
@@ -30,11 +30,12 @@ final class LoadShedding {
 
   private final LongSupplier nanoTime;
   private final ExpiringSet<ConnectPoint> portsWithNewRules;
-private long overloadedUntilNanos;
+  private long overloadedUntilNanos;
   private long nextRulesAtNanos;
 
   LoadShedding(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime; this.portsWithNewRules = new ExpiringSet<>(64, OVERLOAD_PERIOD, nanoTime);
+    this.nanoTime = nanoTime;
+    this.portsWithNewRules = new ExpiringSet<>(64, OVERLOAD_PERIOD, nanoTime);
     this.overloadedUntilNanos = nanoTime.getAsLong();
     this.nextRulesAtNanos = overloadedUntilNanos;
   }
@@ -42,18 +43,23 @@ private long overloadedUntilNanos;
   /**
    * Returns whether a packet's pair may get its rules now. During an overload, only ten pairs a
    * second do, because rules cost far more than a packet and many pairs never send a second one.
-   * The pairs with the most packets are the most likely to be chosen, but one port gets only one of the ten.
+   * The pairs with the most packets are the most likely to be chosen, but one port gets only one of
+   * the ten.
    */
   synchronized boolean admitsRules(ConnectPoint port) {
     long now = nanoTime.getAsLong();
-    if (now - overloadedUntilNanos < 0 && (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port))) {
+    if (now - overloadedUntilNanos < 0
+        && (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port))) {
       return false;
     }
     nextRulesAtNanos = now + RULE_INTERVAL.toNanos();
     return true;
   }
 
-  /** Returns whether a packet that has waited this long should be dropped. Only ARP and IP ever are, because their senders are known to retry. */
+  /**
+   * Returns whether a packet that has waited this long should be dropped. Only ARP and IP ever are,
+   * because their senders are known to retry.
+   */
   synchronized boolean drops(EthernetFrame frame, boolean isAtEdge, Duration queueingDelay) {
     if (queueingDelay.toMillis() <= LOWEST_LIMIT_MILLIS || conversation(frame).isEmpty()) {
       return false;
@@ -66,9 +72,14 @@ private long overloadedUntilNanos;
         > Math.floorMod(conversation(frame).getAsInt(), HIGHEST_LIMIT_MILLIS - LOWEST_LIMIT_MILLIS);
   }
 
-private static OptionalInt conversation(EthernetFrame frame) {
-if (frame.payload() instanceof Payload.Arp arp) { return OptionalInt.of(hash(arp.senderAddress()) + hash(arp.targetAddress())); }
-return frame.payload() instanceof Payload.Ip ip ? OptionalInt.of(hash(ip.src()) + hash(ip.dst())) : OptionalInt.empty(); }
+  private static OptionalInt conversation(EthernetFrame frame) {
+    if (frame.payload() instanceof Payload.Arp arp) {
+      return OptionalInt.of(hash(arp.senderAddress()) + hash(arp.targetAddress()));
+    }
+    return frame.payload() instanceof Payload.Ip ip
+        ? OptionalInt.of(hash(ip.src()) + hash(ip.dst()))
+        : OptionalInt.empty();
+  }
 
   private static int hash(Object address) {
     return Hashing.murmur3_32_fixed().hashInt(address.hashCode()).asInt();

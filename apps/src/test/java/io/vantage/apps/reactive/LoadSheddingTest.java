@@ -1,10 +1,10 @@
 package io.vantage.apps.reactive;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
@@ -47,14 +47,17 @@ class LoadSheddingTest {
   }
 
   @Test
-void shouldNotLetOnePortTakeAllRules() { shedding.drops(reply(1, 2), true, DELAY);
+  void shouldNotLetOnePortTakeAllRules() {
+    shedding.drops(reply(1, 2), true, DELAY);
 
-assertThat(admittedWithinASecond(1)).isEqualTo(1); }
+    assertThat(admittedWithinASecond(1)).isEqualTo(1);
+  }
 
-private int admittedWithinASecond(int ports) {
+  private int admittedWithinASecond(int ports) {
     int admitted = 0;
     for (int millis = 0; millis < 1000; millis++) {
-      admitted += shedding.admitsRules(new ConnectPoint(new DatapathId(1), 1 + millis % ports)) ? 1 : 0;
+      admitted +=
+          shedding.admitsRules(new ConnectPoint(new DatapathId(1), 1 + millis % ports)) ? 1 : 0;
       nanos.addAndGet(1_000_000);
     }
     return admitted;

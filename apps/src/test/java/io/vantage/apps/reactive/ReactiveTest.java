@@ -209,32 +209,34 @@ class ReactiveTest {
   }
 
   @Test
-void shouldDropPacketsOnlyWhileAQueueStands() {
-List<FakeHost> hosts = fabric.linear(2);
-fabric.refuse(1, true);
-fabric.network().apply(known(hosts.get(0)), known(hosts.get(1)));
+  void shouldDropPacketsOnlyWhileAQueueStands() {
+    List<FakeHost> hosts = fabric.linear(2);
+    fabric.refuse(1, true);
+    fabric.network().apply(known(hosts.get(0)), known(hosts.get(1)));
 
-tellBehindEcho(hosts, "quiet", Duration.ZERO);
-tellBehindEcho(hosts, "after a pause", Duration.ofSeconds(1));
-tellBehindEcho(hosts, "overload", Duration.ofSeconds(1));
-fabric.advance(Duration.ofSeconds(1));
-tellBehindEcho(hosts, "later", Duration.ZERO);
+    tellBehindEcho(hosts, /* port= */ 1, Duration.ZERO);
+    tellBehindEcho(hosts, /* port= */ 2, Duration.ofSeconds(1));
+    tellBehindEcho(hosts, /* port= */ 3, Duration.ofSeconds(1));
+    fabric.advance(Duration.ofSeconds(1));
+    tellBehindEcho(hosts, /* port= */ 4, Duration.ZERO);
 
-assertThat(hosts.get(1).heard("after a pause")).isEqualTo(100);
-assertThat(hosts.get(1).heard("overload")).isEqualTo(16);
-assertThat(hosts.get(1).heard("later")).isEqualTo(100); }
+    assertThat(hosts.get(1).heardUdp(hosts.get(0), 2)).as("after a pause").isEqualTo(100);
+    assertThat(hosts.get(1).heardUdp(hosts.get(0), 3)).as("overload").isEqualTo(16);
+    assertThat(hosts.get(1).heardUdp(hosts.get(0), 4)).as("later").isEqualTo(100);
+  }
 
-private void tellBehindEcho(List<FakeHost> hosts, String text, Duration roundTrip) {
-CompletableFuture<Duration> echo = new CompletableFuture<>();
-fabric.delayEchoes(echo);
-tell(hosts, text, 1);
-fabric.advance(roundTrip);
-tell(hosts, text, 99);
-echo.complete(roundTrip); }
+  private void tellBehindEcho(List<FakeHost> hosts, int port, Duration roundTrip) {
+    CompletableFuture<Duration> echo = new CompletableFuture<>();
+    fabric.delayEchoes(echo);
+    tell(hosts, port, 1);
+    fabric.advance(roundTrip);
+    tell(hosts, port, 99);
+    echo.complete(roundTrip);
+  }
 
-  private void tell(List<FakeHost> hosts, String text, int times) {
+  private void tell(List<FakeHost> hosts, int port, int times) {
     for (int i = 0; i < times; i++) {
-      hosts.get(0).tell(hosts.get(1), text);
+      hosts.get(0).sendUdp(hosts.get(1), port);
     }
     fabric.rest();
   }

@@ -225,9 +225,12 @@ public final class FlowProgrammer {
   void expired(FlowEntry entry) {
     FlowKey key = entry.rule().key();
     ledger.settle(key, FlowLedger.DELETED);
-    outbox.put(Report.removed(key, entry.revision())); outbox.flush(); }
+    outbox.put(Report.removed(key, entry.revision()));
+    outbox.flush();
+  }
 
-/** Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
+  /**
+   * Records that the switch has lost an entry that it had confirmed. If repairs have not helped,
    * the entry is reported as failed until {@link #reportFound} is called.
    *
    * @param how how it was lost, as text for the user

@@ -29,7 +29,7 @@ final class ReportOutbox {
   private static final Logger LOG = LoggerFactory.getLogger(ReportOutbox.class);
 
   private static final int MAX_BATCH_SIZE = 500;
-private static final long QUIET_MILLIS = 3_000;
+  private static final long QUIET_MILLIS = 3_000;
 
   private final SwitchContext context;
 
@@ -50,7 +50,7 @@ private static final long QUIET_MILLIS = 3_000;
   /** Whether {@link #flush} was called, and some of the waiting reports have not been sent yet. */
   private boolean flushRequested;
 
-private long quietFromMillis = Long.MIN_VALUE;
+  private long quietFromMillis = Long.MIN_VALUE;
 
   ReportOutbox(SwitchContext context) {
     this.context = context;
@@ -75,12 +75,17 @@ private long quietFromMillis = Long.MIN_VALUE;
     send();
   }
 
-  /** Lets the waiting reports ride on this replica's next log entry, so that they need no commit of their own. This suits short-lived rules, which come in large numbers. The first report after a quiet time is sent at once, because a user may be waiting for it. */
-void flushWithNextCommit() {
-long nowMillis = context.clock().millis();
-flushRequested |= nowMillis >= quietFromMillis && !waiting.isEmpty();
-quietFromMillis = nowMillis + QUIET_MILLIS;
-send(); }
+  /**
+   * Lets the waiting reports ride on this replica's next log entry, so that they need no commit of
+   * their own. This suits short-lived rules, which come in large numbers. The first report after a
+   * quiet time is sent at once, because a user may be waiting for it.
+   */
+  void flushWithNextCommit() {
+    long nowMillis = context.clock().millis();
+    flushRequested |= nowMillis >= quietFromMillis && !waiting.isEmpty();
+    quietFromMillis = nowMillis + QUIET_MILLIS;
+    send();
+  }
 
   private void send() {
     boolean lingers = !flushRequested && waiting.size() < MAX_BATCH_SIZE;
@@ -158,7 +163,8 @@ send(); }
       return;
     }
     flushRequested |= !lingers;
-context.after(backoff.next(),
+    context.after(
+        backoff.next(),
         () -> {
           setInFlight(lingers, false);
           send();
