@@ -2,10 +2,12 @@ package io.vantage.apps.reactive;
 
 import com.google.common.hash.Hashing;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Payload;
 import io.vantage.northbound.ExpiringSet;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 
@@ -26,30 +28,37 @@ final class LoadShedding {
   /** How long an overload is remembered. */
   private static final Duration OVERLOAD_PERIOD = Duration.ofSeconds(1);
 
+  /** The limits are drawn again this often, so that no pair always loses. */
+  private static final long RESHUFFLE_MILLIS = 10_000;
+
   private static final Duration RULE_INTERVAL = Duration.ofMillis(100);
 
   private final LongSupplier nanoTime;
   private final ExpiringSet<ConnectPoint> portsWithNewRules;
-  private long overloadedUntilNanos;
+  private final ExpiringSet<DatapathId> overloaded;
+  private final InstantSource clock;
   private long nextRulesAtNanos;
 
-  LoadShedding(LongSupplier nanoTime) {
+  LoadShedding(LongSupplier nanoTime, InstantSource clock) {
     this.nanoTime = nanoTime;
     this.portsWithNewRules = new ExpiringSet<>(64, OVERLOAD_PERIOD, nanoTime);
-    this.overloadedUntilNanos = nanoTime.getAsLong();
-    this.nextRulesAtNanos = overloadedUntilNanos;
+    this.clock = clock;
+    this.overloaded = new ExpiringSet<>(4_096, OVERLOAD_PERIOD, nanoTime);
+    this.nextRulesAtNanos = nanoTime.getAsLong();
   }
 
   /**
-   * Returns whether a packet's pair may get its rules now. During an overload, only ten pairs a
-   * second do, because rules cost far more than a packet and many pairs never send a second one.
-   * The pairs with the most packets are the most likely to be chosen, but one port gets only one of
-   * the ten.
+   * Returns whether a packet's pair may get its rules now. At the overloaded switches, only ten
+   * pairs a second do, because rules cost far more than a packet and many pairs never send a second
+   * one. The pairs with the most packets are the most likely to be chosen, but one port gets only
+   * one of the ten.
    */
   synchronized boolean admitsRules(ConnectPoint port) {
+    if (!overloaded.contains(port.dpid())) {
+      return true;
+    }
     long now = nanoTime.getAsLong();
-    if (now - overloadedUntilNanos < 0
-        && (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port))) {
+    if (now - nextRulesAtNanos < 0 || !portsWithNewRules.add(port)) {
       return false;
     }
     nextRulesAtNanos = now + RULE_INTERVAL.toNanos();
@@ -60,16 +69,18 @@ final class LoadShedding {
    * Returns whether a packet that has waited this long should be dropped. Only ARP and IP ever are,
    * because their senders are known to retry.
    */
-  synchronized boolean drops(EthernetFrame frame, boolean isAtEdge, Duration queueingDelay) {
+  boolean drops(DatapathId dpid, EthernetFrame frame, boolean isAtEdge, Duration queueingDelay) {
     if (queueingDelay.toMillis() <= LOWEST_LIMIT_MILLIS || conversation(frame).isEmpty()) {
       return false;
     }
-    overloadedUntilNanos = nanoTime.getAsLong() + OVERLOAD_PERIOD.toNanos();
+    overloaded.renew(dpid);
     boolean isUnderWay = !isAtEdge && !frame.dst().isMulticast();
     long excessMillis =
         queueingDelay.toMillis() / (isUnderWay ? TRANSIT_FACTOR : 1) - LOWEST_LIMIT_MILLIS;
     return excessMillis
-        > Math.floorMod(conversation(frame).getAsInt(), HIGHEST_LIMIT_MILLIS - LOWEST_LIMIT_MILLIS);
+        > Math.floorMod(
+            hash(conversation(frame).getAsInt() + clock.millis() / RESHUFFLE_MILLIS),
+            HIGHEST_LIMIT_MILLIS - LOWEST_LIMIT_MILLIS);
   }
 
   private static OptionalInt conversation(EthernetFrame frame) {
@@ -81,7 +92,7 @@ final class LoadShedding {
         : OptionalInt.empty();
   }
 
-  private static int hash(Object address) {
-    return Hashing.murmur3_32_fixed().hashInt(address.hashCode()).asInt();
+  private static int hash(Object value) {
+    return Hashing.murmur3_32_fixed().hashInt(value.hashCode()).asInt();
   }
 }

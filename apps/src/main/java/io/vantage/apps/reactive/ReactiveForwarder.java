@@ -19,6 +19,7 @@ import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,7 +47,7 @@ final class ReactiveForwarder {
     this.context = context;
     neighbours = new Neighbours(context);
     held = new HeldPackets(context);
-    shedding = new LoadShedding(context::nanoTime);
+    shedding = new LoadShedding(context::nanoTime, Instant::now);
     installing = new ExpiringSet<>(65_536, Duration.ofSeconds(1), context::nanoTime);
     rateLimiter =
         new PortRateLimiter(
@@ -71,7 +72,7 @@ final class ReactiveForwarder {
     if (isAtEdge) {
       neighbours.learnSender(frame, packet.receivedAt());
     }
-    if (shedding.drops(frame, isAtEdge, from.measureQueueingDelay())) {
+    if (shedding.drops(from.id(), frame, isAtEdge, from.measureQueueingDelay())) {
       return true;
     }
     if (!frame.dst().isMulticast()) {

@@ -9,15 +9,17 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LoadSheddingTest {
   private static final MacAddress MAC = new MacAddress(1);
+  private static final DatapathId SWITCH = new DatapathId(1);
   private static final Duration DELAY = Duration.ofMillis(175);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final LoadShedding shedding = new LoadShedding(nanos::get);
+  private final LoadShedding shedding = new LoadShedding(nanos::get, () -> Instant.EPOCH);
 
   private static EthernetFrame reply(int from, int to) {
     return EthernetFrame.parse(
@@ -30,9 +32,9 @@ class LoadSheddingTest {
   void shouldDropBothDirectionsOfAboutHalfThePairsButNothingOnItsWay() {
     int dropped = 0;
     for (int other = 2; other < 1002; other++) {
-      boolean drops = shedding.drops(reply(1, other), true, DELAY);
-      assertThat(shedding.drops(reply(other, 1), true, DELAY)).isEqualTo(drops);
-      assertThat(shedding.drops(reply(1, other), false, DELAY)).isFalse();
+      boolean drops = shedding.drops(SWITCH, reply(1, other), true, DELAY);
+      assertThat(shedding.drops(SWITCH, reply(other, 1), true, DELAY)).isEqualTo(drops);
+      assertThat(shedding.drops(SWITCH, reply(1, other), false, DELAY)).isFalse();
       dropped += drops ? 1 : 0;
     }
     assertThat(dropped).isBetween(450, 550);
@@ -41,14 +43,14 @@ class LoadSheddingTest {
   @Test
   void shouldLimitRulesOnlyDuringAnOverload() {
     assertThat(admittedWithinASecond(1000)).isEqualTo(1000);
-    shedding.drops(reply(1, 2), true, DELAY);
+    shedding.drops(SWITCH, reply(1, 2), true, DELAY);
     assertThat(admittedWithinASecond(1000)).isEqualTo(10);
     assertThat(admittedWithinASecond(1000)).isEqualTo(1000);
   }
 
   @Test
   void shouldNotLetOnePortTakeAllRules() {
-    shedding.drops(reply(1, 2), true, DELAY);
+    shedding.drops(SWITCH, reply(1, 2), true, DELAY);
 
     assertThat(admittedWithinASecond(1)).isEqualTo(1);
   }
@@ -56,8 +58,7 @@ class LoadSheddingTest {
   private int admittedWithinASecond(int ports) {
     int admitted = 0;
     for (int millis = 0; millis < 1000; millis++) {
-      admitted +=
-          shedding.admitsRules(new ConnectPoint(new DatapathId(1), 1 + millis % ports)) ? 1 : 0;
+      admitted += shedding.admitsRules(new ConnectPoint(SWITCH, 1 + millis % ports)) ? 1 : 0;
       nanos.addAndGet(1_000_000);
     }
     return admitted;

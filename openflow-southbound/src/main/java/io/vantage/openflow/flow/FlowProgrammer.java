@@ -240,7 +240,7 @@ public final class FlowProgrammer {
       outbox.put(
           Report.failed(
               key, entry.revision(), FailureCause.NOT_KEPT, "the switch does not keep it: " + how));
-      outbox.flushWithNextCommit();
+      outbox.flush();
     }
   }
 
