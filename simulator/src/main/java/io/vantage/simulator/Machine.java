@@ -227,7 +227,7 @@ public final class Machine {
   void flushed(SimulatedThread thread) {
     long now = simulation.now();
     long slowed = Math.min(thread.diskWaitNanos + flushNanos, diskIsSlowUntil - now);
-    thread.diskWaitNanos = Math.max(slowed, diskHangsUntil - now);
+    thread.diskWaitNanos = Math.max(0, Math.max(slowed, diskHangsUntil - now));
   }
 
   long wallNanos() {
