@@ -9,6 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * An in-memory network whose links can be slow, limited in bandwidth, lossy or cut. Messages
@@ -35,7 +37,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
   private record Pair<A>(A from, A to) {}
 
   private static final class Link {
-    private volatile long delayMicros;
+    private volatile LongSupplier delayMicros = () -> 0;
     private volatile long jitterMicros;
     private volatile double loss;
     private volatile double duplicates;
@@ -71,7 +73,20 @@ public class SimulatedNetwork<A> implements AutoCloseable {
 
   /** Sets the one-way delay of a link, in the given direction only. */
   public void delay(A from, A to, Duration oneWay) {
-    link(from, to).delayMicros = TimeUnit.NANOSECONDS.toMicros(oneWay.toNanos());
+    link(from, to).delayMicros = () -> TimeUnit.NANOSECONDS.toMicros(oneWay.toNanos());
+  }
+
+  /**
+   * Gives each message of a link its own delay. As in TCP, a late message holds up those behind it.
+   */
+  public void delayInOrder(A from, A to, LongSupplier delayNanos) {
+    AtomicLong lastArrivalMicros = new AtomicLong(Long.MIN_VALUE);
+    link(from, to).delayMicros =
+        () -> {
+          long nowMicros = TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
+          long dueMicros = nowMicros + TimeUnit.NANOSECONDS.toMicros(delayNanos.getAsLong());
+          return lastArrivalMicros.updateAndGet(last -> Math.max(last + 1, dueMicros)) - nowMicros;
+        };
   }
 
   /** Adds a random delay up to this much to each message, so that messages overtake each other. */
@@ -147,7 +162,7 @@ public class SimulatedNetwork<A> implements AutoCloseable {
     if (link.cut || chance(link.loss)) {
       return;
     }
-    long micros = link.delayMicros + waitMicros;
+    long micros = link.delayMicros.getAsLong() + waitMicros;
     if (link.jitterMicros > 0) {
       micros += random.nextLong(link.jitterMicros);
     }

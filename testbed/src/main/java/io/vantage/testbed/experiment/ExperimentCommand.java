@@ -8,6 +8,7 @@ import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
+import io.vantage.testbed.experiment.plan.Injection;
 import io.vantage.testbed.experiment.report.ResultFolder;
 import io.vantage.testbed.experiment.report.ResultTable;
 import io.vantage.testbed.experiment.run.ExperimentResult;
@@ -43,11 +44,11 @@ import picocli.CommandLine.Parameters;
     description = {
       "Compares strategies for placing leaders, in simulation or live.",
       "Every strategy serves the same requests under the same disturbances. By default, the real code of the replicas runs on a simulated clock, so the same seed always gives the same result.",
-      "Baselines are always included. In 'native', the leaders are wherever Raft elects them. In 'nearest', each switch is served by its nearest replica. 'best-fixed' and 'oracle' choose the leaders in hindsight, for the whole run or between two disturbances.",
+      "Baselines are included. In 'native', the leaders are wherever Raft elects them. In 'nearest', each switch is served by its nearest replica. 'best-fixed' and 'oracle' choose the leaders in hindsight, for the whole run or between two disturbances.",
       "A file can set more than the options, for example failures at given times. Options take precedence over it."
     },
     footer = {"  vantage experiment --replicas 5 --scenario cpu"},
-    subcommands = PaperCommand.class)
+    subcommands = {PaperCommand.class, RandomCommand.class})
 public final class ExperimentCommand extends LocalCommand {
   @Parameters(
       paramLabel = "FILE",
@@ -136,7 +137,8 @@ public final class ExperimentCommand extends LocalCommand {
   @Option(
       names = "--workload",
       paramLabel = "NAME",
-      description = "The requests: flows (default), packet-ins, or clients as in the SEER paper.")
+      description =
+          "The requests: flows (default), first-packets, repairs, packet-ins, or clients as in the SEER paper.")
   void workload(String value) {
     values.put("workload", value);
   }
@@ -163,6 +165,15 @@ public final class ExperimentCommand extends LocalCommand {
       description = "Measured time of each run (default: 30s).")
   void duration(String value) {
     values.put("duration", value);
+  }
+
+  @Option(
+      names = "--baselines",
+      paramLabel = "all|nearest",
+      description =
+          "The baselines to run (default: all). With nearest, a live experiment takes about half the time.")
+  void baselines(String value) {
+    values.put("baselines", value);
   }
 
   @Option(names = "--seeds", paramLabel = "N", description = "Number of repetitions (default: 4).")
@@ -212,6 +223,11 @@ public final class ExperimentCommand extends LocalCommand {
       checkArgument(
           !live || each.jars().isEmpty(),
           "a strategy in a jar runs only in simulation. Leave out --live");
+      checkArgument(
+          !live
+              || each.events().stream()
+                  .noneMatch(event -> event.kind() == Injection.Kind.SLOW_DISK),
+          "a slow disk exists only in simulation. Leave out --live");
     }
     return experiments;
   }

@@ -14,9 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jgrapht.Graph;
 import org.jgrapht.Graphs;
+import org.jgrapht.alg.connectivity.BiconnectivityInspector;
 import org.jgrapht.alg.connectivity.ConnectivityInspector;
 import org.jgrapht.alg.shortestpath.DijkstraShortestPath;
 import org.jgrapht.graph.DefaultWeightedEdge;
+import org.jgrapht.graph.Pseudograph;
 import org.jgrapht.graph.WeightedMultigraph;
 
 /**
@@ -95,6 +97,17 @@ public final class Sites {
             topology.links(), each -> a != b && each.joins(dpid(a)) && each.joins(dpid(b)));
     checkArgument(link >= 0, "there is no link between %s and %s", label(a), label(b));
     return link;
+  }
+
+  /** Returns the links that can fail without splitting the network. */
+  public List<SwitchLink> redundantLinks() {
+    Pseudograph<Long, SwitchLink> graph = new Pseudograph<>(null, null, false);
+    topology.switches().forEach(node -> graph.addVertex(node.datapathId()));
+    topology
+        .links()
+        .forEach(link -> graph.addEdge(link.a().datapathId(), link.b().datapathId(), link));
+    Set<SwitchLink> bridges = new BiconnectivityInspector<>(graph).getBridges();
+    return topology.links().stream().filter(link -> !bridges.contains(link)).toList();
   }
 
   /**

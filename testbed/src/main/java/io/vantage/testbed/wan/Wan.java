@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import org.jgrapht.alg.util.UnorderedPair;
 
 /**
@@ -19,6 +20,7 @@ import org.jgrapht.alg.util.UnorderedPair;
 public final class Wan {
   private volatile double[][] toReplicas;
   private final double[] extraMillis;
+  private final double[] loss;
   private final Map<UnorderedPair<Integer, Integer>, Disturbance> disturbances = new HashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
 
@@ -27,8 +29,21 @@ public final class Wan {
    *
    * @param cut whether nothing gets through. Messages then wait, because TCP would retransmit them.
    * @param bytesPerSecond the bandwidth, which is infinite unless limited
+   * @param loss the probability that the message is lost
    */
-  public record Conditions(long delayNanos, boolean cut, double bytesPerSecond) {}
+  public record Conditions(long delayNanos, boolean cut, double bytesPerSecond, double loss) {
+    /** Linux waits this much longer than a round trip before it retransmits. */
+    private static final long RETRANSMISSION_NANOS = 200_000_000;
+
+    /**
+     * Returns the delay of one message. If it is lost, it arrives after TCP's retransmission
+     * timeout.
+     */
+    public long drawDelayNanos(RandomGenerator random) {
+      boolean isLost = loss > 0 && random.nextDouble() < loss;
+      return delayNanos + (isLost ? 2 * delayNanos + RETRANSMISSION_NANOS : 0);
+    }
+  }
 
   /**
    * The changes to the path between two endpoints, in both directions.
@@ -52,6 +67,7 @@ public final class Wan {
   public Wan(double[][] toReplicas) {
     this.toReplicas = toReplicas;
     this.extraMillis = new double[toReplicas[0].length];
+    this.loss = new double[toReplicas.length];
   }
 
   boolean isReplica(int endpoint) {
@@ -81,7 +97,11 @@ public final class Wan {
         baseMillis(from, to) + (isReplica(to) ? extraMillis[to] : 0) + pair.extraMillis();
     double megabits =
         pair.megabitsPerSecond() == 0 ? Double.POSITIVE_INFINITY : pair.megabitsPerSecond();
-    return new Conditions((long) (millis * 1e6), pair.cut(), megabits * 1e6 / 8);
+    return new Conditions(
+        (long) (millis * 1e6),
+        pair.cut(),
+        megabits * 1e6 / 8,
+        1 - (1 - loss[from]) * (1 - loss[to]));
   }
 
   /** Adds a delay to everything that is sent to a replica. A delay of 0 removes it. */
@@ -114,6 +134,16 @@ public final class Wan {
     listeners.forEach(Runnable::run);
   }
 
+  /** Loses a share of the messages to and from a replica, from 0 to 1. */
+  public synchronized void lose(int replica, double share) {
+    loss[replica] = share;
+  }
+
+  /** Cuts or heals the path between two endpoints. */
+  public synchronized void cut(int a, int b, boolean cut) {
+    disturb(a, b, disturbance(a, b).withCut(cut));
+  }
+
   /** Cuts or heals all paths of an endpoint. */
   public synchronized void cut(int endpoint, boolean cut) {
     for (int other = 0; other < toReplicas.length; other++) {
@@ -129,6 +159,7 @@ public final class Wan {
   public synchronized void reset() {
     disturbances.clear();
     Arrays.fill(extraMillis, 0);
+    Arrays.fill(loss, 0);
     listeners.forEach(Runnable::run);
   }
 

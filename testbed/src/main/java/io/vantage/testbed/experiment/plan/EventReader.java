@@ -13,9 +13,10 @@ import java.util.stream.IntStream;
 
 /** Reads the list {@code events} of an experiment file, for one network and number of replicas. */
 record EventReader(Sites sites, int replicas, double seconds) {
-  private static final List<String> OF_REPLICA = List.of("delay", "cpu", "cpu-limit");
+  private static final List<String> OF_REPLICA =
+      List.of("delay", "loss", "cpu", "cpu-limit", "disk", "isolated");
   private static final List<String> ACTIONS =
-      List.of("delay", "cpu", "cpu-limit", "hot-spot", "fail", "restore");
+      ImmutableList.<String>builder().addAll(OF_REPLICA).add("hot-spot", "fail", "restore").build();
   private static final double MAX_DELAY_SECONDS = 10;
 
   /** Returns the events in chronological order. */
@@ -72,6 +73,17 @@ record EventReader(Sites sites, int replicas, double seconds) {
       case "cpu" -> new Injection(at, Kind.CPU, replica(fields.get("replica")), value.share(0, 99));
       case "cpu-limit" ->
           new Injection(at, Kind.CPU_LIMIT, replica(fields.get("replica")), value.share(1, 100));
+      case "loss" ->
+          new Injection(at, Kind.LOSS, replica(fields.get("replica")), value.share(0, 50));
+      case "disk" ->
+          new Injection(
+              at, Kind.SLOW_DISK, replica(fields.get("replica")), 1_000 * value.seconds(0, 1));
+      case "isolated" ->
+          new Injection(
+              at,
+              Kind.ISOLATION,
+              replica(fields.get("replica")),
+              value.oneOf(List.of(true, false)) ? 1 : 0);
       case "hot-spot" -> new Injection(at, Kind.HOT_SPOT, site(value), Scenario.HOT_SHARE);
       default -> failure(at, value, action.equals("fail") ? 1 : 0);
     };

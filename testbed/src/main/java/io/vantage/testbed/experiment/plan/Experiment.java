@@ -1,10 +1,17 @@
 package io.vantage.testbed.experiment.plan;
 
+import com.google.common.collect.Maps;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
+import io.vantage.network.Assignment;
 import io.vantage.testbed.topology.Sites;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -15,6 +22,7 @@ import java.util.stream.IntStream;
  * @param leaders the first leader of each partition in the runs of the strategies, or empty for the
  *     default
  * @param events the user's injections, in addition to those of the scenario
+ * @param hasAllBaselines whether other baselines than {@link #NEAREST} are run
  * @param strategies the strategies to compare with the baselines
  * @param jars the files of the user's own strategies, by the names of the strategies
  * @param settings settings of the replicas by their keys, such as {@code seer.min-gain}
@@ -31,6 +39,7 @@ public record Experiment(
     RecordedJitter jitter,
     double seconds,
     double warmUpSeconds,
+    boolean hasAllBaselines,
     List<String> strategies,
     Map<String, Path> jars,
     List<Long> seeds,
@@ -83,6 +92,32 @@ public record Experiment(
     return !leaders.isEmpty()
         ? leaders
         : fixedLeaders(reference().equals(NEAREST) ? 0 : Math.floorMod(seed, replicas()));
+  }
+
+  /**
+   * Returns the partition that each switch gets if its delays are measured without noise, by
+   * datapath ID. It is empty if the settings choose another assignment, or if no switches are used.
+   */
+  public Map<Long, Integer> nearestPartitions() {
+    Map<Long, Integer> nearest = new TreeMap<>();
+    if (!load.usesSwitches()
+        || settings.keySet().stream().anyMatch(key -> key.startsWith("assignment."))) {
+      return nearest;
+    }
+    List<ReplicaId> ids =
+        IntStream.rangeClosed(1, replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
+    List<PartitionId> all =
+        IntStream.rangeClosed(1, partitions).mapToObj(PartitionId::data).toList();
+    double[][] delaysMillis = sites.delaysTo(replicaSites);
+    for (int site = 0; site < sites.size(); site++) {
+      double[] oneWay = delaysMillis[replicas() + site];
+      Map<ReplicaId, Duration> roundTrips =
+          Maps.toMap(ids, id -> Duration.ofNanos((long) (2e6 * oneWay[ids.indexOf(id)])));
+      PartitionId partition =
+          Assignment.REGIONAL.choose(new DatapathId(sites.dpid(site)), ids, all, roundTrips);
+      nearest.put(sites.dpid(site), all.indexOf(partition));
+    }
+    return nearest;
   }
 
   /** Returns the name of the disturbances, such as {@code delay} or {@code events}. */

@@ -187,12 +187,27 @@ public final class ExperimentFile {
         scenario == Scenario.HOT_SPOT
             || events.stream().anyMatch(event -> event.kind() == Injection.Kind.HOT_SPOT);
     RequestLoad load = load(busiestShare(sites, hasHotSpot), replicas, seconds + warmUpSeconds);
+    values
+        .get("events")
+        .check(
+            load.kind() != RequestLoad.Kind.REPAIRS
+                || events.stream()
+                    .map(Injection::kind)
+                    .noneMatch(
+                        Set.of(Injection.Kind.LINK_FAILURE, Injection.Kind.SWITCH_FAILURE)
+                            ::contains),
+            "must not fail links or switches, because the workload repairs chooses the failures");
     int partitions = partitions(load, replicas);
 
     FileValue leaders = values.get("leaders");
     leaders.check(
         leaders.is(AUTO) || leaders.list().size() == partitions,
         "must name one replica for each of the %d partitions".formatted(partitions));
+    FileValue baselines = values.get("baselines");
+    boolean hasAllBaselines = baselines.oneOf(List.of("all", Experiment.NEAREST)).equals("all");
+    baselines.check(
+        hasAllBaselines || (load.usesSwitches() && partitions >= replicas),
+        "must be all, because nearest needs switches and a partition for each replica");
     long firstSeed = values.get("seed").wholeNumber(0, Integer.MAX_VALUE);
     Map<String, Path> jars = new LinkedHashMap<>();
     return new Experiment(
@@ -207,6 +222,7 @@ public final class ExperimentFile {
         jitter(),
         seconds,
         warmUpSeconds,
+        hasAllBaselines,
         strategies(jars),
         jars,
         LongStream.range(firstSeed, firstSeed + values.get("seeds").wholeNumber(1, 1_000))
@@ -225,16 +241,23 @@ public final class ExperimentFile {
   private RequestLoad load(double busiestShare, int replicas, double seconds) {
     RequestLoad.Kind kind = values.get("workload").oneOf(List.of(RequestLoad.Kind.values()));
     FileValue rate = values.get("rate");
+    rate.check(
+        kind != RequestLoad.Kind.REPAIRS || rate.is(AUTO),
+        "must be left out for the workload repairs");
     double perSecond =
         !rate.is(AUTO)
             ? rate.wholeNumber(1, 100_000)
-            : kind == RequestLoad.Kind.CLIENTS ? paperRate(replicas) : RATE_PER_REPLICA * replicas;
+            : switch (kind) {
+              case CLIENTS -> paperRate(replicas);
+              case REPAIRS -> 1 / RequestLoad.REPAIR_INTERVAL_SECONDS;
+              default -> RATE_PER_REPLICA * replicas;
+            };
     rate.check(
         perSecond * seconds <= MAX_REQUESTS,
         "times the duration must be at most %,d requests".formatted(MAX_REQUESTS));
     long maxFlows = Math.round(MAX_FLOWS_PER_SWITCH / busiestShare);
     rate.check(
-        kind != RequestLoad.Kind.FLOWS || perSecond <= maxFlows,
+        !kind.startsFlows() || perSecond <= maxFlows,
         "must be at most %d in this experiment, because Vantage limits the new flows of each port. For more, use the workload packet-ins"
             .formatted(maxFlows));
     Duration cost = Duration.ofNanos(Math.round(1e9 * values.get("cost").seconds(0, 1)));

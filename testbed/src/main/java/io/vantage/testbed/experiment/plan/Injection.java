@@ -16,6 +16,14 @@ public record Injection(double seconds, Kind kind, int target, double value) {
     CPU(0),
     /** The share of a core that a replica may use. */
     CPU_LIMIT(1),
+    /** The share of the packets to and from a replica that are lost. */
+    LOSS(0),
+    /** The time in milliseconds that a replica's disk needs for a flush. */
+    SLOW_DISK(0),
+    /**
+     * The value is 1 while a replica is cut off from the other replicas, but not from the switches.
+     */
+    ISOLATION(0),
     /**
      * The share of the requests that come from around a site. A new hot spot replaces the previous
      * one.

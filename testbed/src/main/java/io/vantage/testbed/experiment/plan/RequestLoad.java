@@ -1,5 +1,7 @@
 package io.vantage.testbed.experiment.plan;
 
+import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.reactive.Reactive;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -13,14 +15,31 @@ import java.util.Locale;
  *     the SEER paper)
  */
 public record RequestLoad(Kind kind, double perSecond, Duration cost, boolean imbalanced) {
+  /** The time between two failures in {@link Kind#REPAIRS}. A link is down for half of it. */
+  public static final double REPAIR_INTERVAL_SECONDS = 3;
+
   /** What a request is, and when it counts as answered. */
   public enum Kind {
     /** The first packet of a new flow, until its switch has the rule for the flow. */
     FLOWS,
+    /** The first packet of a new flow to a random switch, until it reaches its receiver. */
+    FIRST_PACKETS,
+    /** The failure of a link, until a packet gets from one of its switches to the other again. */
+    REPAIRS,
     /** A packet-in that needs no commit, until the packet leaves the switch. */
     PACKET_INS,
     /** A change from a client beside a replica, until that replica knows that it is committed. */
     CLIENTS;
+
+    /** Returns whether each request has a new pair of hosts. */
+    public boolean startsFlows() {
+      return this == FLOWS || this == FIRST_PACKETS;
+    }
+
+    /** Returns whether a request concerns more than one switch. */
+    public boolean crossesLinks() {
+      return this == FIRST_PACKETS || this == REPAIRS;
+    }
 
     /** Returns the name in files and on the command line, such as {@code packet-ins}. */
     @Override
@@ -32,5 +51,10 @@ public record RequestLoad(Kind kind, double perSecond, Duration cost, boolean im
   /** Returns whether the requests come from switches, and not from clients. */
   public boolean usesSwitches() {
     return kind != Kind.CLIENTS;
+  }
+
+  /** Returns the name of the app that serves the requests. */
+  public String app() {
+    return kind == Kind.REPAIRS ? Forwarding.NAME : Reactive.NAME;
   }
 }

@@ -3,14 +3,20 @@ package io.vantage.testbed.experiment.plan;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Maps;
 import com.google.common.collect.PeekingIterator;
+import com.google.common.primitives.Ints;
+import io.vantage.testbed.topology.Sites;
+import io.vantage.testbed.topology.TopologySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -31,8 +37,9 @@ public record Schedule(
    *
    * @param seconds the time since the end of the warm-up, which is negative during the warm-up
    * @param source the site of its switch, or the replica of its client
+   * @param destination the site of its receiver if it crosses links, and otherwise the source
    */
-  public record Request(double seconds, int source) {}
+  public record Request(double seconds, int source, int destination) {}
 
   /**
    * Generates the schedule. A source sends nothing while it has failed.
@@ -45,7 +52,10 @@ public record Schedule(
         new ArrayList<>(experiment.scenario().injections(experiment, random.split()));
     injections.addAll(experiment.events());
     injections.sort(Comparator.comparingDouble(Injection::seconds));
-    List<Request> requests = requests(experiment, injections, random);
+    List<Request> requests =
+        experiment.load().kind() == RequestLoad.Kind.REPAIRS
+            ? linkFailures(experiment, random)
+            : requests(experiment, injections, random);
     checkArgument(
         requests.stream().anyMatch(request -> request.seconds >= 0),
         "%s has no request with seed %s. Raise the rate or the duration",
@@ -86,9 +96,39 @@ public record Schedule(
       }
       int[] from = random.nextDouble() < Scenario.HOT_SHARE ? hot : sources;
       int source = from[random.nextInt(from.length)];
-      if (random.nextDouble() < sentShares.get(source) && !failed.contains(source)) {
-        requests.add(new Request(time, source));
+      int destination =
+          load.kind().crossesLinks() ? sources[random.nextInt(sources.length)] : source;
+      if (random.nextDouble() < sentShares.get(source)
+          && !failed.contains(source)
+          && !failed.contains(destination)) {
+        requests.add(new Request(time, source, destination));
       }
+    }
+    return List.copyOf(requests);
+  }
+
+  /** Lets the links fail in turn, so that each has time to come back into use. */
+  private static List<Request> linkFailures(Experiment experiment, SplittableRandom random) {
+    Sites sites = experiment.sites();
+    Map<Long, Integer> withHosts = Maps.uniqueIndex(Ints.asList(sites.withHosts()), sites::dpid);
+    List<TopologySpec.SwitchLink> links = new ArrayList<>(sites.redundantLinks());
+    links.removeIf(
+        link ->
+            !withHosts.containsKey(link.a().datapathId())
+                || !withHosts.containsKey(link.b().datapathId()));
+    checkArgument(
+        !links.isEmpty(),
+        "the workload repairs needs a link with a detour and with hosts at both ends, but %s has none",
+        sites.name());
+    Collections.shuffle(links, new Random(random.nextLong()));
+    List<Request> requests = new ArrayList<>();
+    for (double time = random.nextDouble();
+        time < experiment.seconds();
+        time += RequestLoad.REPAIR_INTERVAL_SECONDS) {
+      TopologySpec.SwitchLink link = links.get(requests.size() % links.size());
+      requests.add(
+          new Request(
+              time, withHosts.get(link.a().datapathId()), withHosts.get(link.b().datapathId())));
     }
     return List.copyOf(requests);
   }

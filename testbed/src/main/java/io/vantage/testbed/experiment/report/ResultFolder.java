@@ -63,7 +63,7 @@ public final class ResultFolder {
 
   /** Matches the files that {@link #add} writes. */
   private static final String RESULT_FILES =
-      "{delays-*-replicas-*.csv,cdf-*-replicas-*.svg,timeline-*-replicas-*.svg,results.csv,results.json,report.html}";
+      "{delays-*-replicas-*.csv,cdf-*-replicas-*.svg,timeline-*-replicas-*.svg,summary.svg,results.csv,results.json,report.html}";
 
   private final Path directory;
   private final String command;

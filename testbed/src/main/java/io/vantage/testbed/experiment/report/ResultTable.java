@@ -31,10 +31,12 @@ public final class ResultTable {
     List<Row> rows = result.rows();
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s, %.0f %s a second, %s"
+        "%s, %s %s a second, %s"
             .formatted(
                 experiment.title(),
-                experiment.load().perSecond(),
+                number(
+                    experiment.load().perSecond() < 1 ? "%.2f" : "%.0f",
+                    experiment.load().perSecond()),
                 experiment.load().usesSwitches() ? experiment.load().kind() : "requests of clients",
                 seeds.size() == 1
                     ? "seed " + seeds.get(0)

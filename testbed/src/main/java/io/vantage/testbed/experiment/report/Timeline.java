@@ -105,6 +105,9 @@ final class Timeline {
       case CPU -> "%.0f %% busy".formatted(100 * injection.value());
       case CPU_LIMIT -> "limit %.0f %%".formatted(100 * injection.value());
       case HOT_SPOT -> experiment.sites().label(injection.target());
+      case LOSS -> "%.1f %% loss".formatted(100 * injection.value());
+      case SLOW_DISK -> "disk %.0f ms".formatted(injection.value());
+      case ISOLATION -> "isolated";
       default -> "failed";
     };
   }

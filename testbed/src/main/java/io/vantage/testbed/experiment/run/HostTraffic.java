@@ -23,10 +23,9 @@ import java.util.function.IntConsumer;
 
 /**
  * Plays the hosts that send the requests of an experiment as packets, and notices the answers. Each
- * switch with hosts has a port for senders and a port for receivers. A packet stays on its switch,
- * so that it concerns exactly one partition. Thread-safe.
+ * switch with hosts has a port for senders and a port for receivers. Thread-safe.
  */
-final class HostTraffic implements Datapath.Observer {
+final class HostTraffic {
   /**
    * An Ethertype for experiments (IEEE 802, section 9.2). The payload is the number of the request.
    */
@@ -45,7 +44,7 @@ final class HostTraffic implements Datapath.Observer {
 
   private final Schedule schedule;
   private final Sites sites;
-  private final boolean isFlows;
+  private final RequestLoad.Kind kind;
   private final IntConsumer answered;
   private final List<HostPair> pairs = new ArrayList<>();
   private final Map<HostPair, Integer> flows = new HashMap<>();
@@ -61,17 +60,17 @@ final class HostTraffic implements Datapath.Observer {
   HostTraffic(Schedule schedule, IntConsumer answered) {
     this.schedule = schedule;
     this.sites = schedule.experiment().sites();
-    this.isFlows = schedule.experiment().load().kind() == RequestLoad.Kind.FLOWS;
+    this.kind = schedule.experiment().load().kind();
     this.answered = answered;
     this.senderPorts = senderPorts(sites);
     int[] flowsBySite = new int[sites.size()];
     for (Schedule.Request request : schedule.requests()) {
       int site = request.source();
-      int flow = isFlows ? flowsBySite[site]++ : 0;
+      int flow = kind.startsFlows() ? flowsBySite[site]++ : 0;
       HostPair pair =
           new HostPair(
               address(SENDER_PREFIX, site, flow / RECEIVERS),
-              address(RECEIVER_PREFIX, site, flow % RECEIVERS),
+              address(RECEIVER_PREFIX, request.destination(), flow % RECEIVERS),
               0);
       flows.put(pair, pairs.size());
       pairs.add(pair);
@@ -121,7 +120,7 @@ final class HostTraffic implements Datapath.Observer {
   void announce(Testbed testbed, boolean all) {
     senderPorts.forEach(
         (site, port) -> {
-          for (int number = 0; number < (all && isFlows ? RECEIVERS : 1); number++) {
+          for (int number = 0; number < (all && kind.startsFlows() ? RECEIVERS : 1); number++) {
             byte[] frame =
                 frame(
                     new HostPair(
@@ -132,6 +131,15 @@ final class HostTraffic implements Datapath.Observer {
             testbed.atSwitch(
                 sites.dpid(site), datapath -> datapath.receive(port + 1, Frame.of(frame)));
           }
+          if (all && kind == RequestLoad.Kind.REPAIRS) {
+            // The packets of an unknown sender would go to the controller.
+            byte[] frame =
+                frame(
+                    new HostPair(
+                        address(SENDER_PREFIX, site, 0), address(RECEIVER_PREFIX, site, 0), 0),
+                    NO_REQUEST);
+            testbed.atSwitch(sites.dpid(site), datapath -> datapath.receive(port, Frame.of(frame)));
+          }
         });
   }
 
@@ -141,7 +149,7 @@ final class HostTraffic implements Datapath.Observer {
     byte[] frame = frame(pairs.get(request), request);
     testbed.atSwitch(
         sites.dpid(site),
-        isFlows
+        kind != RequestLoad.Kind.PACKET_INS
             ? datapath -> datapath.receive(port, Frame.of(frame))
             : datapath -> datapath.miss(port, frame));
   }
@@ -157,15 +165,25 @@ final class HostTraffic implements Datapath.Observer {
         && bytes.getInt(PAYLOAD_INDEX) != NO_REQUEST;
   }
 
-  @Override
-  public void transmitted(byte[] frame) {
-    if (!isFlows && isRequest(frame)) {
-      answered.accept(ByteBuffer.wrap(frame).getInt(PAYLOAD_INDEX));
-    }
-  }
+  /** Returns the observer that notices the answers at the switch of a site. */
+  Datapath.Observer observerAt(int site) {
+    return new Datapath.Observer() {
+      @Override
+      public void transmitted(byte[] frame) {
+        if (kind != RequestLoad.Kind.FLOWS && isRequest(frame)) {
+          int request = ByteBuffer.wrap(frame).getInt(PAYLOAD_INDEX);
+          if (schedule.requests().get(request).destination() == site) {
+            answered.accept(request);
+          }
+        }
+      }
 
-  @Override
-  public void ruleAdded(FlowRule rule) {
-    HostPair.of(rule).filter(any -> isFlows).map(flows::get).ifPresent(answered::accept);
+      @Override
+      public void ruleAdded(FlowRule rule) {
+        if (kind == RequestLoad.Kind.FLOWS) {
+          HostPair.of(rule).map(flows::get).ifPresent(answered::accept);
+        }
+      }
+    };
   }
 }

@@ -56,6 +56,7 @@ public final class LiveTestbed implements Testbed {
    */
   private static final int DISTINCT_RULES = 1_000;
 
+  private static final int MOVE_TIMEOUT_MILLIS = 15_000;
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -117,7 +118,10 @@ public final class LiveTestbed implements Testbed {
   private static LocalClusterPlan plan(Experiment experiment) {
     LocalClusterPlan plan =
         new LocalClusterPlan(
-                experiment.replicas(), experiment.partitions(), List.of("reactive"), "text")
+                experiment.replicas(),
+                experiment.partitions(),
+                List.of(experiment.load().app()),
+                "text")
             .throughWanEmulator();
     Map<String, Object> settings = new HashMap<>(plan.more());
     settings.put(SeerSettings.STRATEGY_KEY, SeerSettings.OFF);
@@ -166,6 +170,15 @@ public final class LiveTestbed implements Testbed {
       }
     }
     return partitions;
+  }
+
+  @Override
+  public void assign(long datapathId, int partition) {
+    cluster
+        .api(0, SwitchApi.class)
+        .moveSwitch(
+            new DatapathId(datapathId),
+            new SwitchApi.SwitchMoveRequest(PartitionId.data(partition + 1), MOVE_TIMEOUT_MILLIS));
   }
 
   /** Returns 0 for {@code p1} or {@code r1}. */
@@ -220,6 +233,11 @@ public final class LiveTestbed implements Testbed {
   @Override
   public void setCpu(int replica, double contention, double limit) {
     limits.get(replica).set(Math.min(1 - contention, limit));
+  }
+
+  @Override
+  public void setFlushTime(int replica, Duration time) {
+    throw new UnsupportedOperationException("a real disk cannot be slowed down");
   }
 
   @Override

@@ -7,9 +7,11 @@ import io.vantage.concurrent.Async;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.Injection;
 import io.vantage.testbed.experiment.plan.RecordedJitter;
+import io.vantage.testbed.experiment.plan.RequestLoad;
 import io.vantage.testbed.experiment.plan.Schedule;
 import io.vantage.testbed.experiment.run.Run.LeaderPeriod;
 import io.vantage.testbed.topology.TopologySpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +46,9 @@ final class RunDriver {
   /** How long to wait for answers after the last request. */
   private static final double DRAIN_SECONDS = 20;
 
+  /** The interval of the packets that measure the time without service. */
+  private static final double PROBE_SECONDS = 0.002;
+
   private static final double ANNOUNCEMENT_SECONDS = 60;
   private static final long POLL_MILLIS = 100;
 
@@ -55,6 +60,10 @@ final class RunDriver {
   private final Testbed testbed;
   private final Optional<HostTraffic> hosts;
   private final Map<Integer, Double> delaysMillis = new ConcurrentHashMap<>();
+
+  /** The failures that only the return of their link has ended. */
+  private final Set<Integer> unrepaired = ConcurrentHashMap.newKeySet();
+
   private final List<LeaderPeriod> leaderPeriods = new ArrayList<>();
   private final Map<Integer, Integer> leaders = new HashMap<>();
   private final ScheduledExecutorService sender = Async.thread("experiment-requests");
@@ -122,12 +131,21 @@ final class RunDriver {
   }
 
   private void introduce(HostTraffic traffic) throws InterruptedException {
+    Map<Long, Integer> measured = testbed.assignments();
+    // Noise puts a switch between two replicas into either partition, but all runs must start
+    // alike.
     experiment
-        .sites()
-        .topology()
-        .switches()
+        .nearestPartitions()
         .forEach(
-            node -> testbed.atSwitch(node.datapathId(), datapath -> datapath.observe(traffic)));
+            (dpid, partition) -> {
+              if (!partition.equals(measured.get(dpid))) {
+                testbed.assign(dpid, partition);
+              }
+            });
+    for (int site : experiment.sites().withHosts()) {
+      testbed.atSwitch(
+          experiment.sites().dpid(site), datapath -> datapath.observe(traffic.observerAt(site)));
+    }
     Thread.sleep(DISCOVERY_MILLIS);
     traffic.announce(testbed, /* all= */ false);
     Thread.sleep(DISCOVERY_MILLIS);
@@ -175,7 +193,11 @@ final class RunDriver {
           schedule.requests().get(request).seconds(),
           sender,
           () -> {
-            send(request, FIRST_RETRY_SECONDS);
+            if (experiment.load().kind() == RequestLoad.Kind.REPAIRS) {
+              failLink(request);
+            } else {
+              send(request, FIRST_RETRY_SECONDS);
+            }
             scheduleRequest(request + 1);
           });
     }
@@ -194,6 +216,40 @@ final class RunDriver {
               .thenRun(() -> answered(request));
     }
     at(now() + retrySeconds, sender, () -> send(request, 2 * retrySeconds));
+  }
+
+  /** Cuts the link of a request for a while. The messages of the replicas are not affected. */
+  private void failLink(int request) {
+    Schedule.Request ends = schedule.requests().get(request);
+    TopologySpec.SwitchLink link =
+        experiment
+            .sites()
+            .topology()
+            .links()
+            .get(experiment.sites().linkBetween(ends.source(), ends.destination()));
+    testbed.setLinkState(link, false);
+    at(
+        now() + RequestLoad.REPAIR_INTERVAL_SECONDS / 2,
+        sender,
+        () -> {
+          if (delaysMillis.putIfAbsent(request, ageMillis(request)) == null) {
+            unrepaired.add(request);
+          }
+          testbed.setLinkState(link, true);
+        });
+    probe(request);
+  }
+
+  private void probe(int request) {
+    at(
+        now() + PROBE_SECONDS,
+        sender,
+        () -> {
+          if (!delaysMillis.containsKey(request)) {
+            hosts.orElseThrow().send(testbed, request);
+            probe(request);
+          }
+        });
   }
 
   private void answered(int request) {
@@ -230,6 +286,19 @@ final class RunDriver {
               target,
               inForce(Injection.Kind.CPU).getOrDefault(target, 0.0),
               inForce(Injection.Kind.CPU_LIMIT).getOrDefault(target, 1.0));
+      case LOSS -> testbed.wan().lose(target, injection.value());
+      case SLOW_DISK ->
+          testbed.setFlushTime(target, Duration.ofNanos((long) (1e6 * injection.value())));
+      case ISOLATION -> {
+        Set<Integer> isolated = inForce(Injection.Kind.ISOLATION).keySet();
+        IntStream.range(0, experiment.replicas())
+            .filter(other -> other != target)
+            .forEach(
+                other ->
+                    testbed
+                        .wan()
+                        .cut(target, other, injection.disturbs() || isolated.contains(other)));
+      }
       case HOT_SPOT -> {} // The schedule's requests reflect it already.
       case REPLICA_FAILURE -> testbed.setRunning(target, !injection.disturbs());
       case SWITCH_FAILURE -> {
@@ -292,7 +361,7 @@ final class RunDriver {
             .mapToDouble(request -> known.getOrDefault(request, ageMillis(request)))
             .toArray(),
         IntStream.range(0, count)
-            .filter(request -> !known.containsKey(request))
+            .filter(request -> !known.containsKey(request) || unrepaired.contains(request))
             .boxed()
             .collect(Collectors.toSet()),
         List.copyOf(leaderPeriods),

@@ -70,7 +70,7 @@ public final class RunQueue implements AutoCloseable {
     Experiment experiment = schedule.experiment();
     CompletableFuture<List<Run>> fixed =
         all(
-            IntStream.range(0, experiment.replicas())
+            IntStream.range(0, experiment.hasAllBaselines() ? experiment.replicas() : 1)
                 .mapToObj(
                     rotation -> add(schedule, experiment.fixedLeaders(rotation), SeerSettings.OFF))
                 .toList());

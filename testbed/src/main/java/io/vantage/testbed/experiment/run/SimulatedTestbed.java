@@ -2,11 +2,11 @@ package io.vantage.testbed.experiment.run;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.vantage.apps.reactive.Reactive;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.datapath.Datapath;
+import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
@@ -37,9 +37,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -58,6 +61,7 @@ public final class SimulatedTestbed implements Testbed {
   private final Simulation simulation;
   private final SimulatedCluster cluster;
   private final Wan wan;
+  private final RandomGenerator losses;
   private final SimulatedSwitches switches;
   private final Set<Integer> failedSites = new HashSet<>();
 
@@ -72,7 +76,7 @@ public final class SimulatedTestbed implements Testbed {
         new HashMap<>(
             Map.of(
                 "apps",
-                List.of(Reactive.NAME),
+                List.of(experiment.load().app()),
                 "partitions",
                 experiment.partitions(),
                 "assignment.policy",
@@ -88,8 +92,10 @@ public final class SimulatedTestbed implements Testbed {
             directory);
     this.wan = new Wan(experiment.sites().delaysTo(experiment.replicaSites()));
     this.switches = new SimulatedSwitches(simulation, HostTraffic.topology(experiment.sites()));
-    wan.listen(this::applyDelays);
-    applyDelays();
+    this.losses = simulation.random("losses");
+    forEachPath(
+        (from, to) -> cluster.network().delayInOrder(id(from), id(to), delayNanos(from, to)));
+    wan.listen(this::applyCuts);
   }
 
   /**
@@ -132,12 +138,26 @@ public final class SimulatedTestbed implements Testbed {
     };
   }
 
-  private void applyDelays() {
+  private LongSupplier delayNanos(int from, int to) {
+    return () -> wan.conditions(from, to).drawDelayNanos(losses);
+  }
+
+  private void applyCuts() {
+    cluster.network().heal();
+    forEachPath(
+        (from, to) -> {
+          if (wan.conditions(from, to).cut()) {
+            cluster.network().cut(id(from), id(to));
+          }
+        });
+  }
+
+  private void forEachPath(BiConsumer<Integer, Integer> action) {
     for (int from = 0; from < experiment.replicas(); from++) {
       for (int to = 0; to < experiment.replicas(); to++) {
-        cluster
-            .network()
-            .delay(id(from), id(to), Duration.ofNanos(wan.conditions(from, to).delayNanos()));
+        if (from != to) {
+          action.accept(from, to);
+        }
       }
     }
   }
@@ -204,9 +224,7 @@ public final class SimulatedTestbed implements Testbed {
   private void connect(int site, int number) {
     int endpoint = experiment.replicas() + site;
     SimulatedConnection.Delays delays =
-        new SimulatedConnection.Delays(
-            () -> wan.conditions(number, endpoint).delayNanos(),
-            () -> wan.conditions(endpoint, number).delayNanos());
+        new SimulatedConnection.Delays(delayNanos(number, endpoint), delayNanos(endpoint, number));
     cluster
         .replica(id(number))
         .filter(
@@ -338,6 +356,17 @@ public final class SimulatedTestbed implements Testbed {
   }
 
   @Override
+  public void assign(long datapathId, int partition) {
+    var unused =
+        submit(
+            0,
+            0,
+            new NetworkCommand.BeginMove(
+                new DatapathId(datapathId), PartitionId.data(partition + 1)));
+    await(() -> assignments().get(datapathId) == partition, "a switch has not moved");
+  }
+
+  @Override
   public Map<Integer, Integer> leaders() {
     Map<Integer, Integer> leaders = new TreeMap<>();
     IntStream.range(0, experiment.partitions())
@@ -380,6 +409,11 @@ public final class SimulatedTestbed implements Testbed {
   public void setCpu(int replica, double contention, double limit) {
     cluster.machine(id(replica)).contention(contention);
     cluster.machine(id(replica)).limit(limit);
+  }
+
+  @Override
+  public void setFlushTime(int replica, Duration time) {
+    cluster.machine(id(replica)).slowDisk(time, Duration.ofDays(1));
   }
 
   @Override

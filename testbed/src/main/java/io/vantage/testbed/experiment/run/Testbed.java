@@ -3,6 +3,7 @@ package io.vantage.testbed.experiment.run;
 import io.vantage.datapath.Datapath;
 import io.vantage.testbed.topology.TopologySpec;
 import io.vantage.testbed.wan.Wan;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ interface Testbed {
   /** Returns the partition of each switch, by datapath ID. */
   Map<Long, Integer> assignments();
 
+  /** Moves a switch to a partition, and waits for that. */
+  void assign(long datapathId, int partition);
+
   /**
    * Returns the leaders by partition. It may leave out those that are unknown or have not changed.
    */
@@ -42,6 +46,9 @@ interface Testbed {
    * @param limit the share of a core that it may use
    */
   void setCpu(int replica, double contention, double limit);
+
+  /** Sets the time that a replica's disk needs for each flush. Only a simulation can do that. */
+  void setFlushTime(int replica, Duration time);
 
   /** Kills or restarts a replica. */
   void setRunning(int replica, boolean running);

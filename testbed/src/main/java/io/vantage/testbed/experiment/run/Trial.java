@@ -40,15 +40,21 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
    */
   public Map<String, Outcome> outcomes() {
     Map<String, Outcome> outcomes = new LinkedHashMap<>();
-    outcomes.put(Experiment.NATIVE, outcome(fixed));
+    boolean hasAllBaselines = schedule.experiment().hasAllBaselines();
+    if (hasAllBaselines) {
+      outcomes.put(Experiment.NATIVE, outcome(fixed));
+    }
     if (schedule.experiment().reference().equals(Experiment.NEAREST)) {
       outcomes.put(Experiment.NEAREST, outcome(fixed.subList(0, 1)));
     }
     strategies.forEach((name, run) -> outcomes.put(name, outcome(List.of(run))));
-    outcomes.put(Experiment.BEST_FIXED, inHindsight(request -> List.of(partition(request))));
-    outcomes.put(
-        Experiment.ORACLE,
-        inHindsight(request -> List.of(partition(request), schedule.period(request))));
+    // A request that crosses links depends on several leaders, which cannot be chosen one by one.
+    if (hasAllBaselines && !schedule.experiment().load().kind().crossesLinks()) {
+      outcomes.put(Experiment.BEST_FIXED, inHindsight(request -> List.of(partition(request))));
+      outcomes.put(
+          Experiment.ORACLE,
+          inHindsight(request -> List.of(partition(request), schedule.period(request))));
+    }
     return outcomes;
   }
 
