@@ -2,7 +2,6 @@ package io.vantage.cluster.raft;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.primitives.Longs;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.roles.RaftRole;
@@ -37,10 +36,22 @@ final class LeadershipTransfer {
   private static final long MAX_LAG = 5000;
 
   private static final RecordCodec CODEC =
-      RecordCodec.forMessages(Request.class, TransferOutcome.class);
+      RecordCodec.forMessages(
+          Request.class, TransferOutcome.class, ElectionRequest.class, ElectionResponse.class);
 
   /** A transfer request that a follower forwards to the leader. */
   private record Request(ReplicaId target, long limitMillis) {}
+
+  /** Asks the target to start an election, if it has the leader's log up to this index. */
+  private record ElectionRequest(long term, long lastIndex) {}
+
+  private record ElectionResponse(Candidacy candidacy) {}
+
+  private enum Candidacy {
+    STARTED,
+    ENTRIES_MISSING,
+    REFUSED
+  }
 
   private final RaftReplica replica;
   private final ClusterSettings settings;
@@ -56,7 +67,14 @@ final class LeadershipTransfer {
     this.local = settings.local();
     messaging.handleInternal("transfer/" + id, (from, payload) -> handleForwarded(payload));
     messaging.handleInternal(
-        "elect/" + id, (from, term) -> startElection(Longs.fromByteArray(term)));
+        "elect/" + id,
+        (from, payload) ->
+            CompletableFuture.supplyAsync(
+                () ->
+                    CODEC.encode(
+                        new ElectionResponse(
+                            startElection(CODEC.decode(payload, ElectionRequest.class)))),
+                replica.getThreadContext()));
   }
 
   /** Starts a transfer from any replica. Thread-safe. */
@@ -111,25 +129,27 @@ final class LeadershipTransfer {
             TimeUnit.MILLISECONDS);
   }
 
-  /** Starts an election at once if the caller's term is still the latest. Runs on the target. */
-  private CompletableFuture<byte[]> startElection(long term) {
-    CompletableFuture<byte[]> response = new CompletableFuture<>();
-    replica
-        .getThreadContext()
-        .execute(
-            () -> {
-              boolean accepted =
-                  !replica.isClosed()
-                      && replica.mayLead()
-                      && !replica.hasLargeBacklog()
-                      && replica.getTerm() == term
-                      && replica.getRole() == RaftServer.Role.FOLLOWER;
-              response.complete(new byte[] {(byte) (accepted ? 1 : 0)});
-              if (accepted) {
-                replica.transition(RaftServer.Role.CANDIDATE);
-              }
-            });
-    return response;
+  static byte[] electionRequest(long term, long lastIndex) {
+    return CODEC.encode(new ElectionRequest(term, lastIndex));
+  }
+
+  /**
+   * Starts an election at once if the caller's term is still the latest. Runs on the target's Raft
+   * thread.
+   */
+  private Candidacy startElection(ElectionRequest request) {
+    if (replica.isClosed()
+        || !replica.mayLead()
+        || replica.hasLargeBacklog()
+        || replica.getTerm() != request.term
+        || replica.getRole() != RaftServer.Role.FOLLOWER) {
+      return Candidacy.REFUSED;
+    }
+    if (replica.getLogWriter().getLastIndex() < request.lastIndex) {
+      return Candidacy.ENTRIES_MISSING;
+    }
+    replica.transition(RaftServer.Role.CANDIDATE);
+    return Candidacy.STARTED;
   }
 
   private CompletableFuture<TransferOutcome> forwardToLeader(
@@ -176,6 +196,7 @@ final class LeadershipTransfer {
     private long holdStartNanos;
     private boolean isHoldingRequests;
     private boolean electionRequested;
+    private boolean targetLackedEntries;
 
     Transfer(ReplicaId target, Duration limit) {
       this.target = target;
@@ -256,28 +277,48 @@ final class LeadershipTransfer {
         abort(Reason.OTHER_LEADER, local + " lost the leadership meanwhile");
       } else {
         replica.getThreadContext().schedule(STEP_INTERVAL, this::step);
-        boolean committedAll = replica.getCommitIndex() >= replica.getLogWriter().getLastIndex();
-        if (!electionRequested && lag() <= 0 && committedAll) {
+        if (!electionRequested && (lag() <= 0 || isLikelyToCatchUpAtOnce())) {
           requestElection();
         }
       }
     }
 
-    /** Asks the target to start an election for the next term. */
+    /**
+     * A stalled target must not be asked early, because it would later depose a leader whose log
+     * has moved on.
+     */
+    private boolean isLikelyToCatchUpAtOnce() {
+      return !targetLackedEntries
+          && member.getMatchIndex() > 0
+          && System.currentTimeMillis() - member.getResponseTime()
+              < settings.timing().heartbeat().toMillis();
+    }
+
+    /**
+     * Asks the target to start an election for the next term. The first request follows the last
+     * entries without waiting for their acknowledgement, which saves a round trip.
+     */
     private void requestElection() {
       electionRequested = true;
       Duration timeout = settings.timing().command();
       messaging
-          .requestInternal(target, "elect/" + id, Longs.toByteArray(term), timeout)
-          .thenApply(response -> response[0] == 1)
+          .requestInternal(
+              target,
+              "elect/" + id,
+              electionRequest(term, replica.getLogWriter().getLastIndex()),
+              timeout)
+          .thenApply(response -> CODEC.decode(response, ElectionResponse.class).candidacy)
           .whenCompleteAsync(
-              (accepted, error) -> {
+              (candidacy, error) -> {
                 if (outcome.isDone() || replica.getTerm() > term) {
                   return;
                 }
                 if (error != null) {
                   abort(Reason.TARGET_UNREACHABLE, target + ": " + error.getMessage());
-                } else if (!accepted) {
+                } else if (candidacy == Candidacy.ENTRIES_MISSING) {
+                  electionRequested = false;
+                  targetLackedEntries = true;
+                } else if (candidacy == Candidacy.REFUSED) {
                   abort(
                       Reason.TARGET_REFUSED,
                       target

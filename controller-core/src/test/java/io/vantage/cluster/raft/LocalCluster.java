@@ -9,7 +9,6 @@ import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.Transport;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -80,8 +79,7 @@ final class LocalCluster extends TestCluster {
     long term = log(leader, partition).leadership().term();
     at(candidate)
         .messaging
-        .receive(
-            leader, "elect/" + partition, ByteBuffer.allocate(Long.BYTES).putLong(term).array())
+        .receive(leader, "elect/" + partition, LeadershipTransfer.electionRequest(term, 0))
         .orTimeout(5, TimeUnit.SECONDS)
         .join();
   }

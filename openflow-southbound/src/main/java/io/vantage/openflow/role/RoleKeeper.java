@@ -14,6 +14,7 @@ import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -32,11 +33,11 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Only the leader requests MASTER, and only once it has applied all updates of earlier leaders.
- * Its generation ID is the Raft term plus an offset, which is a number that the replicated state
- * stores for each switch. The switch may have seen a higher ID, for example because the cluster's
- * data was wiped. The leader then commits a command that raises the offset. It continues only if it
- * still leads in the same term after that commit. So a leader that has been replaced never uses the
- * higher ID.
+ * It skips NO_CHANGE if this connection has already shown it an ID. Its generation ID is the Raft
+ * term plus an offset, which is a number that the replicated state stores for each switch. The
+ * switch may have seen a higher ID, for example because the cluster's data was wiped. The leader
+ * then commits a command that raises the offset. It continues only if it still leads in the same
+ * term after that commit. So a leader that has been replaced never uses the higher ID.
  *
  * <p>All other replicas request SLAVE with the ID that the switch reports, so a slave never makes
  * the master's ID stale. A former master delays this request a little, so that packets still reach
@@ -86,6 +87,9 @@ public final class RoleKeeper {
    * slave.
    */
   private Optional<Leadership> desiredMastership = Optional.empty();
+
+  /** The generation ID in the switch's latest reply, unless a request has failed since. */
+  private OptionalLong lastSeenGeneration = OptionalLong.empty();
 
   private Role currentRole = Role.EQUAL;
   private int successfulVerifications;
@@ -156,6 +160,7 @@ public final class RoleKeeper {
   public void reclaimMasterRole() {
     if (currentRole == Role.MASTER && !requestInFlight) {
       currentRole = Role.EQUAL;
+      lastSeenGeneration = OptionalLong.empty();
       end();
       Duration pause = reclaimBackoff.next();
       LOG.info("Switch {} has another master. Requesting the role again in {}", dpid, pause);
@@ -202,7 +207,13 @@ public final class RoleKeeper {
   private void request(Role role, long generation, Consumer<RoleReply> then) {
     requestInFlight = true;
     CompletableFuture<RoleReply> reply = context.channel().requestRole(role, generation);
-    context.whenDone(reply, any -> answersRoles = true, error -> {});
+    context.whenDone(
+        reply,
+        answer -> {
+          answersRoles = true;
+          lastSeenGeneration = OptionalLong.of(answer.generation());
+        },
+        error -> {});
     if (answersRoles || backoff.failures() == 0) {
       context.whenDone(reply, then, this::failed);
       return;
@@ -237,6 +248,10 @@ public final class RoleKeeper {
   private void ensureMaster(Leadership ownLeadership) {
     if (lacksRoles) {
       becomeMaster(ownLeadership);
+    } else if (lastSeenGeneration.isPresent()) {
+      // Skip a round trip. If the switch has seen a higher ID since, it refuses, and the retry asks
+      // for that ID.
+      claim(ownLeadership, lastSeenGeneration.getAsLong());
     } else {
       request(Role.NO_CHANGE, 0, reply -> claim(ownLeadership, reply.generation()));
     }
@@ -274,6 +289,7 @@ public final class RoleKeeper {
    * finds that out before it uses the new ID.
    */
   private void raiseGenerationOffset(long reported) {
+    requestInFlight = true;
     String id = Long.toUnsignedString(reported);
     if (++consecutiveRaises > MAX_RAISES) {
       consecutiveRaises = 0;
@@ -360,6 +376,7 @@ public final class RoleKeeper {
 
   private void failed(Throwable error) {
     requestInFlight = false;
+    lastSeenGeneration = OptionalLong.empty();
     if (error instanceof SwitchGoneException) {
       return;
     }

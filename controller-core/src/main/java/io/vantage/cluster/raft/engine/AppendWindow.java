@@ -30,7 +30,7 @@ final class AppendWindow {
    * The maximum number of appends that are hidden from the engine's count. More would gain little,
    * and a leader that is short of CPU time needs larger batches (ADR 59).
    */
-  private static final int MAX_UNCOUNTED = 4;
+  private static final int MAX_UNCOUNTED = 8;
 
   private final RaftReplica replica;
   private final long halfHeartbeatNanos;
