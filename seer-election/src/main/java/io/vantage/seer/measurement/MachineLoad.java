@@ -29,6 +29,11 @@ public final class MachineLoad implements Load.Probe {
    */
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * A limit that has just been lowered would look like an idle replica, so it is read more often.
+   */
+  private static final long REFRESH_IF_LIMITED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   /** The resolution of the CPU time of a process. */
   private static final double TICK_NANOS = 10e6;
 
@@ -72,7 +77,9 @@ public final class MachineLoad implements Load.Probe {
   public Load sample() {
     long now = nanoTime.getAsLong();
     long process = processNanos.getAsLong();
-    if (cores.isEmpty() || now - refreshedNanos >= REFRESH_NANOS) {
+    if (cores.isEmpty()
+        || now - refreshedNanos
+            >= (cpuLimits.isEmpty() ? REFRESH_NANOS : REFRESH_IF_LIMITED_NANOS)) {
       cores = cores();
       cpuLimits = group.cpuLimits();
       memory = memory();

@@ -1,5 +1,6 @@
 package io.vantage.seer.measurement;
 
+import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
@@ -23,6 +24,10 @@ final class Measurements {
   /** The load is averaged over this time. The latest sample is always included. */
   private static final double LOAD_WINDOW_MILLIS = 500;
 
+  /** Within this time, the echoes to a switch show a change of its path. */
+  private static final double ECHO_LAG_MILLIS = 1_000;
+
+  private static final double MIN_COMMON_RISE_MILLIS = 2;
   private static final int MAX_LOADS = 256;
   private static final int MAX_REPORTS = 128;
 
@@ -32,6 +37,8 @@ final class Measurements {
   private final RequestCounters requests;
   private final Predicate<PartitionId> isLedHere;
   final SwitchReportSelector switches = new SwitchReportSelector();
+
+  private boolean isStarved;
 
   private record LoadSample(double atMillis, Load load) {}
 
@@ -51,11 +58,7 @@ final class Measurements {
    * Records the round-trip time of a ping to a replica. Pings should be sent about every 100 ms.
    */
   void replicaRtt(ReplicaId peer, double nowMillis, double rttMillis) {
-    PathRtt path = rtt(replicaRtts, peer, nowMillis);
-    path.sample(nowMillis, rttMillis);
-    if (path.shift() != 0) {
-      CommonStep.apply(replicaRtts.values(), nowMillis);
-    }
+    rtt(replicaRtts, peer, nowMillis).sample(nowMillis, rttMillis, isStarved);
   }
 
   /**
@@ -68,7 +71,7 @@ final class Measurements {
 
   /** Records the round-trip time of an echo request to a switch. */
   void switchRtt(DatapathId dpid, double nowMillis, double rttMillis) {
-    rtt(switchRtts, dpid, nowMillis).sample(nowMillis, rttMillis);
+    rtt(switchRtts, dpid, nowMillis).sample(nowMillis, rttMillis, isStarved);
   }
 
   /** Forgets a switch that has disconnected. */
@@ -91,6 +94,7 @@ final class Measurements {
         || nowMillis - loads.getFirst().atMillis >= LOAD_WINDOW_MILLIS) {
       loads.removeFirst();
     }
+    isStarved = load().isStarved();
   }
 
   /** Returns the mean load, or 0 if there are no samples. */
@@ -110,10 +114,11 @@ final class Measurements {
    */
   Telemetry take(double nowMillis) {
     Load load = load();
-    Map<DatapathId, Double> switchRttMillis = values(switchRtts, nowMillis, load.isStarved());
+    Map<DatapathId, Double> switchRttMillis = values(switchRtts, nowMillis);
+    addCommonRise(switchRttMillis, nowMillis);
     return new Telemetry(
         load,
-        values(replicaRtts, nowMillis, load.isStarved()),
+        values(replicaRtts, nowMillis),
         requests.commands.perSecond(nowMillis),
         requests.commits.perSecond(nowMillis, isLedHere),
         switches.of(switchRttMillis, requests.packetIns.perSecond(nowMillis)),
@@ -127,12 +132,36 @@ final class Measurements {
     return paths.computeIfAbsent(key, id -> new PathRtt(nowMillis));
   }
 
-  private static <K> Map<K, Double> values(
-      Map<K, PathRtt> paths, double nowMillis, boolean starved) {
+  /**
+   * If the paths to all other replicas have just become slower, the cause is probably this
+   * replica's own connection. So the paths to the switches are slower too, although their rarer
+   * echoes do not show it yet.
+   */
+  private void addCommonRise(Map<DatapathId, Double> switchRttMillis, double nowMillis) {
+    double since = nowMillis - ECHO_LAG_MILLIS;
+    if (replicaRtts.size() > 1 && commonRiseSince(since) > MIN_COMMON_RISE_MILLIS) {
+      switchRttMillis.replaceAll(
+          (dpid, millis) -> {
+            PathRtt path = switchRtts.get(dpid);
+            double unrefuted =
+                commonRiseSince(Math.max(since, path.lastAtLevel(MIN_COMMON_RISE_MILLIS)));
+            return millis + Math.max(0, unrefuted - path.riseSince(since - ECHO_LAG_MILLIS));
+          });
+    }
+  }
+
+  private double commonRiseSince(double atMillis) {
+    return replicaRtts.values().stream()
+        .mapToDouble(path -> path.riseSince(atMillis))
+        .min()
+        .orElse(0);
+  }
+
+  private static <K> Map<K, Double> values(Map<K, PathRtt> paths, double nowMillis) {
     paths.values().removeIf(path -> path.isExpired(nowMillis));
-    Map<K, Double> values = new HashMap<>();
-    paths.forEach((key, path) -> path.value(starved).ifPresent(value -> values.put(key, value)));
-    values.values().removeIf(millis -> millis > Observation.MAX_MILLIS);
-    return values;
+    return new HashMap<>(
+        Maps.filterValues(
+            Maps.transformValues(paths, PathRtt::millis),
+            millis -> millis <= Observation.MAX_MILLIS));
   }
 }

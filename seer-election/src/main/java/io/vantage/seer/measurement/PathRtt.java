@@ -1,39 +1,38 @@
 package io.vantage.seer.measurement;
 
-import java.util.Arrays;
-import java.util.OptionalDouble;
+import com.google.common.collect.Collections2;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
 
 /**
- * Estimates the round-trip time from this replica to one other replica or switch. The estimate,
- * called the level, is a low percentile of the samples since the last step. A step is a lasting
- * change of the round-trip time, and is accepted after a few samples. Short spikes, which busy
- * machines cause, do not change the estimate.
+ * Estimates the mean round-trip time from this replica to one other replica or switch. A plain mean
+ * would follow a lasting change too slowly, so the estimate has two parts:
  *
- * <p>The noise is estimated from the median difference between successive samples, which neither
- * steps nor spikes increase.
+ * <ul>
+ *   <li>The <em>level</em> is the shortest of the last few samples, because queues only add delay.
+ *       It rises at once if two samples agree on a new value.
+ *   <li>The mean of the <em>spikes</em> above that level adds what bursts and retransmissions have
+ *       cost in the last ten seconds.
+ * </ul>
  */
 final class PathRtt {
-  private static final int SAMPLES = 30;
+  private static final int LEVEL_SAMPLES = 6;
 
-  /** The percentile that represents the path. It is low, because queues can only add delay. */
-  private static final double PERCENTILE = 0.2;
+  /** Two samples agree if they differ by less than this share of their distance from the level. */
+  private static final double AGREEMENT = 0.1;
 
-  /**
-   * The number of consecutive, similar samples above the tolerance that count as an increase. Twice
-   * as many samples are needed if they differ from each other. One sample fewer is enough for a
-   * large increase on a path without spikes, and for any decrease, because queues cannot cause a
-   * decrease.
-   */
-  private static final int STEP_SAMPLES = 3;
+  /** Samples that are closer to the level may agree by chance. */
+  private static final double MIN_STEP_MILLIS = 4;
 
-  private static final double TOLERANCE_MILLIS = 0.5;
-  private static final double TOLERANCE_SHARE = 0.1;
+  private static final int IGNORED_STALLS = 2;
+  private static final double WINDOW_MILLIS = 10_000;
 
-  /** Deviations below this multiple of the median successive difference are noise. */
-  private static final double NOISE_FACTOR = 3;
-
-  /** A path with up to this many spikes in its samples is treated as a path without spikes. */
-  private static final int TOLERATED_SPIKES = 1;
+  /** Smaller spikes come from waits for the CPU, which are predicted from the load instead. */
+  private static final double MIN_SPIKE_MILLIS = 20;
 
   /**
    * A response that is overdue for this long raises the estimate even before it arrives. A shorter
@@ -41,203 +40,104 @@ final class PathRtt {
    */
   private static final double OVERDUE_MILLIS = 2_000;
 
-  /**
-   * A replica that is starved of CPU time waits for this many samples of a new path, because the
-   * first ones mostly measure its own queues.
-   */
-  private static final int FIRST_SAMPLES = 5;
-
-  /**
-   * The number of samples after the end of CPU starvation until the normal estimate is used again.
-   */
-  private static final int CLEAN_SAMPLES = 2 * STEP_SAMPLES;
-
+  /** How long a replica that lacks CPU time blames its own queues for a higher level. */
   private static final double UNLOADED_VALID_MILLIS = 60_000;
 
   private static final double EXPIRY_MILLIS = 60_000;
 
-  /** The latest samples, newest first. */
-  private final double[] samples = new double[SAMPLES];
+  /** A sample, with the level after it. */
+  private record Sample(double atMillis, double rttMillis, double level, double spike) {}
 
-  private int count;
+  /** The samples of the window, newest first. */
+  private final Deque<Sample> samples = new ArrayDeque<>();
 
-  /** Number of samples since the last step. */
-  private int samplesSinceStep;
-
-  private double noise;
+  private int samplesAtLevel;
+  private double meanSpike;
   private double level = Double.NaN;
-  private double tolerance;
-
-  /** The level when this replica last had CPU time to spare, or the shortest sample since then. */
-  private double levelWithoutLoad = Double.NaN;
-
-  /** When a sample last confirmed {@link #levelWithoutLoad}. */
-  private double levelWithoutLoadAt;
-
-  /** Number of samples since this replica last lacked CPU time. */
-  private int samplesSinceStarved = CLEAN_SAMPLES;
-
+  private double levelConfirmedAt;
   private double overdueMillis;
-  private double assumedLevel = Double.NaN;
   private double updatedAt;
-  private double sampledAt;
 
   PathRtt(double nowMillis) {
     this.updatedAt = nowMillis;
   }
 
-  /** Records the round-trip time of a response. */
-  void sample(double nowMillis, double rttMillis) {
+  /**
+   * Records the round-trip time of a response.
+   *
+   * @param isStarved whether this replica lacks CPU time, so that responses wait in its own queues
+   */
+  void sample(double nowMillis, double rttMillis, boolean isStarved) {
     updatedAt = nowMillis;
-    sampledAt = nowMillis;
-    samplesSinceStarved++;
-    System.arraycopy(samples, 0, samples, 1, SAMPLES - 1);
-    samples[0] = rttMillis;
-    count = Math.min(SAMPLES, count + 1);
-    noise = NOISE_FACTOR * medianDifference();
-    computeLevel(samplesAtCurrentLevel(Math.min(count, samplesSinceStep + 1)));
-    overdueMillis = 0;
-    assumedLevel = Double.NaN;
-  }
-
-  private double medianDifference() {
-    double[] differences = new double[count - 1];
-    Arrays.setAll(differences, i -> Math.abs(samples[i] - samples[i + 1]));
-    Arrays.sort(differences);
-    return differences.length == 0 ? 0 : differences[differences.length / 2];
-  }
-
-  /** Computes the level of the path from this many of the latest samples. */
-  private void computeLevel(int latest) {
-    samplesSinceStep = latest;
-    double[] sorted = Arrays.copyOf(samples, latest);
-    Arrays.sort(sorted);
-    level = sorted[(int) (PERCENTILE * (latest - 1))];
-    tolerance = Math.max(Math.max(TOLERANCE_MILLIS, TOLERANCE_SHARE * level), noise);
-  }
-
-  /** Returns how many of the given latest samples belong to the current level of the path. */
-  private int samplesAtCurrentLevel(int latest) {
-    if (overdueMillis > 0 && samples[0] > level + tolerance) {
-      return 1;
+    if (overdueMillis > 0) {
+      samplesAtLevel = 0;
+      overdueMillis = 0;
     }
-    if (isIncrease(STEP_SAMPLES - 1, latest, 2 * tolerance)
-        && spikes(latest) < STEP_SAMPLES + TOLERATED_SPIKES) {
-      return STEP_SAMPLES - 1;
+    samplesAtLevel = isStep(rttMillis) ? 2 : Math.min(LEVEL_SAMPLES, samplesAtLevel + 1);
+    double shortest =
+        samples.stream()
+            .limit(samplesAtLevel - 1L)
+            .mapToDouble(Sample::rttMillis)
+            .reduce(rttMillis, Math::min);
+    boolean mayBeOwnQueues = isStarved && shortest > (1 + AGREEMENT) * level;
+    if (!mayBeOwnQueues || nowMillis - levelConfirmedAt > UNLOADED_VALID_MILLIS) {
+      level = shortest;
+      levelConfirmedAt = nowMillis;
     }
-    if (isIncrease(STEP_SAMPLES, latest, tolerance)) {
-      return STEP_SAMPLES;
+    samples.addFirst(new Sample(nowMillis, rttMillis, level, isStarved ? 0 : rttMillis - level));
+    while (samples.size() > LEVEL_SAMPLES
+        && nowMillis - samples.getLast().atMillis > WINDOW_MILLIS) {
+      samples.removeLast();
     }
-    if (2 * STEP_SAMPLES < latest && lowest(2 * STEP_SAMPLES) - level > tolerance) {
-      return 2 * STEP_SAMPLES;
+    meanSpike = sumOfRecurringSpikes() / samples.size();
+  }
+
+  /** Leaves out the two worst stalls, because so few are not likely to come again. */
+  private double sumOfRecurringSpikes() {
+    List<Sample> spikes =
+        new ArrayList<>(Collections2.filter(samples, sample -> sample.spike > MIN_SPIKE_MILLIS));
+    for (int i = 0; i < IGNORED_STALLS && !spikes.isEmpty(); i++) {
+      Sample worst = Collections.max(spikes, Comparator.comparingDouble(Sample::spike));
+      spikes.removeIf(sample -> Math.abs(sample.atMillis - worst.atMillis) <= worst.spike);
     }
-    return STEP_SAMPLES - 1 < latest && level - highest(STEP_SAMPLES - 1) > tolerance
-        ? STEP_SAMPLES - 1
-        : latest;
+    return spikes.stream().mapToDouble(Sample::spike).sum();
   }
 
-  /**
-   * Returns whether the latest samples are a new, higher level. They must be similar to each other,
-   * which a burst of spikes is not.
-   */
-  private boolean isIncrease(int step, int latest, double minIncrease) {
-    return step < latest
-        && lowest(step) - level > minIncrease
-        && highest(step) - lowest(step) <= Math.max(TOLERANCE_MILLIS, noise);
+  private boolean isStep(double rttMillis) {
+    return !samples.isEmpty()
+        && Math.abs(rttMillis - samples.getFirst().rttMillis)
+            < AGREEMENT * (rttMillis - level - MIN_STEP_MILLIS);
   }
 
-  private double lowest(int latest) {
-    return Arrays.stream(samples, 0, latest).min().orElseThrow();
+  /** Returns by how much the level has risen since the given time, or 0 if it has not. */
+  double riseSince(double atMillis) {
+    return samples.stream()
+        .filter(sample -> sample.atMillis <= atMillis)
+        .findFirst()
+        .map(then -> Math.max(0, level - then.level))
+        .orElse(0.0);
   }
 
-  private double highest(int latest) {
-    return Arrays.stream(samples, 0, latest).max().orElseThrow();
-  }
-
-  /**
-   * Returns the number of samples far above the level. On a path with many such spikes, two of them
-   * may be similar by chance, and so look like a step.
-   */
-  private long spikes(int latest) {
-    return Arrays.stream(samples, 0, latest).filter(each -> each - level > 2 * tolerance).count();
-  }
-
-  /**
-   * Returns how far the latest sample deviates from the level of the path, or 0 if the deviation
-   * may be noise.
-   */
-  double shift() {
-    double shift = count == 0 ? 0 : samples[0] - level;
-    return Math.abs(shift) > tolerance ? shift : 0;
-  }
-
-  /** Accepts the latest sample as the new level of the path, because other paths confirm it. */
-  void step() {
-    computeLevel(1);
-  }
-
-  /**
-   * Shifts the level by as much as other paths have shifted. The shift applies until the next
-   * sample arrives.
-   */
-  void assumeShift(double shift) {
-    assumedLevel = Math.max(0, level + shift);
-  }
-
-  double newestSample() {
-    return samples[0];
-  }
-
-  double sampledAt() {
-    return sampledAt;
+  /** Returns the time of the latest sample that was at most this far above the level. */
+  double lastAtLevel(double toleranceMillis) {
+    return samples.stream()
+        .filter(sample -> sample.rttMillis - sample.level <= toleranceMillis)
+        .mapToDouble(Sample::atMillis)
+        .findFirst()
+        .orElse(Double.NEGATIVE_INFINITY);
   }
 
   /** Records how long a response has been outstanding. */
   void waiting(double nowMillis, double waitingMillis) {
     updatedAt = nowMillis;
-    double expected = Double.isNaN(level) ? 0 : level + tolerance;
-    if (waitingMillis > expected + OVERDUE_MILLIS) {
+    if (waitingMillis > OVERDUE_MILLIS + (samples.isEmpty() ? 0 : level)) {
       overdueMillis = waitingMillis;
     }
   }
 
-  /**
-   * Returns the round-trip time, or empty until there are samples or a response is overdue.
-   *
-   * @param starved whether this replica lacks CPU time, so that responses wait in its own queues
-   */
-  OptionalDouble value(boolean starved) {
-    if (overdueMillis > 0) {
-      return OptionalDouble.of(overdueMillis);
-    }
-    samplesSinceStarved = starved ? 0 : samplesSinceStarved;
-    if (samplesSinceStarved < CLEAN_SAMPLES) {
-      return estimateWhileStarved();
-    }
-    levelWithoutLoad = level;
-    levelWithoutLoadAt = sampledAt;
-    double value = Double.isNaN(assumedLevel) ? level : assumedLevel;
-    return count == 0 ? OptionalDouble.empty() : OptionalDouble.of(value);
-  }
-
-  /**
-   * Returns the estimate while this replica lacks CPU time. An increase is accepted only after a
-   * minute, because the replica's own queues may explain it.
-   */
-  private OptionalDouble estimateWhileStarved() {
-    boolean isNew = Double.isNaN(levelWithoutLoad);
-    if (isNew && count < FIRST_SAMPLES) {
-      return OptionalDouble.empty();
-    }
-    double shortest = lowest(isNew ? count : samplesSinceStep);
-    if (isNew || sampledAt - levelWithoutLoadAt > UNLOADED_VALID_MILLIS) {
-      levelWithoutLoad = shortest;
-      levelWithoutLoadAt = sampledAt;
-    } else if (shortest <= levelWithoutLoad + TOLERANCE_MILLIS) {
-      levelWithoutLoad = Math.min(levelWithoutLoad, shortest);
-      levelWithoutLoadAt = sampledAt;
-    }
-    return OptionalDouble.of(levelWithoutLoad);
+  /** Returns the estimate, or NaN until there is a sample or a response is overdue. */
+  double millis() {
+    return overdueMillis > 0 ? overdueMillis : level + meanSpike;
   }
 
   boolean isExpired(double nowMillis) {

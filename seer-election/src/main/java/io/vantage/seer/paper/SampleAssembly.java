@@ -24,10 +24,19 @@ final class SampleAssembly {
   private final Map<ReplicaId, Double> lastReportMillis = new HashMap<>();
   private final Map<ReplicaId, DoubleSummaryStatistics> delays = new HashMap<>();
   private Optional<ReplicaId> leader = Optional.empty();
+  private List<ReplicaId> awaited;
   private double beganAt = Double.NaN;
 
   SampleAssembly(List<ReplicaId> replicas) {
     this.replicas = replicas;
+    this.awaited = replicas;
+  }
+
+  /**
+   * Waits only for the reports of these sources from now on, because the others have no clients.
+   */
+  void await(List<ReplicaId> sources) {
+    awaited = sources;
   }
 
   /** Adds a report. Returns a sample for the report's leader if the report completes one. */
@@ -46,7 +55,7 @@ final class SampleAssembly {
     delays
         .computeIfAbsent(source, id -> new DoubleSummaryStatistics())
         .accept(report.delayMillis());
-    for (ReplicaId each : replicas) {
+    for (ReplicaId each : awaited) {
       if (!delays.containsKey(each)
           && report.atMillis() - lastReportMillis.getOrDefault(each, beganAt) < SILENT_MILLIS) {
         return Optional.empty();

@@ -2,13 +2,17 @@ package io.vantage.seer.paper;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.seer.placement.Candidate;
+import io.vantage.seer.placement.ClusterMetrics;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Decision;
+import io.vantage.seer.placement.Demand;
 import io.vantage.seer.placement.Situation;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +41,7 @@ final class SeerPartition {
   private final SampleAssembly assembly;
   private final Deque<ReplicaId> unexplored = new ArrayDeque<>();
   private Optional<ReplicaId> lastLeader = Optional.empty();
+  private Optional<Demand> switchDemand = Optional.empty();
   private double leaderSinceMillis;
   private double requestedAt = Double.NaN;
   private double predictedAt = Double.NEGATIVE_INFINITY;
@@ -145,9 +150,56 @@ final class SeerPartition {
    * no model.
    */
   private double score(ReplicaId replica) {
-    return predict(replica)
-        .map(delays -> Arrays.stream(delays).average().orElseThrow())
-        .orElse(Double.NaN);
+    return candidate(replica).score();
+  }
+
+  /**
+   * Scores a replica as the leader. Without switches, the score is the mean predicted commit delay
+   * (f(r) in the paper). A packet-in takes the round trip to its switch, and then commits at the
+   * leader itself.
+   */
+  Candidate candidate(ReplicaId replica) {
+    Optional<double[]> delays = predict(replica);
+    if (delays.isEmpty()) {
+      return new Candidate(replica, Double.NaN, Map.of(), "it has no fitted model yet");
+    }
+    int leader = strategy.replicas.indexOf(replica);
+    double clientShare =
+        switchDemand.map(demand -> Arrays.stream(demand.sources()).sum()).orElse(1.0);
+    Map<String, Double> parts = new LinkedHashMap<>();
+    for (int i = 0; i < strategy.replicas.size(); i++) {
+      parts.put(
+          "from " + strategy.replicas.get(i),
+          clientShare * delays.get()[i] / strategy.replicas.size());
+    }
+    switchDemand.ifPresent(
+        demand -> {
+          parts.merge(
+              "from " + replica,
+              Math.max(0, demand.commits() - clientShare) * delays.get()[leader],
+              Double::sum);
+          parts.put("switches", demand.switchMillis()[leader]);
+        });
+    return Candidate.of(replica, parts);
+  }
+
+  /** Records where the requests come from. Call it before each decision. */
+  void measure(ClusterMetrics metrics, Situation.Partition state) {
+    switchDemand =
+        state
+            .leader()
+            .filter(any -> !state.switches().isEmpty())
+            .map(
+                leader ->
+                    Demand.measured(
+                        metrics, id, state.switches(), strategy.replicas.indexOf(leader)));
+    assembly.await(
+        strategy.replicas.stream()
+            .filter(
+                each ->
+                    switchDemand.isEmpty()
+                        || switchDemand.get().sources()[strategy.replicas.indexOf(each)] > 0)
+            .toList());
   }
 
   /** Predicts the delay for requests from each replica. */

@@ -5,13 +5,13 @@ import com.google.common.collect.MultimapBuilder;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.placement.Candidate;
+import io.vantage.seer.placement.ClusterMetrics;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Observation;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +34,7 @@ public final class SeerStrategy implements Strategy {
   final Parts parts;
   private final Function<RandomGenerator, Predictor> predictor;
   private final SplittableRandom random;
+  private final ClusterMetrics metrics;
   private final Map<ReplicaId, Observation> newest = new HashMap<>();
 
   /** The novelty detector of each replica (SSD in the paper, section III-D). */
@@ -67,12 +68,14 @@ public final class SeerStrategy implements Strategy {
       long seed) {
     this.replicas = List.copyOf(replicas);
     this.parts = parts;
+    this.metrics = new ClusterMetrics(replicas);
     this.predictor = predictor;
     this.random = new SplittableRandom(seed);
   }
 
   @Override
   public void observe(Observation observation) {
+    metrics.observe(observation);
     newest.put(observation.replica(), observation);
     features(observation.replica()).ifPresent(x -> windows.put(observation.replica(), x));
   }
@@ -98,6 +101,7 @@ public final class SeerStrategy implements Strategy {
   public List<Decision> decide(Situation situation) {
     double now = situation.nowMillis();
     partitions.keySet().retainAll(situation.partitions().keySet());
+    situation.partitions().forEach((id, state) -> partition(id).measure(metrics, state));
     searchForNovelStates(situation, now);
     return situation.decideEach(
         (id, partitionState) ->
@@ -146,23 +150,7 @@ public final class SeerStrategy implements Strategy {
   @Override
   public List<Candidate> candidates(PartitionId partition, Optional<ReplicaId> gone) {
     SeerPartition known = partition(partition);
-    return replicas.stream()
-        .map(replica -> candidate(known, replica))
-        .sorted(Candidate.BEST_FIRST)
-        .toList();
-  }
-
-  private Candidate candidate(SeerPartition partition, ReplicaId replica) {
-    Optional<double[]> delays = partition.predict(replica);
-    if (delays.isEmpty()) {
-      return new Candidate(replica, Double.NaN, Map.of(), "it has no fitted model yet");
-    }
-    Map<String, Double> byReplica = new LinkedHashMap<>();
-    for (int i = 0; i < replicas.size(); i++) {
-      byReplica.put("from " + replicas.get(i), delays.get()[i] / replicas.size());
-    }
-    double score = byReplica.values().stream().mapToDouble(Double::doubleValue).sum();
-    return new Candidate(replica, score, byReplica, "");
+    return replicas.stream().map(known::candidate).sorted(Candidate.BEST_FIRST).toList();
   }
 
   @Override

@@ -32,7 +32,7 @@ public record Candidate(ReplicaId replica, double score, Map<String, Double> par
    *
    * @param parts the components. A component is NaN if its paths are not measured yet.
    */
-  static Candidate of(ReplicaId replica, Map<String, Double> parts) {
+  public static Candidate of(ReplicaId replica, Map<String, Double> parts) {
     double score = 0;
     for (double part : parts.values()) {
       score += part;

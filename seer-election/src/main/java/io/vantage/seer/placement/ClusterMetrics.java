@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * Combines the latest observations of all replicas into one view of the cluster. Replicas are
  * identified by their index in the list of replicas. Unknown values are NaN.
  */
-final class ClusterMetrics {
+public final class ClusterMetrics {
   /**
    * Both replicas of a pair measure the path between them. If their measurements are further apart
    * in time than this, the older one is ignored.
@@ -45,23 +45,19 @@ final class ClusterMetrics {
   /** CPU load above which a replica has little time to spare. */
   private static final double BUSY_LOAD = 0.85;
 
-  private static final double STEP_MILLIS = 1;
-  private static final double STEP_SHARE = 0.1;
-
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
 
   private final double[][] rtts;
-  private final double[][] steppedAt;
+
   private final Map<DatapathId, Double> switchFirstSeenAt = new HashMap<>();
   private double newestAt = Double.NEGATIVE_INFINITY;
 
-  ClusterMetrics(List<ReplicaId> replicas) {
+  public ClusterMetrics(List<ReplicaId> replicas) {
     this.replicas = List.copyOf(replicas);
     this.newest = new Observation[size()];
 
     this.rtts = new double[size()][size()];
-    this.steppedAt = new double[size()][size()];
     for (int i = 0; i < rtts.length; i++) {
       Arrays.fill(rtts[i], Double.NaN);
       rtts[i][i] = 0;
@@ -93,12 +89,11 @@ final class ClusterMetrics {
         .toList();
   }
 
-  void observe(Observation observation) {
+  public void observe(Observation observation) {
     int index = indexOf(observation.replica());
     if (index == NO_REPLICA) {
       return;
     }
-    recordSteps(index, observation);
     Observation before = newest[index];
     newest[index] = observation;
     newestAt = Math.max(newestAt, observation.atMillis());
@@ -107,16 +102,6 @@ final class ClusterMetrics {
       if (other != index) {
         rtts[index][other] = combineBothEnds(index, other);
         rtts[other][index] = rtts[index][other];
-      }
-    }
-  }
-
-  private void recordSteps(int index, Observation observation) {
-    for (int other = 0; other < newest.length; other++) {
-      double before = measured(index, other);
-      double current = observation.replicaRtts().getOrDefault(replicas.get(other), Double.NaN);
-      if (isStep(before, current)) {
-        steppedAt[index][other] = observation.atMillis();
       }
     }
   }
@@ -148,15 +133,10 @@ final class ClusterMetrics {
     return newestAt - switchFirstSeenAt.getOrDefault(dpid, newestAt) < CONNECTING_MILLIS;
   }
 
-  private static boolean isStep(double before, double current) {
-    return Math.abs(current - before) > Math.max(STEP_MILLIS, STEP_SHARE * before);
-  }
-
   /**
-   * Combines the measurements from the two ends of a path. The result is normally their mean. It
-   * uses only one end if the other is outdated or lacks CPU time. If the two values differ clearly,
-   * the one that has changed most recently is used, because the other end has not noticed the
-   * change yet.
+   * Combines the measurements from the two ends of a path. The result is the shorter one, because a
+   * slow path is slow for both ends. It uses only one end if the other is outdated or lacks CPU
+   * time.
    */
   private double combineBothEnds(int a, int b) {
     double forward = measured(a, b);
@@ -173,11 +153,7 @@ final class ClusterMetrics {
     if (starved != newest[b].load().isStarved()) {
       return starved ? backward : forward;
     }
-    double later = steppedAt[a][b] - steppedAt[b][a];
-    if (isStep(forward, backward) && later != 0) {
-      return later > 0 ? forward : backward;
-    }
-    return (forward + backward) / 2;
+    return Math.min(forward, backward);
   }
 
   private double measured(int from, int to) {
@@ -260,11 +236,6 @@ final class ClusterMetrics {
   /** Returns whether a replica has not been heard from lately although others have. */
   boolean isSilent(int replica) {
     return newest[replica] == null || newestAt - newest[replica].atMillis() > SILENT_MILLIS;
-  }
-
-  /** Returns whether most of the other replicas get late responses from a replica, or none. */
-  boolean isStalled(int replica) {
-    return isSilent(replica) || majorityRtt(replica) > SILENT_MILLIS;
   }
 
   /** Returns the commands per second that enter at a replica for a partition. */

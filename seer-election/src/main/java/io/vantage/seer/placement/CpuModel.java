@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
  *
  * <p>The CPU time that a replica uses beyond that of a follower belongs to the partitions that it
  * leads, in proportion to their requests. This gives the CPU time of one request, and the load that
- * a partition would bring to another replica. The wait then follows from the formula of an M/M/1
- * queue.
+ * a partition would bring to another replica. The wait then follows from the formula of an M/D/1
+ * queue, in which all requests take the same time.
  */
 final class CpuModel {
   /**
@@ -59,6 +59,9 @@ final class CpuModel {
   /** The measured load lags behind the real load, with this time constant. */
   private static final double LAG_MILLIS = 500;
 
+  private static final double MEAN_MEMORY_MILLIS = 3_000;
+  private static final double LOAD_NOISE = 0.05;
+
   /**
    * A strategy repeats a decision until its transfer is complete. After a pause this long, it is a
    * new one.
@@ -92,17 +95,31 @@ final class CpuModel {
    */
   private final double[] movedCores;
 
+  /**
+   * The cores that each replica uses on average. A burst of its own requests is no reason for a
+   * move.
+   */
+  private final double[] meanCores;
+
   /** When each replica last led a partition with requests. */
   private final double[] ledAt;
 
   /** The cores that a replica uses when it leads nothing. */
   private double followerCores = Double.POSITIVE_INFINITY;
 
+  /**
+   * The work and the requests of all partitions, as moving averages. Their ratio is the CPU time of
+   * a request, which a single measurement would get wrong by half.
+   */
+  private double recentCores;
+
+  private double recentRate;
   private double nowMillis = Double.NEGATIVE_INFINITY;
 
   CpuModel(ClusterMetrics metrics) {
     this.metrics = metrics;
     this.movedCores = new double[metrics.size()];
+    this.meanCores = new double[metrics.size()];
     this.ledAt = new double[metrics.size()];
     Arrays.fill(ledAt, Double.NEGATIVE_INFINITY);
   }
@@ -110,8 +127,12 @@ final class CpuModel {
   /** Divides the measured load among the partitions. Call it before each round of decisions. */
   void update(Situation situation, Map<PartitionId, Demand> demands) {
     double decay = Math.exp((nowMillis - situation.nowMillis()) / LAG_MILLIS);
+    double meanDecay = Math.exp((nowMillis - situation.nowMillis()) / MEAN_MEMORY_MILLIS);
+    recentCores *= meanDecay;
+    recentRate *= meanDecay;
     nowMillis = situation.nowMillis();
     Arrays.setAll(movedCores, i -> decay * movedCores[i]);
+    Arrays.setAll(meanCores, i -> nextMeanCores(i, meanDecay));
     movedAt.values().removeIf(at -> nowMillis - at > MOVING_MILLIS);
 
     Map<PartitionId, Integer> leaders =
@@ -131,7 +152,17 @@ final class CpuModel {
           double leading =
               Math.max(0, metrics.load(leader).usedCores() + movedCores[leader] - followerCores);
           work.put(id, new Work(leader, rate, leading * rate / rates[leader]));
+          recentCores += (1 - meanDecay) * work.get(id).cores;
+          recentRate += (1 - meanDecay) * rate;
         });
+  }
+
+  /** Smooths the noise of a replica's own load, but follows a larger change at once. */
+  private double nextMeanCores(int replica, double decay) {
+    double current = metrics.load(replica).usedCores() + movedCores[replica];
+    double noise = LOAD_NOISE * metrics.load(replica).cores();
+    return current
+        + Doubles.constrainToRange(decay * (meanCores[replica] - current), -noise, noise);
   }
 
   /** Leaves out busy replicas, because they may need more CPU time than they get. */
@@ -174,13 +205,14 @@ final class CpuModel {
     if (load.ownCpu() + added > (stays ? OVERLOAD : CANDIDATE_OVERLOAD)) {
       return OVERLOAD_MILLIS;
     }
-    double busy = Doubles.constrainToRange(load.cpu() + added, 0, MAX_LOAD);
-    double requestMillis = 1_000 * partition.cores / partition.perSecond;
+    double ownShare = (meanCores[at] + (stays ? 0 : part.cores)) / load.cores();
+    double busy = Doubles.constrainToRange(load.cpu() - load.ownCpu() + ownShare, 0, MAX_LOAD);
+    double requestMillis = 1_000 * recentCores / recentRate;
     // Under a limit of less than one core, the queue drains more slowly.
     return Doubles.constrainToRange(requestMillis, MIN_REQUEST_MILLIS, MAX_REQUEST_MILLIS)
         / Math.min(1, load.cores())
         * busy
-        / (1 - busy);
+        / (2 * (1 - busy));
   }
 
   /**
@@ -192,6 +224,8 @@ final class CpuModel {
     if (movedAt.put(what, nowMillis) == null) {
       movedCores[moved.leader] -= moved.cores;
       movedCores[to] += moved.cores;
+      meanCores[moved.leader] -= moved.cores;
+      meanCores[to] += moved.cores;
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.vantage.seer.placement;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.primitives.Doubles;
 import io.vantage.cluster.PartitionId;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,8 +23,8 @@ final class DelayModel {
 
   private static final double MAX_LOAD = 0.9;
 
-  /** Two waits for the CPU count as equal unless they differ by at least this factor. */
-  private static final double CLEAR_FACTOR = 2;
+  /** A predicted wait for the CPU may be wrong by this share. */
+  private static final double LOAD_ERROR = 1 / 3.0;
 
   /** Unexplained delay that is normal even for a healthy leader. */
   private static final double NORMAL_UNEXPLAINED_MILLIS = 10;
@@ -82,16 +83,11 @@ final class DelayModel {
     }
 
     /**
-     * Returns how much sooner requests are answered under another leader. A lower load counts only
-     * if it is clearly lower, because a small difference may be noise.
+     * Returns how much of another leader's lower wait for the CPU may be an error of the two
+     * predictions.
      */
-    double gain(Response other) {
-      boolean clear = load < other.load || load > CLEAR_FACTOR * other.load;
-      return paths()
-          + unexplained
-          - other.paths()
-          - other.unexplained
-          + (clear ? load - other.load : 0);
+    double doubt(Response other) {
+      return Doubles.constrainToRange(load - other.load, 0, LOAD_ERROR * (load + other.load));
     }
 
     /** Returns the parts by name, in display order. */

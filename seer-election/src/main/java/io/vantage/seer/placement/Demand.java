@@ -13,19 +13,22 @@ import java.util.Set;
  * @param switchMillis for each possible leader, how much the round trips of packet-ins add to the
  *     mean response time
  * @param commits the share of the requests that wait for a commit
- * @param perSecond the rate of all requests
+ * @param perSecond the measured rate of all requests, which is never quite 0
  */
-record Demand(
+public record Demand(
     Set<DatapathId> switches,
     double[] sources,
     double[] switchMillis,
     double commits,
     double perSecond) {
   /**
-   * The requests per second that are added to the measured ones, so that an idle partition has a
-   * uniform demand.
+   * The requests per second that are added to the measured ones. They stand for the next failed
+   * link or new host, which may come from any switch. So the leaders of a quiet network go to the
+   * best place too, and a few requests do not outweigh all other switches.
    */
-  private static final double BASE_RATE = 0.05;
+  static final double EXPECTED_RATE = 1;
+
+  private static final double MIN_RATE = 0.1;
 
   /**
    * Returns the measured demand.
@@ -33,7 +36,7 @@ record Demand(
    * @param leader the current leader. If a new switch has not connected to a replica yet, that
    *     counts against every replica except this leader.
    */
-  static Demand measured(
+  public static Demand measured(
       ClusterMetrics metrics, PartitionId partition, Set<DatapathId> switches, int leader) {
     int size = metrics.size();
     double[] sources = new double[size];
@@ -41,12 +44,13 @@ record Demand(
     double sum = 0;
     for (int i = 0; i < size; i++) {
       if (!metrics.isSilent(i)) {
-        sources[i] = metrics.commandRate(i, partition) + BASE_RATE / size;
+        sources[i] =
+            metrics.commandRate(i, partition) + (switches.isEmpty() ? EXPECTED_RATE / size : 0);
         sum += sources[i];
       }
     }
     for (DatapathId dpid : switches) {
-      double rate = metrics.packetInRate(dpid) + BASE_RATE / switches.size();
+      double rate = metrics.packetInRate(dpid) + EXPECTED_RATE / switches.size();
       sum += rate;
       double[] pathRtts = pathRtts(metrics, dpid, leader);
       for (int i = 0; i < size; i++) {
@@ -57,8 +61,9 @@ record Demand(
       sources[i] /= sum;
       millis[i] /= sum;
     }
-    double commitShare = Math.min(1, (metrics.commitRate(partition) + 2 * BASE_RATE) / sum);
-    return new Demand(switches, sources, millis, commitShare, sum);
+    double commitShare = Math.min(1, (metrics.commitRate(partition) + EXPECTED_RATE) / sum);
+    return new Demand(
+        switches, sources, millis, commitShare, Math.max(MIN_RATE, sum - EXPECTED_RATE));
   }
 
   /**

@@ -127,7 +127,7 @@ public final class Placement {
               ? proposal
               : new Decision.Stay(proposal.partition(), reasonToReject);
       if (targetOf(decision).isPresent()) {
-        rateLimiter.acquire(situation.nowMillis());
+        rateLimiter.acquire(proposal.partition(), situation.nowMillis());
         moving.add(proposal.partition());
       }
       records
@@ -146,17 +146,7 @@ public final class Placement {
    * @param mayMove selects the switches that may move
    */
   public Optional<Reassignment> reassign(Predicate<DatapathId> mayMove) {
-    return isSuspended(lastSituation.nowMillis())
-        ? Optional.empty()
-        : strategy.reassign(withAllowedTargetsOnly(lastSituation), mayMove);
-  }
-
-  /**
-   * Returns whether SEER is suspended because its transfers in the last hour saved nothing. It may
-   * then only undo earlier transfers.
-   */
-  private boolean isSuspended(double nowMillis) {
-    return strategy.maySuspend() && savings.isSuspendedAt(nowMillis);
+    return strategy.reassign(withAllowedTargetsOnly(lastSituation), mayMove);
   }
 
   /**
@@ -164,7 +154,6 @@ public final class Placement {
    */
   private Situation withAllowedTargetsOnly(Situation situation) {
     double now = situation.nowMillis();
-    boolean suspended = isSuspended(now);
     SortedMap<PartitionId, Situation.Partition> partitions = new TreeMap<>(situation.partitions());
     partitions.replaceAll(
         (id, partitionState) ->
@@ -173,7 +162,6 @@ public final class Placement {
                 partitionState.switches(),
                 partitionState.targets().stream()
                     .filter(to -> !isSilent(to, now) && !rateLimiter.isBackingOff(id, to, now))
-                    .filter(to -> !suspended || savings.baselineLeader(id).equals(Optional.of(to)))
                     .toList()));
     return new Situation(now, situation.replicas(), partitions);
   }
@@ -188,9 +176,7 @@ public final class Placement {
           ? "all replicas are drained"
           : "moved here manually less than 10 minutes ago";
     }
-    if (isSuspended(now) && !targetOf(proposal).equals(savings.baselineLeader(partition))) {
-      return "SEER is suspended for an hour: its moves cost more than they saved";
-    }
+
     if (targetOf(proposal).isEmpty()) {
       return "";
     }
@@ -242,7 +228,7 @@ public final class Placement {
       savings.moved(partition, pauseMillis);
     } else {
       savings.leaderChosenExternally(partition, to, nowMillis);
-      rateLimiter.acquire(nowMillis);
+      rateLimiter.acquire(partition, nowMillis);
     }
     rateLimiter.succeeded(partition, to, nowMillis);
     strategy.moved(partition, to, nowMillis, pauseMillis);

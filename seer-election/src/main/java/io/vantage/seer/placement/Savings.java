@@ -19,7 +19,6 @@ final class Savings {
   private static final double MAX_GAP_MILLIS = 20_000;
 
   private static final double MINUTE_MILLIS = 60_000;
-  private static final double HOUR_MILLIS = 3_600_000;
 
   /**
    * A replica that has not reported for this long would have lost its leaderships in elections,
@@ -48,16 +47,9 @@ final class Savings {
   private double savedMillis;
   private TrackRecord.Minutes minutes = TrackRecord.Minutes.NONE;
   private Totals atMinuteStart;
-  private Totals atHourStart;
 
-  /**
-   * The end of a suspension, which follows an hour in which the transfers cost more than they
-   * saved.
-   */
-  private double suspendedUntil;
-
-  /** The sums at the beginning of a minute or an hour. */
-  private record Totals(double atMillis, long moves, double baselineMillis, double savedMillis) {}
+  /** The sums at the beginning of a minute. */
+  private record Totals(double atMillis, double baselineMillis, double savedMillis) {}
 
   /**
    * Starts counting.
@@ -80,9 +72,8 @@ final class Savings {
     failedMoves = before.failedMoves();
     baselineMillis = before.baselineMillis();
     savedMillis = before.savedMillis();
-    suspendedUntil = atMillis + before.suspendedMillis();
     minutes = before.minutes();
-    beginMinuteAndHour(countedAt);
+    atMinuteStart = totalsAt(countedAt);
     baselineLeaders.putAll(
         Maps.filterKeys(
             before.baselineLeaders(),
@@ -95,7 +86,7 @@ final class Savings {
     if (Double.isNaN(since)) {
       since = now;
       countedAt = now;
-      beginMinuteAndHour(now);
+      atMinuteStart = totalsAt(now);
     }
     Map<PartitionId, ReplicaId> leaders = situation.leaders();
     leaders.forEach(baselineLeaders::putIfAbsent);
@@ -104,9 +95,7 @@ final class Savings {
       return;
     }
     double seconds = millis > MAX_GAP_MILLIS ? 0 : millis / 1_000;
-    if (seconds == 0) {
-      atHourStart = totalsAt(now);
-    }
+
     countedAt = now;
     List<Observation> recent =
         newest.stream().filter(each -> now - each.atMillis() < LOST_MILLIS).toList();
@@ -131,30 +120,10 @@ final class Savings {
       }
       atMinuteStart = totalsAt(now);
     }
-    if (now - atHourStart.atMillis >= HOUR_MILLIS) {
-      // Suspend SEER if its transfers in the last hour cost more than they saved, unless that hour
-      // began during a suspension.
-      if (atHourStart.atMillis >= suspendedUntil
-          && moves > atHourStart.moves
-          && savedMillis < atHourStart.savedMillis) {
-        suspendedUntil = now + HOUR_MILLIS;
-      }
-      atHourStart = totalsAt(now);
-    }
-  }
-
-  /** Returns whether SEER is suspended because its transfers cost more than they saved. */
-  boolean isSuspendedAt(double nowMillis) {
-    return nowMillis < suspendedUntil;
-  }
-
-  private void beginMinuteAndHour(double now) {
-    atMinuteStart = totalsAt(now);
-    atHourStart = atMinuteStart;
   }
 
   private Totals totalsAt(double now) {
-    return new Totals(now, moves, baselineMillis, savedMillis);
+    return new Totals(now, baselineMillis, savedMillis);
   }
 
   private void count(
@@ -232,8 +201,8 @@ final class Savings {
 
   TrackRecord record(double nowMillis) {
     double age = nowMillis - since;
-    double suspended = Math.max(0, suspendedUntil - nowMillis);
+
     return new TrackRecord(
-        age, moves, failedMoves, baselineMillis, savedMillis, suspended, minutes, baselineLeaders);
+        age, moves, failedMoves, baselineMillis, savedMillis, minutes, baselineLeaders);
   }
 }

@@ -70,12 +70,4 @@ public interface Strategy {
   default boolean learns() {
     return false;
   }
-
-  /**
-   * Returns whether the strategy's transfers only aim to save time. If so, SEER suspends the
-   * strategy after an hour in which its transfers cost more time than they saved.
-   */
-  default boolean maySuspend() {
-    return false;
-  }
 }

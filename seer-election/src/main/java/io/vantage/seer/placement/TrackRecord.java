@@ -16,8 +16,6 @@ import java.util.Map;
  *     transferred
  * @param savedMillis how much less time the requests took than in the baseline, minus the time that
  *     they waited during transfers. It is negative if the requests took longer.
- * @param suspendedMillis the remaining time for which SEER is suspended because its transfers cost
- *     more than they saved, or 0
  * @param minutes how much the savings vary from minute to minute, for {@link #savedPercentError}
  * @param baselineLeaders the replica that would lead each partition if no leader had been
  *     transferred
@@ -28,7 +26,6 @@ public record TrackRecord(
     long failedMoves,
     double baselineMillis,
     double savedMillis,
-    double suspendedMillis,
     Minutes minutes,
     Map<PartitionId, ReplicaId> baselineLeaders) {
   private static final double NORMAL_95 = 1.96;

@@ -19,10 +19,12 @@ record TransferCandidates(
    * disadvantage.
    *
    * @param meanGainMillis the expected reduction of the mean response time
+   * @param doubtMillis how much of that gain may be an error that comes from the CPU load
    * @param siteBonusMillis a bonus for spreading the leaders more evenly over the sites
    * @param tailBonusMillis a bonus for a lower tail latency (99th percentile)
    */
-  record Benefit(double meanGainMillis, double siteBonusMillis, double tailBonusMillis) {
+  record Benefit(
+      double meanGainMillis, double doubtMillis, double siteBonusMillis, double tailBonusMillis) {
     /**
      * Returns the part of the benefit that comes from the user's settings for sites and tail
      * latency, and not from a lower mean response time.

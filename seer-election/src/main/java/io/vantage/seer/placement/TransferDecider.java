@@ -1,70 +1,132 @@
 package io.vantage.seer.placement;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import com.google.common.primitives.Doubles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
- * Decides when a better leader is worth the cost of a transfer. It adds up the time that requests
- * lose under the current leader, and decides on a transfer when that loss reaches the cost of a
- * transfer. This is the break-even strategy for the ski rental problem. Whatever happens next, the
- * total cost is at most about twice that of the best decision in hindsight.
+ * Decides when a better leader is worth a transfer (ADR 31). For each other replica, it adds up the
+ * time that requests lose because that replica does not lead. The leader moves when this loss
+ * exceeds both
  *
- * <p>Gains below a margin are treated as noise and do not add up. An idle partition loses little
- * time, so its leader is transferred late and only for a large gain.
+ * <ul>
+ *   <li>the cost of moving there and back, as in the ski rental problem, and
+ *   <li>what short-lived differences between the two replicas have lately added up to, because up
+ *       to that size, this difference is likely to pass too.
+ * </ul>
+ *
+ * <p>So a large difference moves a leader at once, a small one if it lasts, and a flapping one only
+ * if the other replica is better on average. Losses and costs are in milliseconds times seconds.
+ * For example, 5 ms that last for 2 s are a loss of 10.
  */
 final class TransferDecider {
-  private static final double INITIAL_PAUSE_MILLIS = 50;
+  private static final double INITIAL_PAUSE_MILLIS = 20;
   private static final double PAUSE_SMOOTHING = 0.2;
 
   /**
-   * The fixed cost of a transfer besides the pause during which new commands wait, in requests
-   * times milliseconds. Each switch that gets a new master adds {@link #SWITCH_COST}.
+   * The work of a transfer besides its pause, as milliseconds that one request loses. Each switch
+   * that gets a new master adds one more.
    */
-  private static final double TRANSFER_COST = 10;
+  private static final double TRANSFER_WORK_MILLIS = 10;
 
-  private static final double SWITCH_COST = 1;
+  /** A difference that ends within this time was not worth a transfer. */
+  private static final double SHORT_LIVED_MILLIS = 3_000;
+
+  /** The time constant with which short-lived differences are forgotten. */
+  private static final double MEMORY_MILLIS = 30_000;
 
   /**
-   * Gains are capped at this value, because a larger one may come from a stall that is about to
-   * end.
+   * A loss must exceed the short-lived ones, and the delay that transfers cause, by this factor.
    */
+  private static final double SAFETY_FACTOR = 2;
+
+  /** A larger gain may come from a stall, so it counts fully only after {@link #STALL_MILLIS}. */
   private static final double MAX_GAIN_MILLIS = 100;
 
-  /** Time constant with which losses are forgotten. */
-  private static final double MEMORY_MILLIS = 60_000;
-
-  private static final double MAX_STEP_MILLIS = 1_000;
-
-  /**
-   * The minimum request rate that is assumed for {@link TransferCandidates.Benefit#settingsBonus},
-   * so that the user's settings also apply to an idle partition.
-   */
-  private static final double MIN_RATE_FOR_SETTINGS_BONUS = 1;
+  private static final double STALL_MILLIS = 1_000;
+  private static final double MAX_STEP_MILLIS = 500;
 
   private final VantageSettings settings;
-  private final Map<PartitionId, Losses> lossesByPartition = new HashMap<>();
+  private final Table<PartitionId, Set<ReplicaId>, Comparison> comparisons =
+      HashBasedTable.create();
   private double pauseMillis = INITIAL_PAUSE_MILLIS;
 
-  /**
-   * The loss from not having transferred the leader to each of the other replicas, in requests
-   * times milliseconds.
-   */
-  private static final class Losses {
-    private final Map<ReplicaId, Double> lost = new HashMap<>();
-    private double at = Double.NaN;
+  /** The history of the difference between two replicas, while one of them leads. */
+  private static final class Comparison {
+    private double updatedAt;
+
+    /**
+     * What the leader has lost against the other replica. It shrinks while the leader is better.
+     */
+    private double loss;
+
+    /** The largest sum of a short-lived advantage, which fades over time. */
+    private double fluctuation;
+
+    /**
+     * The replica that has the current advantage, and the beginning and the sum of that advantage.
+     */
+    private ReplicaId better;
+
+    private double advantageSince = Double.NEGATIVE_INFINITY;
+    private double advantage;
+
+    Comparison(ReplicaId leader, double nowMillis) {
+      better = leader;
+      updatedAt = nowMillis;
+    }
+
+    void add(ReplicaId leader, ReplicaId other, double gainMillis, double nowMillis) {
+      double seconds = Math.min(MAX_STEP_MILLIS, nowMillis - updatedAt) / 1_000;
+      fluctuation *= Math.exp((updatedAt - nowMillis) / MEMORY_MILLIS);
+      updatedAt = nowMillis;
+      ReplicaId betterNow = gainMillis > 0 ? other : leader;
+      if (!betterNow.equals(better)) {
+        if (nowMillis - advantageSince < SHORT_LIVED_MILLIS) {
+          fluctuation = Math.max(fluctuation, advantage);
+        }
+        better = betterNow;
+        advantageSince = nowMillis;
+        advantage = 0;
+      }
+      double capped = Doubles.constrainToRange(gainMillis, -MAX_GAIN_MILLIS, MAX_GAIN_MILLIS);
+      advantage += Math.abs(capped) * seconds;
+      loss =
+          Math.max(
+              0,
+              loss + (nowMillis - advantageSince < STALL_MILLIS ? capped : gainMillis) * seconds);
+    }
+
+    /**
+     * An advantage that ends soon after its transfer was short-lived too, however long it lasted
+     * before.
+     */
+    void moved(ReplicaId to) {
+      if (to.equals(better)) {
+        advantageSince = updatedAt;
+        advantage = Math.min(loss, MAX_GAIN_MILLIS * SHORT_LIVED_MILLIS / 1_000);
+      }
+      loss = 0;
+    }
   }
 
   TransferDecider(VantageSettings settings) {
     this.settings = settings;
   }
 
-  /** Records a completed transfer. */
-  void moved(PartitionId partition, double pause) {
-    lossesByPartition.remove(partition);
+  /**
+   * Records a new leader, and for how many milliseconds its transfer held up commands, which may be
+   * NaN.
+   */
+  void moved(PartitionId partition, ReplicaId to, double pause) {
+    comparisons.row(partition).values().forEach(comparison -> comparison.moved(to));
     if (pause >= 0) {
       pauseMillis += PAUSE_SMOOTHING * (pause - pauseMillis);
     }
@@ -72,27 +134,43 @@ final class TransferDecider {
 
   /** Decides for a partition. Must be called several times a second. */
   Decision decide(PartitionId partition, TransferCandidates candidates, double nowMillis) {
-    Losses losses = lossesByPartition.computeIfAbsent(partition, id -> new Losses());
-    accumulateLosses(losses, candidates, nowMillis);
-    Optional<ReplicaId> best =
-        candidates.others().entrySet().stream()
-            .filter(each -> each.getValue().totalMillis() > margin(candidates, each.getValue()))
-            .max(Comparator.comparingDouble(each -> each.getValue().totalMillis()))
-            .map(Map.Entry::getKey);
-    if (best.isEmpty()) {
+    ReplicaId leader = candidates.leader();
+    Map<ReplicaId, Double> progress = new TreeMap<>();
+    candidates
+        .others()
+        .forEach(
+            (id, other) -> {
+              Comparison comparison =
+                  comparisons
+                      .row(partition)
+                      .computeIfAbsent(
+                          Set.of(leader, id), pair -> new Comparison(leader, nowMillis));
+              double gain = other.totalMillis() - margin(candidates, other);
+              comparison.add(leader, id, gain, nowMillis);
+              if (gain > 0) {
+                progress.put(
+                    id,
+                    comparison.loss
+                        / Math.max(
+                            cost(candidates, other), SAFETY_FACTOR * comparison.fluctuation));
+              }
+            });
+    if (progress.isEmpty()) {
       return new Decision.Stay(partition, reasonToStay(candidates));
     }
-    ReplicaId to = best.get();
+    ReplicaId to =
+        Collections.max(
+            progress.keySet(),
+            Comparator.<ReplicaId>comparingDouble(id -> Math.min(1, progress.get(id)))
+                .thenComparingDouble(id -> candidates.others().get(id).totalMillis()));
     TransferCandidates.Benefit other = candidates.others().get(to);
     String justification = justification(candidates, to, other);
-    double share = losses.lost.get(to) / cost(candidates);
-    return share < 1
+    return progress.get(to) < 1
         ? new Decision.Stay(
             partition,
-            "%s. The loss so far is %.0f %% of the cost of a transfer"
-                .formatted(justification, 100 * share))
-        : new Decision.Move(
-            partition, candidates.leader(), to, other.meanGainMillis(), justification);
+            "%s. The loss so far is %.0f %% of what justifies a transfer"
+                .formatted(justification, 100 * progress.get(to)))
+        : new Decision.Move(partition, leader, to, other.meanGainMillis(), justification);
   }
 
   private String reasonToStay(TransferCandidates candidates) {
@@ -121,49 +199,26 @@ final class TransferDecider {
             .formatted(to, other.meanGainMillis(), candidates.leaderResponseMillis());
   }
 
-  private void accumulateLosses(Losses losses, TransferCandidates candidates, double nowMillis) {
-    double millis = Double.isNaN(losses.at) ? 0 : Math.min(MAX_STEP_MILLIS, nowMillis - losses.at);
-    losses.at = nowMillis;
-    losses.lost.keySet().retainAll(candidates.others().keySet());
-    boolean settingsBonus =
-        candidates.others().values().stream().anyMatch(other -> other.settingsBonus() > 0);
-    double perSecond =
-        Math.max(settingsBonus ? MIN_RATE_FOR_SETTINGS_BONUS : 0, candidates.demand().perSecond());
-    double requests = perSecond * millis / 1_000;
-    double decay = Math.exp(-millis / MEMORY_MILLIS);
-    candidates
-        .others()
-        .forEach(
-            (id, other) -> {
-              double value = other.totalMillis();
-              double margin = margin(candidates, other);
-              double more = value > margin ? Math.min(MAX_GAIN_MILLIS, value) : value - margin;
-              double before = losses.lost.getOrDefault(id, 0.0);
-              // Losses decay, because measured delays may be noise. A loss caused by the user's
-              // settings is not noise, so it does not decay.
-              double left =
-                  other.settingsBonus() > 0 && value > settings.marginMillis() ? 1 : decay;
-              losses.lost.put(id, Math.max(0, left * before + more * requests));
-            });
-  }
-
-  /** Returns the gain below which a transfer is not considered. */
+  /** Returns the part of a gain that may be an error of the prediction. */
   private double margin(TransferCandidates candidates, TransferCandidates.Benefit other) {
     return other.settingsBonus() > 0
         ? 0
-        : Math.max(
-            settings.marginMillis(), settings.marginShare() * candidates.leaderResponseMillis());
+        : Doubles.max(
+            other.doubtMillis(),
+            settings.marginMillis(),
+            settings.marginShare() * candidates.leaderResponseMillis());
   }
 
   /**
-   * Returns the cost of a transfer, in requests times milliseconds. A request that arrives during
-   * the transfer waits for half of the transfer's duration on average.
+   * Returns the cost of moving there and back. After the pause, the new leader needs about one
+   * response time for its first commit and its roles. Each move holds up the requests of that whole
+   * period, on average for half of it.
    */
-  private double cost(TransferCandidates candidates) {
+  private double cost(TransferCandidates candidates, TransferCandidates.Benefit other) {
     Demand demand = candidates.demand();
-    double delayedRequests = demand.perSecond() * pauseMillis / 1_000;
-    return delayedRequests * pauseMillis / 2
-        + TRANSFER_COST
-        + SWITCH_COST * demand.switches().size();
+    double heldMillis = pauseMillis + candidates.leaderResponseMillis() - other.meanGainMillis();
+    return SAFETY_FACTOR * heldMillis * heldMillis / 1_000
+        + (TRANSFER_WORK_MILLIS + demand.switches().size())
+            / (demand.perSecond() + Demand.EXPECTED_RATE);
   }
 }

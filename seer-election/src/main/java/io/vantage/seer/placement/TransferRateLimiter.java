@@ -1,6 +1,5 @@
 package io.vantage.seer.placement;
 
-import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.vantage.cluster.PartitionId;
@@ -9,11 +8,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits leader transfers to a maximum number per minute, and enforces a minimum time between two
- * transfers of one partition.
+ * Limits the rate of the leader transfers of each partition, with a token bucket. Tokens come back
+ * evenly, so earlier transfers never hold up an urgent one for long: at 30 a minute, for two
+ * seconds.
  */
 final class TransferRateLimiter {
   private static final double MINUTE_MILLIS = 60_000;
+
+  /** The number of transfers that may follow each other quickly. */
+  private static final int BURST = 3;
 
   /**
    * The back-off after a failed transfer. The back-off doubles with each failed transfer to the
@@ -25,10 +28,10 @@ final class TransferRateLimiter {
 
   private final PlacementSettings settings;
 
-  /**
-   * The times of the latest transfers. The capacity is the number of transfers allowed per minute.
-   */
-  private final EvictingQueue<Double> transfers;
+  /** When each partition's bucket will be full again. */
+  private final Map<PartitionId, Double> refilledAtMillis = new HashMap<>();
+
+  private final double millisPerToken;
 
   private final Map<PartitionId, Double> leaderSinceMillis = new HashMap<>();
   private final Table<PartitionId, ReplicaId, Backoff> backoffs = HashBasedTable.create();
@@ -37,7 +40,7 @@ final class TransferRateLimiter {
 
   TransferRateLimiter(PlacementSettings settings) {
     this.settings = settings;
-    this.transfers = EvictingQueue.create(settings.transfersPerMinute());
+    this.millisPerToken = MINUTE_MILLIS / settings.transfersPerMinute();
   }
 
   /** Returns whether a transfer may begin now. */
@@ -49,7 +52,8 @@ final class TransferRateLimiter {
         nowMillis - leaderSinceMillis.getOrDefault(partition, Double.NEGATIVE_INFINITY);
     return !justFailed
         && millisAsLeader >= settings.minTimeAsLeaderMillis()
-        && (transfers.remainingCapacity() > 0 || nowMillis - transfers.element() >= MINUTE_MILLIS);
+        && refilledAtMillis.getOrDefault(partition, nowMillis) - nowMillis
+            <= (BURST - 1) * millisPerToken;
   }
 
   /**
@@ -62,8 +66,10 @@ final class TransferRateLimiter {
   }
 
   /** Counts a transfer that begins now, whether or not it succeeds. */
-  void acquire(double nowMillis) {
-    transfers.add(nowMillis);
+  void acquire(PartitionId partition, double nowMillis) {
+    double refilledAt = Math.max(nowMillis, refilledAtMillis.getOrDefault(partition, nowMillis));
+    refilledAtMillis.put(
+        partition, Math.min(refilledAt + millisPerToken, nowMillis + BURST * millisPerToken));
   }
 
   /**

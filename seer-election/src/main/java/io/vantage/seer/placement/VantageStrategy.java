@@ -3,7 +3,6 @@ package io.vantage.seer.placement;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,22 +13,14 @@ import java.util.function.Predicate;
  * Places the leader of each partition where its requests, including packet-ins, are expected to be
  * answered soonest. {@link DelayModel} predicts the delays of all candidates from their measured
  * paths and loads, so that even a replica that never led can be judged at once. A leader is
- * transferred when keeping it has cost as much time as a transfer would ({@link TransferDecider}).
- * If no single leader suits a partition, {@link SwitchBalancer} moves switches.
+ * transferred when the difference has lasted long enough ({@link TransferDecider}). If no single
+ * leader suits a partition, {@link SwitchBalancer} moves switches.
  */
 public final class VantageStrategy implements Strategy {
-  private static final double MINUTE_MILLIS = 60_000;
 
   /** Smaller gains are ignored between replicas on one busy machine, because they are noise. */
   private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
-  /**
-   * The longest time for which a leader may be unresponsive and still count as only briefly
-   * stalled.
-   */
-  private static final double MAX_STALL_MILLIS = 3_000;
-
-  private final VantageSettings settings;
   private final ClusterMetrics metrics;
   private final CpuModel cpu;
   private final DelayModel model;
@@ -39,13 +30,9 @@ public final class VantageStrategy implements Strategy {
   private final TailBound tail;
   private final Map<PartitionId, Demand> demands = new HashMap<>();
 
-  /** The start of each replica's latest stall that was ignored. */
-  private final double[] stalledAt;
-
   private double lastDecisionMillis;
 
   public VantageStrategy(List<ReplicaId> replicas, VantageSettings settings) {
-    this.settings = settings;
     this.metrics = new ClusterMetrics(replicas);
     this.cpu = new CpuModel(metrics);
     this.model = new DelayModel(metrics, cpu);
@@ -53,8 +40,6 @@ public final class VantageStrategy implements Strategy {
     this.decider = new TransferDecider(settings);
     this.spread = new SiteSpread(settings);
     this.tail = new TailBound(settings, metrics, model);
-    this.stalledAt = new double[replicas.size()];
-    Arrays.fill(stalledAt, Double.NEGATIVE_INFINITY);
   }
 
   @Override
@@ -100,8 +85,9 @@ public final class VantageStrategy implements Strategy {
     if (leader == ClusterMetrics.NO_REPLICA) {
       return new Decision.Stay(partition, "no leader is known");
     }
-    if (isFirstStall(leader)) {
-      return new Decision.Stay(partition, "its leader has stalled, for the first time in a minute");
+
+    if (metrics.isSilent(leader)) {
+      return new Decision.Stay(partition, "its leader is silent, and a move needs the leader");
     }
     DelayModel.Response present = response(partition, leader, ClusterMetrics.NO_REPLICA);
     if (!present.isKnown()) {
@@ -118,20 +104,6 @@ public final class VantageStrategy implements Strategy {
           .ifPresent(work -> cpu.moving(partition, work, metrics.indexOf(move.to())));
     }
     return decision;
-  }
-
-  /**
-   * Returns whether the leader is in its first short stall within a minute. Such a stall is
-   * ignored, because a transfer needs the leader and could only begin after the stall.
-   */
-  private boolean isFirstStall(int leader) {
-    if (!metrics.isStalled(leader)) {
-      return false;
-    }
-    if (lastDecisionMillis - stalledAt[leader] > MINUTE_MILLIS) {
-      stalledAt[leader] = lastDecisionMillis;
-    }
-    return lastDecisionMillis - stalledAt[leader] < MAX_STALL_MILLIS;
   }
 
   private TransferCandidates transferCandidates(
@@ -155,14 +127,16 @@ public final class VantageStrategy implements Strategy {
                 excess, tail.excess(partition, demand, index, strict, lastDecisionMillis));
         // A stalled follower slows its leader down, but would not be a faster leader itself.
         double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
-        double gain = present.gain(other);
-        if (gain > 0 && gain < MIN_GAIN_IF_BUSY_MILLIS && mayShareBusyMachine(leader, index)) {
-          gain = 0;
-        }
+        double gain = present.millis() - other.millis();
+        double doubt =
+            Math.max(
+                present.doubt(other),
+                mayShareBusyMachine(leader, index) ? MIN_GAIN_IF_BUSY_MILLIS : 0);
         others.put(
             id,
             new TransferCandidates.Benefit(
                 Math.min(maxGain, gain),
+                doubt,
                 Math.min(maxGain, spread.transferBonus(from, id)),
                 Math.min(maxGain, tailBenefit)));
       }
@@ -188,7 +162,7 @@ public final class VantageStrategy implements Strategy {
 
   @Override
   public void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {
-    decider.moved(partition, pauseMillis);
+    decider.moved(partition, to, pauseMillis);
   }
 
   @Override
@@ -206,14 +180,5 @@ public final class VantageStrategy implements Strategy {
     return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
         : model.commitMillis(partition, from, to, lastDecisionMillis);
-  }
-
-  /**
-   * Returns false if the user has configured sites or a bound on the tail latency, because
-   * transfers for those settings are useful even if they save no time.
-   */
-  @Override
-  public boolean maySuspend() {
-    return settings.sites().isEmpty() && settings.tailMillis() == Double.POSITIVE_INFINITY;
   }
 }

@@ -131,6 +131,27 @@ class LivePlacementTest {
     }
   }
 
+  @Test
+  void shouldLeaveALeaderThatStallsAgainAndAgain() throws InterruptedException {
+    try (SeerCluster cluster = cluster(3, "vantage");
+        Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(50))) {
+      cluster.roundTrips(new int[][] {{}, {10}, {10, 10}});
+      Thread.sleep(5_000);
+      long moves = cluster.moves();
+      int[][] stalled = aroundTheLeader(cluster, 400);
+
+      for (int i = 0; i < 8; i++) {
+        cluster.roundTrips(stalled);
+        Thread.sleep(100);
+        cluster.roundTrips(new int[][] {{}, {10}, {10, 10}});
+        Thread.sleep(1_500);
+      }
+
+      assertThat(cluster.moves()).isEqualTo(moves + 1);
+      assertThat(clients.failures).isEmpty();
+    }
+  }
+
   /** It ends by itself; and only the leader could hand over. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})

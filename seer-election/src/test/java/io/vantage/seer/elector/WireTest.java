@@ -40,7 +40,7 @@ class WireTest {
       new ElectorStateSync.ElectorState(
           3,
           new TrackRecord(
-              1_000, 5, 1, 800, -20, 2_000, new TrackRecord.Minutes(2, 8, 5, -6), Map.of(P1, R2)),
+              1_000, 5, 1, 800, -20, new TrackRecord.Minutes(2, 8, 5, -6), Map.of(P1, R2)),
           Map.of(P1, List.of(R2, new ReplicaId("r1"))));
 
   /** Other bytes need another version of the peer protocol. */
@@ -68,7 +68,7 @@ class WireTest {
         Arguments.of(
             STATE,
             "011106408f4000000000000a024089000000000000c034000000000000"
-                + "409f4000000000000440200000000000004014000000000000c018000000000000"
+                + "0440200000000000004014000000000000c018000000000000"
                 + "010270310272320102703102027232027231"));
   }
 

@@ -52,14 +52,29 @@ class MeasurementsTest {
   }
 
   @Test
-  void shouldNotBeMovedBySpikesOfABusyMachine() {
-    int wrong = 0;
-    for (int i = 0; i < 5_000; i++) {
-      double spike = random.nextDouble() < 0.2 ? 100 * random.nextDouble() : 0;
-      ping(20 + random.nextDouble() + spike);
-      wrong += i > 10 && Math.abs(rtt() - 20.5) > 1 ? 1 : 0;
+  void shouldCountRetransmissionsAndForgetThemWhenTheyEnd() {
+    for (int i = 0; i < 200; i++) {
+      ping(i % 5 == 0 ? 220 : 20);
     }
-    assertThat(wrong).isLessThan(10);
+    assertThat(rtt()).as("the mean is 60").isBetween(55.0, 60.0);
+
+    settleAt(20);
+    settleAt(20);
+    assertThat(rtt()).isCloseTo(20, within(1.0));
+  }
+
+  @Test
+  void shouldApplyARiseOfAllPathsToTheSwitchesButOnlyOnce() {
+    measurements.switchRtt(SWITCH, now, 5);
+    settleFourPeers();
+    for (int i = 0; i < 8; i++) {
+      answer(1 + i % 4, 20 + 10 * (i % 4) + 30);
+    }
+    assertThat(measurements.take(now).switches().get(0).rttMillis()).isCloseTo(35, within(1.0));
+
+    measurements.switchRtt(SWITCH, now, 35);
+    measurements.switchRtt(SWITCH, now, 35);
+    assertThat(measurements.take(now).switches().get(0).rttMillis()).isCloseTo(35, within(1.0));
   }
 
   @Test
@@ -83,63 +98,12 @@ class MeasurementsTest {
   }
 
   @Test
-  void shouldWaitForAThirdSampleOnAPathOfManySpikes() {
-    settleAt(20);
-    for (int i = 0; i < 3; i++) {
-      ping(60 + 30 * i);
-      ping(20);
-      ping(20);
-    }
-
-    ping(50);
-    ping(50.2);
-    assertThat(rtt()).isCloseTo(20, within(1.0));
-    ping(50.1);
-    assertThat(rtt()).isCloseTo(50, within(1.0));
-  }
-
-  @Test
-  void shouldBelieveASmallIncreaseAtTheThirdSample() {
-    settleAt(20);
-
-    ping(23);
-    ping(23.1);
-    assertThat(rtt()).isCloseTo(20, within(1.0));
-    ping(23.2);
-    assertThat(rtt()).isCloseTo(23, within(0.5));
-  }
-
-  @Test
   void shouldNotBelieveTwoSamplesThatDisagree() {
     settleAt(20);
 
     ping(50);
     ping(90);
     assertThat(rtt()).isCloseTo(20, within(1.0));
-  }
-
-  @Test
-  void shouldBelieveAStepOfItsOwnAttachmentAtTheFirstSamples() {
-    settleFourPeers();
-
-    answer(1, 20 + 30);
-    assertThat(rtt(1)).isCloseTo(20, within(1.0));
-    answer(2, 30 + 30.3);
-
-    for (int peer = 1; peer <= 4; peer++) {
-      assertThat(rtt(peer)).as("r%d", peer).isCloseTo(10 + 10 * peer + 30, within(1.0));
-    }
-  }
-
-  @Test
-  void shouldDropAPresumedStepThatTheNextSampleDoesNotShow() {
-    settleFourPeers();
-    answer(1, 20 + 30);
-    answer(2, 30 + 30.3);
-
-    answer(4, 50);
-
-    assertThat(rtt(4)).isCloseTo(50, within(1.0));
   }
 
   @Test
@@ -156,13 +120,12 @@ class MeasurementsTest {
   }
 
   @Test
-  void shouldBelieveADecreaseAtTheSecondSample() {
+  void shouldBelieveADecreaseAtOnce() {
     settleAt(50);
 
     ping(20);
-    assertThat(rtt()).isCloseTo(50, within(1.0));
-    ping(20.2);
-    assertThat(rtt()).isCloseTo(20, within(1.0));
+
+    assertThat(rtt()).isEqualTo(20);
   }
 
   @Test
@@ -232,6 +195,18 @@ class MeasurementsTest {
 
     assertThat(measurements.take(9_900).load().cpu()).isCloseTo(0.8, within(1e-9));
     assertThat(measurements.take(9_900).load().memory()).isCloseTo(0.5, within(1e-9));
+  }
+
+  @Test
+  void shouldIgnoreOneStallThatHeldUpManyResponses() {
+    settleAt(20);
+    now += 1_000;
+
+    for (int late = 1_000; late >= 0; late -= 100) {
+      measurements.replicaRtt(PEER, now, 20 + late);
+    }
+
+    assertThat(rtt()).isCloseTo(20, within(1.0));
   }
 
   private void settleAt(double rtt) {

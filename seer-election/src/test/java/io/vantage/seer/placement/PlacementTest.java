@@ -151,7 +151,7 @@ class PlacementTest {
     Random random = new Random(seed);
     Placement restless = new Placement(new Restless(cluster.replicas, random), SETTINGS);
     Map<PartitionId, ReplicaId> leaders = new TreeMap<>();
-    Deque<Double> moves = new ArrayDeque<>();
+    Map<PartitionId, Deque<Double>> moves = new HashMap<>();
     Map<PartitionId, Double> latest = new HashMap<>();
     for (int p = 1; p <= 4; p++) {
       leaders.put(PartitionId.data(p), replica(1));
@@ -169,7 +169,7 @@ class PlacementTest {
           continue;
         }
         all++;
-        assertBound(moves, now);
+        assertBound(moves.computeIfAbsent(decision.partition(), id -> new ArrayDeque<>()), now);
         Double before = latest.put(decision.partition(), now);
         assertThat(before == null ? 500 : now - before).isGreaterThanOrEqualTo(500);
         if (random.nextBoolean()) {
@@ -188,7 +188,9 @@ class PlacementTest {
       moves.removeFirst();
     }
     moves.addLast(now);
-    assertThat(moves).hasSizeLessThanOrEqualTo(6);
+    assertThat(moves)
+        .as("a burst of three, and then one every ten seconds")
+        .hasSizeLessThanOrEqualTo(8);
   }
 
   @Test
@@ -268,49 +270,6 @@ class PlacementTest {
     assertThat(placement.explain(id -> List.of()).get(P1).baselineLeader()).contains(replica(3));
   }
 
-  @Test
-  void shouldRestForAnHourAfterOneInWhichItsMovesCostMoreThanTheySaved() {
-    cluster.commitRates.get(replica(1)).put(P1, 100.0);
-    strategy.candidates = List.of(candidate(1, 10), candidate(2, 10), candidate(3, 10));
-    strategy.rests = true;
-    int leader = 1;
-    List<Integer> movesInHour = new ArrayList<>();
-    for (int hour = 0; hour < 3; hour++) {
-      int moves = 0;
-      for (double now = hour * 3_600_000.0; now < (hour + 1) * 3_600_000.0; now += 1_000) {
-        int to = now % 600_000 == 0 ? leader % 3 + 1 : leader;
-        strategy.proposal = to == leader ? new Decision.Stay(P1, "well placed") : move(leader, to);
-        observeAll(now);
-        Decision decision = placement.decide(cluster.ledBy(leader, now)).get(0);
-        if (Placement.targetOf(decision).isPresent()) {
-          leader = to;
-          moves++;
-          placement.moved(P1, replica(to), now, 20);
-        }
-      }
-      movesInHour.add(moves);
-    }
-
-    assertThat(movesInHour.get(0)).isEqualTo(6);
-    assertThat(movesInHour.get(1)).as("while it rests, to where it would be anyway").isLessThan(2);
-    assertThat(movesInHour.get(2)).isGreaterThan(4);
-  }
-
-  @Test
-  void shouldRestForTheRemainderOfTheHourThatAnotherElectorHasBegun() {
-    strategy.rests = true;
-    strategy.proposal = move(1, 2);
-    placement.continueRecord(
-        new TrackRecord(0, 7, 1, 900, -90, 60_000, TrackRecord.Minutes.NONE, Map.of()), 1_000);
-
-    observeAll(2_000);
-    assertThat(reasonAt(2_000, 1)).contains("is suspended");
-    assertThat(placement.trackRecord(31_000).suspendedMillis()).isEqualTo(30_000);
-
-    observeAll(61_000);
-    assertThat(placement.decide(cluster.ledBy(1, 61_000))).containsExactly(move(1, 2));
-  }
-
   /** Without SEER, it would have handed over too. */
   @Test
   void shouldClaimNoSavingsAgainstADrainedReplica() {
@@ -337,7 +296,7 @@ class PlacementTest {
       minutes = minutes.and(100, each);
       saved += each;
     }
-    TrackRecord record = new TrackRecord(0, 1, 0, 600, saved, 0, minutes, Map.of());
+    TrackRecord record = new TrackRecord(0, 1, 0, 600, saved, minutes, Map.of());
 
     // The mean of six values with a standard deviation of 8.94.
     assertThat(record.savedPercent()).isCloseTo(20, within(1e-9));
@@ -388,7 +347,6 @@ class PlacementTest {
             1,
             900,
             90,
-            0,
             TrackRecord.Minutes.NONE,
             Map.of(P1, replica(1), PartitionId.data(2), replica(1)));
     observeAll(0);
@@ -408,7 +366,7 @@ class PlacementTest {
     cluster.commitRates.get(replica(1)).put(P1, 100.0);
     strategy.candidates = List.of(candidate(1, 10));
     placement.continueRecord(
-        new TrackRecord(0, 7, 1, 900, 90, 0, TrackRecord.Minutes.NONE, Map.of()), 99_000);
+        new TrackRecord(0, 7, 1, 900, 90, TrackRecord.Minutes.NONE, Map.of()), 99_000);
 
     decideAt(100_000, 1);
     assertThat(placement.trackRecord(0).baselineMillis()).isEqualTo(900);
@@ -456,12 +414,6 @@ class PlacementTest {
     double predicted = Double.NaN;
     List<ReplicaId> mayLead = List.of();
     List<Candidate> candidates = List.of();
-    boolean rests;
-
-    @Override
-    public boolean maySuspend() {
-      return rests;
-    }
 
     @Override
     public void observe(Observation observation) {

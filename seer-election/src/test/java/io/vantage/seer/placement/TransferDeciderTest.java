@@ -6,97 +6,155 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.DefaultSettings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransferDeciderTest {
   private static final double STEP = 100;
 
-  private final TransferDecider deliberation = new TransferDecider(DefaultSettings.VANTAGE);
+  private final TransferDecider decider = new TransferDecider(DefaultSettings.VANTAGE);
+  private final List<Integer> moves = new ArrayList<>();
+  private double perSecond = 100;
+  private double pauseMillis = 20;
+  private int leader = 1;
   private double now;
 
   @Test
-  void shouldMoveToTheBestPlaceAsSoonAsStayingHasCostATransfer() {
-    // Of 100 requests a second, a pause of 50 ms holds 5 for 25 ms each.
-    assertThat(movesWithin(300, 100, Map.of(replica(2), 2.0, replica(3), 5.3))).isEmpty();
+  void shouldMoveToTheBestReplicaAtOnceForALargeDifference() {
+    run(200, 130, 40, 30);
 
-    assertThat(movesWithin(STEP, 100, Map.of(replica(2), 2.0, replica(3), 5.3)))
-        .hasValueSatisfying(move -> assertThat(move.to()).isEqualTo(replica(3)));
+    assertThat(moves).containsExactly(3);
   }
 
   @Test
-  void shouldForgetWhatStayingCostOnceItIsBetter() {
-    for (int i = 0; i < 100; i++) {
-      assertThat(movesWithin(200, 100, Map.of(replica(2), 5.0))).isEmpty();
-      assertThat(movesWithin(200, 100, Map.of(replica(2), -5.0))).isEmpty();
-    }
+  void shouldMoveForASmallDifferenceOnlyIfItLasts() {
+    run(3_000, 32, 30);
+    assertThat(moves).isEmpty();
+
+    run(1_000, 32, 30);
+    assertThat(moves).containsExactly(2);
   }
 
   @Test
   void shouldStayWithinTheMargin() {
-    assertThat(movesWithin(600_000, 100, Map.of(replica(2), 0.2))).isEmpty();
+    run(600_000, 30.4, 30);
+
+    assertThat(moves).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {200, 500, 1_000, 2_000})
+  void shouldSettleAtTheReplicaThatIsBetterOnAverageWhileAnotherFlaps(int millis) {
+    flap(millis);
+
+    assertThat(moves).containsExactly(2);
   }
 
   @Test
-  void shouldHardlyMoveForNoise() {
+  void shouldStayAtAFlappingReplicaThatIsBetterOnAverage() {
+    for (int i = 0; i < 100; i++) {
+      run(500, 90, 50);
+      run(2_000, 20, 50);
+    }
+
+    assertThat(moves).containsExactly(2, 1);
+  }
+
+  @Test
+  void shouldLeaveABadReplicaWithinTwoSecondsEvenForOneThatHasFlapped() {
+    flap(1_000);
+
+    run(2_000, 20, 230);
+
+    assertThat(leader).isEqualTo(1);
+  }
+
+  @Test
+  void shouldMoveLessAndLessIfWhoeverLeadsSeemsSlower() {
+    for (int i = 0; i < 6_000; i++) {
+      run(STEP, leader == 1 ? 40 : 30, leader == 2 ? 40 : 30);
+    }
+
+    assertThat(moves).as("in ten minutes").hasSizeLessThan(40);
+  }
+
+  @Test
+  void shouldNotMoveForNoise() {
     Random random = new Random(1);
-    int moves = 0;
     for (int i = 0; i < 36_000; i++) {
-      if (movesWithin(STEP, 100, Map.of(replica(2), 0.5 * random.nextGaussian())).isPresent()) {
-        deliberation.moved(P1, Double.NaN);
-        moves++;
+      run(STEP, 30 + 2 * random.nextGaussian(), 30);
+    }
+
+    assertThat(moves).as("in an hour").isEmpty();
+  }
+
+  @Test
+  void shouldWaitLongerIfTransfersAreSlow() {
+    pauseMillis = 2_000;
+    run(10_000, 60, 30);
+
+    run(10_000, 30, 60);
+    assertThat(moves).containsExactly(2);
+
+    run(10_000, 30, 60);
+    assertThat(moves).containsExactly(2, 1);
+  }
+
+  @Test
+  void shouldPlaceTheLeaderOfAQuietPartitionToo() {
+    perSecond = 0;
+
+    run(15_000, 32, 30);
+
+    assertThat(moves).containsExactly(2);
+  }
+
+  @Test
+  void shouldLeaveAReplicaThatTurnsBadJustAfterItsReturn() {
+    run(3_600_000, 30, 80);
+    leader = 2;
+    decider.moved(P1, replica(2), Double.NaN);
+    run(500, 30, 80);
+
+    run(2_000, 130, 80);
+
+    assertThat(moves).containsExactly(1, 2);
+  }
+
+  private void flap(int millis) {
+    for (int i = 0; i < 100; i++) {
+      run(millis, 80, 30);
+      run(millis, 20, 30);
+    }
+  }
+
+  /**
+   * Lets time pass with the given response times under r1, r2 and so on, and carries out the moves.
+   */
+  private void run(double millis, double... responses) {
+    Demand demand = new Demand(Set.of(), new double[0], new double[0], 1, perSecond);
+    for (double end = now + millis; now < end; now += STEP) {
+      Map<ReplicaId, TransferCandidates.Benefit> others = new HashMap<>();
+      for (int i = 0; i < responses.length; i++) {
+        others.put(
+            replica(i + 1),
+            new TransferCandidates.Benefit(responses[leader - 1] - responses[i], 0, 0, 0));
+      }
+      others.remove(replica(leader));
+      TransferCandidates candidates =
+          new TransferCandidates(replica(leader), responses[leader - 1], demand, others);
+      if (decider.decide(P1, candidates, now) instanceof Decision.Move move) {
+        leader = Integer.parseInt(move.to().name().substring(1));
+        moves.add(leader);
+        decider.moved(P1, move.to(), pauseMillis);
       }
     }
-
-    assertThat(moves).as("in an hour").isLessThan(10);
-  }
-
-  @Test
-  void shouldWaitLongerWhereTransfersAreDear() {
-    for (int i = 0; i < 50; i++) {
-      deliberation.moved(P1, 400);
-    }
-
-    assertThat(movesWithin(5_000, 100, Map.of(replica(2), 5.3))).isEmpty();
-    assertThat(movesWithin(20_000, 100, Map.of(replica(2), 5.3))).isPresent();
-  }
-
-  @Test
-  void shouldMoveAnIdlePartitionOnlyForMuchThatLasts() {
-    assertThat(movesWithin(900, 0.1, Map.of(replica(2), 1_000.0))).isEmpty();
-    deliberation.moved(P1, Double.NaN);
-    assertThat(movesWithin(20 * 60_000, 0.1, Map.of(replica(2), 1.5))).isEmpty();
-    assertThat(movesWithin(60_000, 0.1, Map.of(replica(2), 5.0))).isPresent();
-  }
-
-  @Test
-  void shouldBeginAnewAfterAMove() {
-    movesWithin(300, 100, Map.of(replica(2), 5.0));
-    deliberation.moved(P1, Double.NaN);
-
-    assertThat(movesWithin(200, 100, Map.of(replica(2), 5.0))).isEmpty();
-  }
-
-  private Optional<Decision.Move> movesWithin(
-      double millis, double perSecond, Map<ReplicaId, Double> gains) {
-    Map<ReplicaId, TransferCandidates.Benefit> others =
-        gains.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    Map.Entry::getKey,
-                    each -> new TransferCandidates.Benefit(each.getValue(), 0, 0)));
-    double[] none = {};
-    Demand demand = new Demand(Set.of(), none, none, 1, perSecond);
-    for (double end = now + millis; now < end; ) {
-      TransferCandidates prospect = new TransferCandidates(replica(1), 30, demand, others);
-      if (deliberation.decide(P1, prospect, now += STEP) instanceof Decision.Move move) {
-        return Optional.of(move);
-      }
-    }
-    return Optional.empty();
   }
 }

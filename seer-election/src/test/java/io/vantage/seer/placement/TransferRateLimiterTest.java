@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TransferRateLimiterTest {
@@ -15,25 +17,17 @@ class TransferRateLimiterTest {
       new TransferRateLimiter(new PlacementSettings(3, 500, 2_000));
 
   @Test
-  void shouldAllowSoManyInAnyMinute() {
-    budget.acquire(0);
-    budget.acquire(10_000);
-    budget.acquire(20_000);
-
-    assertThat(budget.allows(P1, 59_999)).isFalse();
-    assertThat(budget.allows(P1, 60_000)).isTrue();
-    budget.acquire(60_000);
-    assertThat(budget.allows(P1, 69_999)).isFalse();
-    assertThat(budget.allows(P1, 70_000)).isTrue();
-  }
-
-  @Test
-  void shouldCountTheTransfersOfAllPartitions() {
-    for (int i = 0; i < 3; i++) {
-      budget.acquire(i * 1_000);
+  void shouldAllowAShortBurstAndThenAnEvenRateInEachPartition() {
+    List<Integer> seconds = new ArrayList<>();
+    for (int second = 0; second <= 60; second++) {
+      if (budget.allows(P1, 1_000.0 * second)) {
+        budget.acquire(P1, 1_000.0 * second);
+        seconds.add(second);
+      }
     }
 
-    assertThat(budget.allows(P2, 5_000)).isFalse();
+    assertThat(seconds).containsExactly(0, 1, 2, 20, 40, 60);
+    assertThat(budget.allows(P2, 60_000)).isTrue();
   }
 
   @Test

@@ -42,8 +42,8 @@ class VantageStrategyTest {
   private double now;
 
   @Test
-  void shouldLeadFromTheMiddleAtOnce() {
-    run(600);
+  void shouldLeadFromTheMiddleWithinTwoSeconds() {
+    run(2_000);
 
     assertThat(leader).isEqualTo(2);
     run(60_000);
@@ -54,10 +54,12 @@ class VantageStrategyTest {
   void shouldFollowAStepOfThePathsAndComeBack() {
     run(10_000);
     cluster.rtt(1, 2, 50).rtt(2, 3, 50);
-    run(200);
+    run(500);
     assertThat(leader).isNotEqualTo(2);
     cluster.rtt(1, 2, 10).rtt(2, 3, 10);
-    run(200 + LIMITS.minTimeAsLeaderMillis());
+    run(2_000);
+    assertThat(leader).as("the delay was short, and may come again").isNotEqualTo(2);
+    run(10_000);
 
     assertThat(leader).isEqualTo(2);
     assertThat(moves).hasSize(3);
@@ -217,7 +219,7 @@ class VantageStrategyTest {
     assertThat(moves).containsExactly(2);
 
     silent = 0;
-    run(1_000);
+    run(2_000);
     assertThat(leader).isEqualTo(3);
   }
 
@@ -252,11 +254,6 @@ class VantageStrategyTest {
       run(61_000);
     }
     assertThat(moves).isEmpty();
-
-    stall(1_000);
-    run(5_000);
-    stall(1_000);
-    assertThat(moves).as("it stalls again and again").isNotEmpty();
   }
 
   /** The leader answers nobody for a while; then all notice how late its answers were. */
@@ -336,6 +333,9 @@ class VantageStrategyTest {
   @Test
   void shouldLeaveAtOnceALeaderWhoseCpuOthersTake() {
     cluster.rtts(20);
+    // Its 90 requests a second take 2 ms each.
+    cluster.cpu.put(replica(1), 0.28);
+    cluster.ownCpu.put(replica(1), 0.28);
     run(5_000);
     cluster.cpu.put(replica(1), 0.95);
     service[0] = 20;

@@ -39,7 +39,7 @@ final class InstalledStrategy implements Strategy {
   private static final long TIMEOUT_MILLIS = 100;
   private static final int MAX_INPUTS = 10_000;
   private static final int MAX_TEXT_LENGTH = 500;
-  private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of(), false);
+  private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of());
 
   private final String name;
   private final Apps apps;
@@ -60,8 +60,7 @@ final class InstalledStrategy implements Strategy {
   private record Round(
       List<Decision> decisions,
       Map<Ranking, List<Candidate>> candidates,
-      Map<Commit, Double> delays,
-      boolean maySuspend) {}
+      Map<Commit, Double> delays) {}
 
   InstalledStrategy(String name, Apps apps, List<ReplicaId> members) {
     this.name = name;
@@ -151,7 +150,7 @@ final class InstalledStrategy implements Strategy {
     for (Commit each : requestedDelays) {
       delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));
     }
-    return new Round(List.copyOf(decisions.values()), candidates, delays, app.maySuspend());
+    return new Round(List.copyOf(decisions.values()), candidates, delays);
   }
 
   private void check(Decision decision, Situation situation) {
@@ -233,10 +232,5 @@ final class InstalledStrategy implements Strategy {
   public boolean learns() {
     refreshInstance();
     return learns.getNow(Optional.empty()).orElse(false);
-  }
-
-  @Override
-  public boolean maySuspend() {
-    return latest.maySuspend;
   }
 }

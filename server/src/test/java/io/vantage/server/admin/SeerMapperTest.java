@@ -51,7 +51,7 @@ class SeerMapperTest {
         new Observation(R1, 0, new Load(0, 0, 0), rtts, Map.of(), Map.of(), Map.of(), Map.of());
     TrackRecord record =
         new TrackRecord(
-            0, 2, 0, 100, 10, 0, new TrackRecord.Minutes(minutes, 2_000, 20, 200), Map.of());
+            0, 2, 0, 100, 10, new TrackRecord.Minutes(minutes, 2_000, 20, 200), Map.of());
     SeerStatus status =
         new SeerStatus(
             R1,

@@ -12,14 +12,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks SEER and the measurements with the real replicas and simulated switches. */
 class SimulatedTestbedTest {
   private static final String DATA_CENTRE =
       "topology = \"ring,6\", workload = packet-ins, cost = 1ms, scenario = quiet, warm-up = 0s, ";
+
+  private static final String CITIES =
+      "topology = abilene, at = [Chicago, Atlanta, Washington], scenario = quiet, warm-up = 2s, ";
 
   @TempDir private Path directory;
   private Schedule schedule;
@@ -134,5 +140,82 @@ class SimulatedTestbedTest {
     assertThat(run.leaderPeriods())
         .anyMatch(
             period -> period.partition() == 0 && period.seconds() > 1 && period.seconds() < 3);
+  }
+
+  @Test
+  void shouldLeaveABurstyLinkOnceAndStillFleeALastingDelay() throws Exception {
+    String bursts =
+        IntStream.range(0, 20)
+            .mapToObj(
+                i ->
+                    "{ at = %dms, replica = r1, delay = %dms }, "
+                        .formatted(600 * i, i % 2 == 0 ? 40 : 0))
+            .collect(Collectors.joining());
+    Run run =
+        run(
+            "vantage",
+            CITIES
+                + "duration = 18s, events = ["
+                + bursts
+                + "{ at = 13s, replica = r2, delay = 100ms }]");
+
+    assertThat(run.leaderPeriods())
+        .noneMatch(period -> period.seconds() > 2 && period.seconds() < 12);
+    assertThat(meanAfter(15, run)).isLessThan(40);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"loss = 3%, 4", "disk = 50ms, 14", "isolated = true, 2"})
+  void shouldLeaveAReplicaThatIsDisturbed(String disturbance, int seconds) throws Exception {
+    Run run =
+        run(
+            "vantage",
+            CITIES
+                + "duration = %ds, events = [{ at = 0s, replica = r1, %s }]"
+                    .formatted(seconds + 4, disturbance));
+
+    assertThat(run.leaderPeriods())
+        .anyMatch(
+            period ->
+                period.partition() == 0 && period.seconds() > 0 && period.seconds() < seconds);
+    assertThat(meanAfter(seconds, run)).isLessThan(40);
+  }
+
+  @Test
+  void shouldNotMoveToAndFroUnderASteadyLoad() throws Exception {
+    Run run = run("vantage", CITIES + "rate = 50, events = [{ at = 0s, replica = r1, cpu = 55% }]");
+
+    assertThat(run.moves()).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void shouldLetAStrategyOfThePaperSeeTheSwitches() throws Exception {
+    String file =
+        "topology = abilene, at = [Sunnyvale, Houston, Washington], scenario = quiet, warm-up = 15s, duration = 5s";
+
+    assertThat(meanAfter(0, run("seer-en", file))).isLessThan(1.1 * meanAfter(0, run("off", file)));
+  }
+
+  @Test
+  void shouldRepairLinksSoonerAfterItHasPlacedTheLeadersOfAQuietNetwork() throws Exception {
+    String file =
+        "topology = abilene, at = [Seattle, Chicago, Atlanta], leaders = [r1, r1, r1], workload = repairs, scenario = quiet, duration = 15s";
+
+    assertThat(meanAfter(0, run("vantage", file)))
+        .isBetween(20.0, 0.8 * meanAfter(0, run("off", file)));
+  }
+
+  @Test
+  void shouldTimeAFirstPacketUntilItReachesItsReceiver() throws Exception {
+    Run run = run("off", CITIES + "workload = first-packets, duration = 3s");
+
+    assertThat(run.unanswered()).isEmpty();
+    assertThat(schedule.requests()).anyMatch(request -> request.source() != request.destination());
+    for (int i = 0; i < schedule.requests().size(); i++) {
+      Schedule.Request request = schedule.requests().get(i);
+      assertThat(run.delaysMillis()[i])
+          .isBetween(
+              schedule.experiment().sites().delay(request.source(), request.destination()), 500.0);
+    }
   }
 }
