@@ -20,7 +20,7 @@ from pathlib import Path
 
 import on_emulated_switches as emulated
 import on_openvswitch as real
-from programs import CHECKOUT, BenchmarkError, Etcd, OsKen, Program, PythonApp, TestController, Vantage
+from programs import CHECKOUT, BenchmarkError, Etcd, OsKen, Program, PythonApp, TestController, Vantage, VantageOverWan
 
 SIZES = (10, 100, 1_000, 5_000)
 Table = dict[str, dict[str, float]]
@@ -53,6 +53,7 @@ BENCHMARKS = {
         ),
         Benchmark(real.burst, functools.partial(Vantage, apps="reactive"), [TestController()]),
         Benchmark(real.repair),
+        Benchmark(real.seer, VantageOverWan, [VantageOverWan("without SEER", CHECKOUT, "off")]),
         Benchmark(real.latency, variants=[(False,), (True,)]),
         Benchmark(emulated.hosts),
         Benchmark(emulated.overload),

@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from on_emulated_switches import Figures
-from programs import CHECKOUT, BenchmarkError, Program, TestController, Vantage, until
+from programs import CHECKOUT, BenchmarkError, Program, TestController, Vantage, VantageOverWan, until
 
 sys.path.append(str(CHECKOUT / "mininet-topologies"))
 
@@ -82,7 +82,8 @@ def network(topo: Any, controller: Vantage | TestController | Ofctl) -> Iterator
     """Starts a Mininet network, and waits until the controller is ready for it."""
     if os.geteuid():
         raise BenchmarkError("needs root, for network namespaces and Open vSwitch")
-    with contextlib.closing(Emulation(topo, replicas_at(",".join(controller.hosts)), "OpenFlow13")) as emulation:
+    replicas, over_wan = replicas_at(",".join(controller.hosts)), isinstance(controller, VantageOverWan)
+    with contextlib.closing(Emulation(topo, replicas, "OpenFlow13", over_wan)) as emulation:
         emulation.start()
         if isinstance(controller, Vantage):
             links = 2 * sum(topo.isSwitch(a) and topo.isSwitch(b) for a, b in topo.links())
@@ -184,6 +185,25 @@ def latency(vantage: Vantage, seconds: float, busy: bool) -> Figures:
             what = f"link of {delay} ms on {'a busy' if busy else 'an idle'} machine"
             yield f"{what}: measured, µs", 1000 * measured[first, first + 1]
             yield f"{what}: half the median ping, µs", 500 * statistics.median(map(float, pings))
+
+
+def seer(vantage: VantageOverWan, _: float) -> Figures:
+    """first pings between the hosts of Abilene, with and without SEER, while one replica is 50 ms further away"""
+    with network(topology("abilene"), vantage) as emulation:
+        emulation.net.pingAll(timeout="3")
+        emulation.net.staticArp()
+        for number in (1, 2, 3):
+            vantage.command("leader", "transfer", f"p{number}", f"r{number}")
+            # Otherwise, SEER would respect this choice for ten minutes.
+            vantage.call(f"/api/v1/configuration/seer.manual.p{number}", "PUT", b'{"value": ""}')
+        vantage.command("seer", "strategy", vantage.strategy)
+        for what, delay in (("no disturbance", 0), ("r2 is delayed", 50)):
+            time.sleep(12)  # The rules of the earlier pings expire.
+            vantage.command("wan", "delay", "r2", delay)
+            replies = [a.cmd(f"ping -c 1 -W 3 {b.IP()}") for a, b in itertools.combinations(emulation.net.hosts, 2)]
+            millis = [float(it) for it in re.findall(r"time=(\S+)", "".join(replies))]
+            yield f"{what}: mean first ping, ms", statistics.mean(millis)
+            yield f"{what}: first pings lost", len(replies) - len(millis)
 
 
 def longest_gap(source: Any, target: Any, change: Callable[[], object]) -> float:

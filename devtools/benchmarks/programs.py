@@ -163,6 +163,29 @@ class Vantage(Program):
         return 8181, _http(head, {"value": value})
 
 
+class VantageOverWan(Vantage):
+    """Three replicas in cities of Abilene, behind the emulated wide-area network."""
+
+    def __init__(self, name: str, checkout: Path, strategy: str = "vantage") -> None:
+        super().__init__(name, checkout, apps="reactive")
+        self.strategy = strategy
+
+    def command(self, *arguments: object) -> None:
+        subprocess.run([self.checkout / "vantage", *map(str, arguments)], check=True, capture_output=True, timeout=120)
+
+    def start(self) -> None:
+        self.spawn(self.checkout / "vantage", "wan", "run", "--topology", "abilene", "--at", "Denver,Chicago,Atlanta")
+        until("the wide-area network", lambda: "\nready" in "\n" + (self.directory / "output.txt").read_text())
+        self.command("cluster", "start", "--over-wan", "--apps", self.apps, "--dir", self.directory / "cluster")
+        self.command("seer", "strategy", "off")
+        self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
+
+    def kill(self) -> None:
+        with contextlib.suppress(subprocess.SubprocessError):
+            self.command("cluster", "stop", "--dir", self.directory / "cluster")
+        super().kill()
+
+
 class Etcd(Program):
     """Three members of etcd. Like Vantage, they flush each write to disk and talk to each other over TLS."""
 

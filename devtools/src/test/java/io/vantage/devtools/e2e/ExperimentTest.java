@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,9 @@ class ExperimentTest {
         Files.writeString(
             directory.resolve("my.conf"),
             """
-      topology = abilene, at = [Chicago, Atlanta], cost = 0, duration = 8s, seeds = 1, strategies = []
-      events = [{ at = 0s, replica = r1, delay = 100ms }, { at = 1s, fail = [Denver, Seattle] }]
+      topology = abilene, at = [Chicago, Atlanta, Washington], cost = 0, rate = 10, duration = 12s
+            seeds = 1, strategies = [vantage], baselines = nearest
+      events = [{ at = 0s, replica = r1, delay = 150ms }, { at = 1s, fail = [Denver, Seattle] }]
       """);
     long before = replicaFiles();
 
@@ -54,10 +56,13 @@ class ExperimentTest {
     JsonNode simulated =
         new ObjectMapper().readTree(directory.resolve("simulated/results.json").toFile());
     assertThat(live).allMatch(row -> row.get("unanswered").asDouble() == 0);
-    // A busy machine makes the live times longer, so only their lower bound is certain.
-    assertThat(live.at("/0/meanMs").asDouble())
-        .isGreaterThan(0.9 * simulated.at("/0/meanMs").asDouble())
-        .isGreaterThan(100);
+    // The emulated delays make up nearly all of this time, so it hardly depends on the machine.
+    double nearest = simulated.at("/0/meanMs").asDouble();
+    assertThat(live.at("/0/meanMs").asDouble()).isBetween(0.9 * nearest, 1.3 * nearest);
+    assertThat(List.of(live, simulated))
+        .allSatisfy(
+            rows ->
+                assertThat(rows.at("/1/p50Ms").asDouble()).as("vantage").isLessThan(nearest / 2));
     assertThat(replicaFiles()).as("folders of replicas left behind").isEqualTo(before);
   }
 
