@@ -141,12 +141,18 @@ public final class Recovery {
       } else if (applyThreadFree) {
         fetchSnapshot();
       }
-    } else if (fault != null && replica.getLastApplied() > restoredSnapshotIndex) {
+    } else if (fault != null && hasResumed()) {
       LOG.info("{}: the state has been recovered", replica.partition);
       fault = null;
     } else if (isPossible()) {
       checkProgress();
     }
+  }
+
+  /** In an idle partition, the snapshot may cover the whole log, so that no entry follows it. */
+  private boolean hasResumed() {
+    return replica.getLastApplied() > restoredSnapshotIndex
+        || replica.visibleIndex() >= replica.getLogWriter().getLastIndex();
   }
 
   private void checkProgress() {
