@@ -326,8 +326,9 @@ final class RaftSafety {
   /** Reads a part of the real log, and compares it with what other replicas have there. */
   private void read(ReplicaId id, Seen seen, RaftReplica raft, long from, long to) {
     seen.log.tailMap(from).clear();
-    try (RaftLogReader reader = raft.getLog().openReader(from)) {
-      for (long index = from; index <= to; index++) {
+    for (long index = from; index <= to; index++) {
+      // The engine's reader leaves a file open whenever it crosses into the next one.
+      try (RaftLogReader reader = raft.getLog().openReader(index)) {
         if (!reader.hasNext()) {
           require(false, "Durability", "%s cannot read its entry %d", id, index);
           return;
