@@ -1,0 +1,40 @@
+"""Runs one experiment on real processes and in simulation."""
+
+import json
+import subprocess
+import tempfile
+from pathlib import Path
+from typing import Any
+
+import pytest
+from harness import MODULE
+
+EXPERIMENT = """
+topology = abilene, at = [Chicago, Atlanta, Washington], cost = 0, rate = 10, duration = 12s
+seeds = 1, strategies = [vantage], baselines = nearest
+events = [{ at = 0s, replica = r1, delay = 150ms }, { at = 1s, fail = [Denver, Seattle] }]
+"""
+
+
+def rows(folder: Path, *options: str) -> dict[str, Any]:
+    (folder / "my.conf").write_text(EXPERIMENT)
+    command = [str(MODULE.parent / "vantage"), "experiment", "my.conf", "--json", *options]
+    return {row["strategy"]: row for row in json.loads(subprocess.check_output(command, cwd=folder))}
+
+
+def replica_folders() -> set[Path]:
+    return set(Path(tempfile.gettempdir()).glob("vantage-experiment*"))
+
+
+@pytest.mark.alone
+def test_should_get_similar_results_live_and_in_simulation(tmp_path: Path) -> None:
+    before = replica_folders()
+
+    live, simulated = rows(tmp_path, "--live"), rows(tmp_path)
+
+    # The emulated delays make up nearly all of this time, so it hardly depends on the machine.
+    nearest = simulated["nearest"]["meanMs"]
+    assert 0.9 * nearest < live["nearest"]["meanMs"] < 1.3 * nearest
+    assert max(live["vantage"]["p50Ms"], simulated["vantage"]["p50Ms"]) < nearest / 2
+    assert [row["unanswered"] for row in live.values()] == [0, 0]
+    assert replica_folders() <= before
