@@ -21,6 +21,8 @@ public final class VantageStrategy implements Strategy {
   /** Smaller gains are ignored between replicas on one busy machine, because they are noise. */
   private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
 
+  private static final double LOOPBACK_RTT_MILLIS = 1;
+
   private final ClusterMetrics metrics;
   private final CpuModel cpu;
   private final DelayModel model;
@@ -149,9 +151,11 @@ public final class VantageStrategy implements Strategy {
    * their round trips are as short as the noise.
    */
   private boolean mayShareBusyMachine(int leader, int other) {
+    boolean sharesCpu = metrics.load(leader).sharesCpuWith(metrics.load(other));
+    // On a laptop, the spikes of a busy moment stay in the round trips for some seconds.
     return metrics.areAllBusy()
-        && (metrics.load(leader).sharesCpuWith(metrics.load(other))
-            || metrics.majorityRtt(leader) <= MIN_GAIN_IF_BUSY_MILLIS);
+        ? sharesCpu || metrics.majorityRtt(leader) <= MIN_GAIN_IF_BUSY_MILLIS
+        : sharesCpu && metrics.majorityRtt(other) < LOOPBACK_RTT_MILLIS;
   }
 
   private DelayModel.Response response(PartitionId partition, int leader, int gone) {

@@ -445,6 +445,15 @@ class VantageStrategyTest {
   }
 
   @Test
+  void shouldIgnoreTheSpikesOfAReplicaOnTheSameMachine() {
+    cluster.rtts(0.3).rtt(1, 2, 5).rtt(1, 3, 5).cpuPool = 7;
+
+    run(20_000);
+
+    assertThat(moves).isEmpty();
+  }
+
+  @Test
   void shouldStayPutAmongEquals() {
     cluster.rtts(10);
     for (int i = 0; i < 600; i++) {
