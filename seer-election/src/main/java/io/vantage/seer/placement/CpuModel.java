@@ -37,10 +37,10 @@ final class CpuModel {
   private static final double CANDIDATE_OVERLOAD = 0.85;
 
   /**
-   * Loads are capped at this value, because the scheduler gives a replica some CPU time even on a
-   * full machine.
+   * Loads are capped at this value, because the formula has no limit. A lower cap would hide that
+   * the queues of a leader on a full machine keep growing.
    */
-  private static final double MAX_LOAD = 0.95;
+  private static final double MAX_LOAD = 0.99;
 
   /**
    * The limits of the estimated CPU time of a request. They keep other work, such as compiling,

@@ -133,7 +133,7 @@ public final class VantageStrategy implements Strategy {
         double doubt =
             Math.max(
                 present.doubt(other),
-                mayShareBusyMachine(leader, index) ? MIN_GAIN_IF_BUSY_MILLIS : 0);
+                mayShareNoisyMachine(leader, index) ? MIN_GAIN_IF_BUSY_MILLIS : 0);
         others.put(
             id,
             new TransferCandidates.Benefit(
@@ -150,7 +150,7 @@ public final class VantageStrategy implements Strategy {
    * Virtual machines cannot see that they share a host. So busy replicas count as sharing one if
    * their round trips are as short as the noise.
    */
-  private boolean mayShareBusyMachine(int leader, int other) {
+  private boolean mayShareNoisyMachine(int leader, int other) {
     boolean sharesCpu = metrics.load(leader).sharesCpuWith(metrics.load(other));
     // On a laptop, the spikes of a busy moment stay in the round trips for some seconds.
     return metrics.areAllBusy()

@@ -575,4 +575,23 @@ class VantageStrategyTest {
     double own = source == starved ? 200 : 0;
     return own + path + Arrays.stream(others).min().orElseThrow() + service[leader - 1];
   }
+
+  /** Its queue grows without limit, which is worse than the longer paths of the others. */
+  @Test
+  void shouldLeaveAFullMachineAtOnceEvenForADistantReplica() {
+    cluster.rtt(1, 2, 40).rtt(2, 3, 40).rtt(1, 3, 80);
+    for (int i = 1; i <= 3; i++) {
+      cluster.commandRates.get(replica(i)).put(P1, 20.0);
+    }
+    run(10_000);
+    cluster.cpu.put(replica(2), 0.22);
+    cluster.ownCpu.put(replica(2), 0.22);
+    run(10_000);
+    moves.clear();
+
+    cluster.cpu.put(replica(2), 1.0);
+    run(600);
+
+    assertThat(moves).hasSize(1);
+  }
 }
