@@ -9,7 +9,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -98,9 +97,7 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
         later(System.nanoTime(), transmissionEndNanos) + (long) transmissionNanos;
     lastDueNanos =
         later(
-            lastDueNanos,
-            transmissionEndNanos
-                + Math.max(0, current.drawDelayNanos(ThreadLocalRandom.current()) - WAKE_UP_NANOS));
+            lastDueNanos, transmissionEndNanos + Math.max(0, current.delayNanos() - WAKE_UP_NANOS));
     buffer.add(new Chunk(lastDueNanos, bytes));
     deliver();
   }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
 import org.jgrapht.alg.util.UnorderedPair;
 
 /**
@@ -18,6 +18,12 @@ import org.jgrapht.alg.util.UnorderedPair;
  * <p>This class is thread-safe. Changes take effect at once, and do not reorder messages in flight.
  */
 public final class Wan {
+  /** Linux waits this much longer than a round trip before it retransmits. */
+  private static final double RETRANSMISSION_MILLIS = 200;
+
+  /** The messages that enter a path within such a slot are lost together. */
+  private static final long LOSS_SLOT_NANOS = 10_000_000;
+
   private volatile double[][] toReplicas;
   private final double[] extraMillis;
   private final double[] loss;
@@ -27,23 +33,11 @@ public final class Wan {
   /**
    * The conditions for a message from one endpoint to another.
    *
+   * @param delayNanos the delay. A lost message arrives after TCP's retransmission timeout.
    * @param cut whether nothing gets through. Messages then wait, because TCP would retransmit them.
    * @param bytesPerSecond the bandwidth, which is infinite unless limited
-   * @param loss the probability that the message is lost
    */
-  public record Conditions(long delayNanos, boolean cut, double bytesPerSecond, double loss) {
-    /** Linux waits this much longer than a round trip before it retransmits. */
-    private static final long RETRANSMISSION_NANOS = 200_000_000;
-
-    /**
-     * Returns the delay of one message. If it is lost, it arrives after TCP's retransmission
-     * timeout.
-     */
-    public long drawDelayNanos(RandomGenerator random) {
-      boolean isLost = loss > 0 && random.nextDouble() < loss;
-      return delayNanos + (isLost ? 2 * delayNanos + RETRANSMISSION_NANOS : 0);
-    }
-  }
+  public record Conditions(long delayNanos, boolean cut, double bytesPerSecond) {}
 
   /**
    * The changes to the path between two endpoints, in both directions.
@@ -98,10 +92,22 @@ public final class Wan {
     double megabits =
         pair.megabitsPerSecond() == 0 ? Double.POSITIVE_INFINITY : pair.megabitsPerSecond();
     return new Conditions(
-        (long) (millis * 1e6),
+        (long) (1e6 * (isLosing(from, to) ? 3 * millis + RETRANSMISSION_MILLIS : millis)),
         pair.cut(),
-        megabits * 1e6 / 8,
-        1 - (1 - loss[from]) * (1 - loss[to]));
+        megabits * 1e6 / 8);
+  }
+
+  /**
+   * A loss depends only on the path and the time, and not on earlier messages. So all strategies of
+   * a simulated experiment meet the same losses.
+   */
+  private boolean isLosing(int from, int to) {
+    double share = 1 - (1 - loss[from]) * (1 - loss[to]);
+    return share > 0
+        && new SplittableRandom(
+                    (System.nanoTime() / LOSS_SLOT_NANOS * loss.length + from) * loss.length + to)
+                .nextDouble()
+            < share;
   }
 
   /** Adds a delay to everything that is sent to a replica. A delay of 0 removes it. */

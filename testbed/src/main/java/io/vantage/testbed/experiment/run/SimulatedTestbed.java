@@ -42,7 +42,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -61,7 +60,6 @@ public final class SimulatedTestbed implements Testbed {
   private final Simulation simulation;
   private final SimulatedCluster cluster;
   private final Wan wan;
-  private final RandomGenerator losses;
   private final SimulatedSwitches switches;
   private final Set<Integer> failedSites = new HashSet<>();
 
@@ -92,7 +90,6 @@ public final class SimulatedTestbed implements Testbed {
             directory);
     this.wan = new Wan(experiment.sites().delaysTo(experiment.replicaSites()));
     this.switches = new SimulatedSwitches(simulation, HostTraffic.topology(experiment.sites()));
-    this.losses = simulation.random("losses");
     forEachPath(
         (from, to) -> cluster.network().delayInOrder(id(from), id(to), delayNanos(from, to)));
     wan.listen(this::applyCuts);
@@ -139,7 +136,7 @@ public final class SimulatedTestbed implements Testbed {
   }
 
   private LongSupplier delayNanos(int from, int to) {
-    return () -> wan.conditions(from, to).drawDelayNanos(losses);
+    return () -> wan.conditions(from, to).delayNanos();
   }
 
   private void applyCuts() {
