@@ -263,11 +263,6 @@
         <version>${jgrapht.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.jgrapht</groupId>
-        <artifactId>jgrapht-io</artifactId>
-        <version>${jgrapht.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
         <version>${javalin.version}</version>

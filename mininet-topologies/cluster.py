@@ -115,7 +115,7 @@ class VantageCluster(Replicas):
     """
 
     network = "internet2"
-    """The value of `--topo` without hosts, which is set before the start."""
+    """The value of `--topo`, which is set before the start."""
 
     def __init__(
         self,

@@ -62,10 +62,9 @@ from cluster import ClusterError, replicas_at
 from commands import Command, Field, arguments_of, seconds
 from echoes import EchoEngine, sweep
 from emulation import CommandError, Emulation, iperf, run
-from graphs import TopologyError
 from leftovers import NetworkBusyError
 from openvswitch import OpenVSwitchError
-from topologies import topology
+from topologies import TopologyError, topology
 
 DEFAULT_DEADLINE_SECONDS = 60.0
 MAX_LINE_BYTES = 1_000_000
@@ -301,7 +300,7 @@ def _options(arguments: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="scenario.py", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
     )
-    parser.add_argument("--topo", required=True, help="internet2, fattree,4, linear,3, ... or a GraphML file")
+    parser.add_argument("--topo", required=True, help="internet2, fattree,4, linear,3, ... or a topology file")
     parser.add_argument("--replicas-at", required=True, help="ADDRESS:PORT,... of the replicas' OpenFlow")
     parser.add_argument("--protocols", default="OpenFlow13", choices=PROTOCOLS)
     parser.add_argument("--over-wan", action="store_true", help="connect through `vantage wan run`")

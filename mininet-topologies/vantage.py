@@ -8,8 +8,8 @@ with 'from vantage import VantageSwitch'. On these, TCP works even without Open 
 Controller: vantage[,N][,at=auto][,apps=a+b][,dir=DIRECTORY]   N replicas (default 3), started and stopped with
             the network. With at=auto or at=SITE+SITE+..., control messages are delayed by the network's distances.
             Plain 'vantage' uses the replicas that run on this machine already, if there are any
-Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE.graphml[,HOSTS]
-            and Mininet's own linear, tree, single, minimal
+Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE[,HOSTS]
+            and Mininet's own linear, tree, single, minimal. FILE is in GraphML, GML or node-link JSON
 Switch:     default, or vantage,protocols=OpenFlow10 | datapath=user | ...
 Link:       bw, delay, jitter, loss and max_queue_size apply, with or without '--link tc'. Scripts import VantageLink
 
@@ -43,15 +43,15 @@ def _modules_beside_this(*names):
 
 
 sys.dont_write_bytecode = True  # Otherwise, files owned by root would stay in the user's folder.
-_cluster, _graphs, _leftovers, _links, _network, _openvswitch, _topologies = _modules_beside_this(
-    "cluster", "graphs", "leftovers", "links", "network", "openvswitch", "topologies"
+_cluster, _leftovers, _links, _network, _openvswitch, _topologies = _modules_beside_this(
+    "cluster", "leftovers", "links", "network", "openvswitch", "topologies"
 )
 
 EXPECTED = (
     _cluster.ClusterError,
     _leftovers.NetworkBusyError,
     _openvswitch.OpenVSwitchError,
-    _graphs.TopologyError,
+    _topologies.TopologyError,
 )
 
 
@@ -115,6 +115,7 @@ class VantageSwitch(_network.VantageSwitch):
 
 
 VantageLink = _links.VantageLink
+VantageTopo = _topologies.VantageTopo
 
 
 def validate(options):
@@ -122,7 +123,7 @@ def validate(options):
     if os.geteuid():
         raise SystemExit("error: mn needs root: run it with sudo")
     _one_line(_leftovers.LEDGER.claim)()
-    VantageCluster.network = _topologies.without_hosts(options.topo)
+    VantageCluster.network = options.topo
     # With a listening port per switch, anybody who can reach this machine could program the switches.
     if "--listenport" not in " ".join(sys.argv):
         options.nolistenport = True

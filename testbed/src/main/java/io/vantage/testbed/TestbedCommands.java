@@ -8,6 +8,7 @@ import io.vantage.testbed.experiment.ExperimentCommand;
 import io.vantage.testbed.experiment.PlacementCommand;
 import io.vantage.testbed.load.BenchCommand;
 import io.vantage.testbed.topology.LocationsCommand;
+import io.vantage.testbed.topology.SitesCommand;
 import io.vantage.testbed.wan.WanCommand;
 import java.util.List;
 
@@ -22,6 +23,7 @@ public final class TestbedCommands implements CommandProvider {
           List.of(
               ExperimentCommand.class,
               PlacementCommand.class,
+              SitesCommand.class,
               WanCommand.class,
               BenchCommand.class,
               LocationsCommand.class,

@@ -213,8 +213,7 @@ public final class ExperimentCommand extends LocalCommand {
   }
 
   private List<Experiment> experiments() {
-    List<Experiment> experiments =
-        ExperimentFile.read(file, values, warning -> err().println("warning: " + warning));
+    List<Experiment> experiments = ExperimentFile.read(file, values, err()::println);
     for (Experiment each : experiments) {
       checkArgument(
           !live || each.replicas() <= LocalCluster.MAX_REPLICAS,

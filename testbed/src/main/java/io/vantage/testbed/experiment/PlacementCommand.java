@@ -189,7 +189,7 @@ public final class PlacementCommand extends LocalCommand {
         "--after-failure needs at least 3 replicas, because fewer survive no failure");
     checkArgument(top >= 1, "--top must be at least 1, not %s", top);
     TopologySpec network = Topologies.of(topology);
-    network.warnings().forEach(warning -> err().println("warning: " + warning));
+    network.warnings().forEach(err()::println);
     return new Sites(network);
   }
 

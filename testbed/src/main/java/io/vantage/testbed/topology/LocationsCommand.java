@@ -29,7 +29,7 @@ public final class LocationsCommand extends LocalCommand {
 
   @Parameters(
       paramLabel = "NAME|FILE",
-      description = "internet2 or a GraphML file with coordinates.")
+      description = "internet2, abilene or a topology file with coordinates.")
   private String topology;
 
   @Option(
@@ -52,6 +52,7 @@ public final class LocationsCommand extends LocalCommand {
 
   private Map<String, String> values() {
     TopologySpec network = Topologies.of(topology);
+    network.warnings().forEach(err()::println);
     int[] replicas = at.isEmpty() ? new int[0] : new Sites(network).named(at);
     Map<String, String> values = Locations.of(network, replicas);
     checkArgument(!values.isEmpty(), "%s has no coordinates", topology);

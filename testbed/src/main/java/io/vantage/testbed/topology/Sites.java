@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Iterables;
+import com.google.common.primitives.Doubles;
 import io.vantage.testbed.topology.TopologySpec.SwitchLink;
 import io.vantage.testbed.topology.TopologySpec.SwitchNode;
 import java.util.ArrayList;
@@ -72,13 +73,23 @@ public final class Sites {
     return delays[from][to];
   }
 
-  /** Returns the sites whose switches have hosts. Only those send packet-ins. */
+  /**
+   * Returns the sites whose switches have hosts, because only those send packet-ins. In a network
+   * without hosts, it returns all sites.
+   */
   public int[] withHosts() {
     Set<Long> dpids =
         topology.hosts().stream()
             .map(host -> host.attachedTo().datapathId())
             .collect(Collectors.toSet());
-    return IntStream.range(0, size()).filter(site -> dpids.contains(dpid(site))).toArray();
+    return IntStream.range(0, size())
+        .filter(site -> dpids.isEmpty() || dpids.contains(dpid(site)))
+        .toArray();
+  }
+
+  /** Returns the one-way delay between the two sites that are furthest apart, in milliseconds. */
+  public double diameterMillis() {
+    return Arrays.stream(delays).mapToDouble(Doubles::max).max().orElseThrow();
   }
 
   /** Returns the datapath ID of a site's switch. */
@@ -180,11 +191,11 @@ public final class Sites {
     }
     checkArgument(
         found.size() == 1,
-        "'%s': %s in %s. Its sites include %s",
+        "'%s': %s in %s. 'vantage sites %s' lists all sites, with unique names such as s1",
         name,
         found.isEmpty() ? "no site of that name" : "more than one such site",
         name(),
-        topology.switches().stream().limit(6).map(SwitchNode::label).collect(joining(", ")));
+        name());
     return found.get(0);
   }
 

@@ -1,229 +1,245 @@
 package io.vantage.testbed.topology;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Parses the argument of {@code --topology}, which has the form {@code name,1,2} or {@code
  * name,key=1,other=2}, and builds that network.
  */
 public final class Topologies {
-  private static final int MAX_NODES = 5_000;
+  private static final int MAX_COUNT = 5_000;
   private static final int MAX_TORUS_SIDE = 255;
+  private static final int MAX_TREE_DEPTH = 100;
 
-  private final String text;
+  /** A path, which may contain commas, and the arguments after it. */
+  private static final Pattern FILE =
+      Pattern.compile("(?is)(?:zoo,(?:file=)?)?(.*?)((?:,\\d+|,\\w+=[^,/]*)*)");
 
-  /**
-   * The words that have not been parsed yet: the name of the network, and then numbers with or
-   * without a key.
-   */
+  /** The arguments that have not been parsed yet. */
   private final List<String> words;
 
-  private Topologies(String text) {
-    this.text = text;
-    this.words = new ArrayList<>(Splitter.on(',').trimResults().splitToList(text));
+  private final TopologyBuilder builder;
+
+  /** The name of the network, with the arguments that change its shape or its delays. */
+  private final StringJoiner name = new StringJoiner(",");
+
+  private final Optional<String> delay;
+
+  private Topologies(String arguments) {
+    words =
+        new ArrayList<>(Splitter.on(',').trimResults().omitEmptyStrings().splitToList(arguments));
+    delay = take(word -> word.startsWith("delay="));
+    builder = new TopologyBuilder(delay.map(Quantity.MILLISECONDS::parse));
   }
 
   /**
-   * Returns the network for a name such as {@code internet2}, {@code linear,3}, {@code tree,2,3} or
-   * {@code tree,depth=2,fanout=3}, {@code fattree,4}, {@code ring,6}, {@code torus,3,3}, {@code
-   * single,4}, or for the path of a file in GraphML, GML or node-link JSON, alone or after {@code
-   * zoo,}. Omitted numbers have Mininet's defaults.
+   * Returns the network for a name such as {@code internet2}, {@code ring,6} or {@code
+   * tree,depth=2,fanout=3}, or for the path of a file in GraphML, GML or node-link JSON, alone or
+   * after {@code zoo,}. Omitted numbers have Mininet's defaults. Most networks take the number of
+   * hosts per switch as their last number. All take {@code delay=5ms} for links without a delay or
+   * length.
    *
    * @throws IllegalArgumentException if the text does not describe a valid topology
    */
   public static TopologySpec of(String text) {
-    String lower = text.toLowerCase(Locale.ROOT);
-    if (lower.startsWith("zoo,")) {
-      return TopologyFile.read(Path.of(text.substring(4)));
+    try {
+      Matcher file = FILE.matcher(text);
+      return (text.startsWith("zoo,") || isFile(text)) && file.matches()
+          ? new Topologies(file.group(2)).fromFile(Path.of(file.group(1)))
+          : new Topologies(text).builtIn();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("topology '" + text + "': " + e.getMessage(), e);
     }
-    if (isFile(text)) {
-      return TopologyFile.read(Path.of(text));
-    }
-    Topologies arguments = new Topologies(text);
-    TopologySpec topology = arguments.topology();
-    arguments.requireNoMore();
-    return topology;
   }
 
-  /** Returns whether the text is the path of a file, and not the name of a built-in network. */
+  /**
+   * Returns whether the text begins with the path of a file, and not with the name of a built-in
+   * network.
+   */
   public static boolean isFile(String text) {
-    return !text.startsWith("zoo,") && text.matches("(?is).*(/.*|\\.(graphml|xml|gml|json))");
+    return !text.startsWith("zoo,") && text.matches("(?is).*(/.*|\\.(graphml|xml|gml|json)(,.*)?)");
   }
 
-  private TopologySpec topology() {
-    return switch (words.remove(0)) {
-      case "abilene" -> TopologyFile.builtIn("abilene");
-      case "internet2" -> TopologyFile.builtIn("internet2");
-      case "minimal" -> single(2);
-      case "single" -> single(nextNumber("k", 2, 1, MAX_NODES / 2));
-      case "linear" -> linear(nextNumber("k", 2, 1, MAX_NODES / 2));
-      case "ring" -> ring(nextNumber("n", 6, 3, MAX_NODES / 2));
-      case "fattree" -> fatTree(nextNumber("k", 4, 2, 24));
-      case "tree" ->
-          tree(nextNumber("depth", 1, 1, MAX_NODES), nextNumber("fanout", 2, 1, MAX_NODES));
-      case "torus" -> torus();
+  /** Returns the paths of the topology files in a folder, sorted by name. */
+  public static List<String> filesIn(Path folder) {
+    return Stream.ofNullable(folder.toFile().list())
+        .flatMap(Arrays::stream)
+        .filter(Topologies::isFile)
+        .sorted()
+        .map(file -> folder.resolve(file).toString())
+        .toList();
+  }
+
+  private TopologySpec fromFile(Path file) {
+    name.add(String.valueOf(file.getFileName()));
+    TopologyFile.read(file, builder, hosts("hosts"));
+    return build();
+  }
+
+  private TopologySpec builtIn() {
+    String kind = words.isEmpty() ? "" : words.remove(0);
+    name.add(kind);
+    switch (kind) {
+      case "abilene", "internet2" -> TopologyFile.readBuiltIn(kind, builder, hosts("hosts"));
+      case "minimal" -> addTree(1, 2);
+      case "single" -> addTree(1, size("k", 2, 1, MAX_COUNT));
+      case "linear" -> addChain(size("k", 2, 1, MAX_COUNT), hosts("n"));
+      case "ring" -> addRing(size("n", 6, 3, MAX_COUNT), hosts("hosts"));
+      case "fattree" -> addFatTree(size("k", 4, 2, 24));
+      case "tree" -> addTree(size("depth", 1, 1, MAX_TREE_DEPTH), size("fanout", 2, 1, MAX_COUNT));
+      case "torus" -> addTorus();
       default ->
-          throw invalid(
+          throw new IllegalArgumentException(
               "must be single,N linear,N ring,N tree,DEPTH,FANOUT fattree,K torus,X,Y"
-                  + " abilene internet2 or a file that ends in .graphml, .gml or .json");
-    };
+                  + " abilene internet2 or a file that ends in .graphml, .gml or .json. In Mininet, a file is zoo,FILE");
+    }
+    return build();
   }
 
-  private void checkSize(double nodes) {
-    if (nodes > MAX_NODES) {
-      throw invalid("has more than " + MAX_NODES + " switches and hosts");
+  private TopologySpec build() {
+    if (!words.isEmpty()) {
+      throw new IllegalArgumentException(
+          "unknown argument '" + words.get(0).replaceFirst("=.*", "") + "'");
     }
+    delay.ifPresent(time -> name.add("delay=" + time));
+    return builder.build(name.toString());
+  }
+
+  private int hosts(String key) {
+    return nextNumber(key, 1, 0, MAX_COUNT);
+  }
+
+  private int size(String key, int defaultValue, int min, int max) {
+    int size = nextNumber(key, defaultValue, min, max);
+    name.add(Integer.toString(size));
+    return size;
   }
 
   /** Returns the next number, by its key or by its position, or the default if it is omitted. */
   private int nextNumber(String key, int defaultValue, int min, int max) {
-    String word =
-        words.stream()
-            .filter(each -> each.startsWith(key + "="))
-            .findFirst()
-            .or(() -> words.stream().filter(each -> !each.contains("=")).findFirst())
+    String given =
+        take(word -> word.startsWith(key + "="))
+            .or(() -> take(word -> !word.contains("=")))
             .orElse(Integer.toString(defaultValue));
-    words.remove(word);
-    String given = word.substring(word.indexOf('=') + 1);
     Integer value = Ints.tryParse(given);
-    if (value == null) {
-      throw invalid("'" + given + "' is not a whole number");
-    } else if (value < min || value > max) {
-      throw invalid(key + " must be from " + min + " to " + max + ", got " + value);
-    }
+    checkArgument(value != null, "'%s' is not a whole number", given);
+    checkArgument(
+        value >= min && value <= max, "%s must be from %s to %s, got %s", key, min, max, value);
     return value;
   }
 
-  private void requireNoMore() {
-    if (!words.isEmpty()) {
-      throw invalid("unknown argument '" + words.get(0).replaceFirst("=.*", "") + "'");
-    }
-  }
-
-  private IllegalArgumentException invalid(String problem) {
-    return new IllegalArgumentException("topology '" + text + "': " + problem);
+  /** Removes the first argument that matches, and returns its value. */
+  private Optional<String> take(Predicate<String> matches) {
+    Optional<String> found = words.stream().filter(matches).findFirst();
+    found.ifPresent(words::remove);
+    return found.map(word -> word.substring(word.indexOf('=') + 1));
   }
 
   // ---- networks
 
-  /** Returns one switch with n hosts. */
-  private static TopologySpec single(int n) {
-    TopologyBuilder b = new TopologyBuilder("single," + n);
-    addSubtree(1, n, b);
-    return b.build();
+  private void addChain(int switches, int hosts) {
+    addSwitches(switches, hosts);
+    for (int k = 2; k <= switches; k++) {
+      builder.addLink(k, k - 1);
+    }
   }
 
-  /** Returns a chain. Every switch has one host, on port 1. */
-  private static TopologySpec linear(int n) {
-    TopologyBuilder b = switchesWithHosts("linear," + n, n);
-    for (int k = 2; k <= n; k++) {
-      b.addLink(k, k - 1);
+  private void addRing(int switches, int hosts) {
+    addSwitches(switches, hosts);
+    for (int k = 1; k <= switches; k++) {
+      builder.addLink(k, k % switches + 1);
     }
-    return b.build();
   }
 
-  /** Returns a ring. Every switch has one host, on port 1. */
-  private static TopologySpec ring(int n) {
-    TopologyBuilder b = switchesWithHosts("ring," + n, n);
-    for (int k = 1; k <= n; k++) {
-      b.addLink(k, k % n + 1);
+  private void addSwitches(int switches, int hosts) {
+    for (int k = 1; k <= switches; k++) {
+      builder.addHosts(builder.addSwitch(), hosts);
     }
-    return b.build();
-  }
-
-  private static TopologyBuilder switchesWithHosts(String name, int n) {
-    TopologyBuilder b = new TopologyBuilder(name);
-    for (int k = 1; k <= n; k++) {
-      b.addHost(b.addSwitch());
-    }
-    return b;
   }
 
   /**
-   * Returns a grid whose rows and columns are rings, with Mininet's names: sIxJ has datapath ID 256
-   * I + J. Every switch has one host, at port 1.
+   * Adds a grid whose rows and columns are rings, with Mininet's names: sIxJ has datapath ID 256 I
+   * + J.
    */
-  private TopologySpec torus() {
-    int x = nextNumber("x", 3, 3, MAX_TORUS_SIDE);
-    int y = nextNumber("y", x, 3, MAX_TORUS_SIDE);
-    checkSize(2.0 * x * y);
-    TopologyBuilder b = new TopologyBuilder("torus," + x + "," + y);
+  private void addTorus() {
+    int x = size("x", 3, 3, MAX_TORUS_SIDE);
+    int y = size("y", x, 3, MAX_TORUS_SIDE);
+    int hosts = hosts("n");
     for (int i = 0; i < x; i++) {
       for (int j = 0; j < y; j++) {
-        String name = "s" + (i + 1) + "x" + (j + 1);
-        b.addHost(b.addSwitch(torusNode(i, j), name, name, Optional.empty()));
+        String position = (i + 1) + "x" + (j + 1);
+        long node =
+            builder.addSwitch(torusNode(i, j), "s" + position, "s" + position, Optional.empty());
+        for (int host = 1; host <= hosts; host++) {
+          builder.addHost(node, "h" + position + (hosts == 1 ? "" : "x" + host));
+        }
       }
     }
     for (int i = 0; i < x; i++) {
       for (int j = 0; j < y; j++) {
-        b.addLink(torusNode(i, j), torusNode(i, (j + 1) % y));
-        b.addLink(torusNode(i, j), torusNode((i + 1) % x, j));
+        builder.addLink(torusNode(i, j), torusNode(i, (j + 1) % y));
+        builder.addLink(torusNode(i, j), torusNode((i + 1) % x, j));
       }
     }
-    return b.build();
   }
 
   private static long torusNode(int i, int j) {
     return 256L * (i + 1) + j + 1;
   }
 
-  /** Returns a tree of switches that are numbered in pre-order, with hosts on the leaves. */
-  private TopologySpec tree(int depth, int fanout) {
-    checkSize(fanout == 1 ? depth + 1.0 : (Math.pow(fanout, depth + 1.0) - 1) / (fanout - 1.0));
-    TopologyBuilder b = new TopologyBuilder("tree," + depth + "," + fanout);
-    addSubtree(depth, fanout, b);
-    return b.build();
-  }
-
-  private static long addSubtree(int depth, int fanout, TopologyBuilder b) {
-    long node = b.addSwitch();
-    for (int i = 0; i < fanout; i++) {
-      if (depth > 1) {
-        b.addLink(node, addSubtree(depth - 1, fanout, b));
-      } else {
-        b.addHost(node);
+  /**
+   * Adds a tree of switches that are numbered in pre-order, with hosts on the leaves. Returns its
+   * root.
+   */
+  private long addTree(int depth, int fanout) {
+    long root = builder.addSwitch();
+    if (depth == 1) {
+      builder.addHosts(root, fanout);
+    } else {
+      for (int i = 0; i < fanout; i++) {
+        builder.addLink(root, addTree(depth - 1, fanout));
       }
     }
-    return node;
+    return root;
   }
 
   /**
-   * Returns the fat tree of Al-Fares et al. (2008) with k pods. The core switches come first,
-   * followed by the aggregation and edge switches of each pod. Each edge switch has k/2 hosts, on
-   * the ports after its uplinks.
+   * Adds the fat tree of Al-Fares et al. (2008) with k pods. The core switches come first, followed
+   * by the aggregation and edge switches of each pod. Each edge switch has k/2 hosts, on the ports
+   * after its uplinks.
    */
-  private TopologySpec fatTree(int k) {
-    if (k % 2 != 0) {
-      throw invalid("k must be even");
-    }
-    checkSize(5.0 * k * k / 4 + k * k * k / 4.0);
-    TopologyBuilder b = new TopologyBuilder("fattree," + k);
+  private void addFatTree(int k) {
+    checkArgument(k % 2 == 0, "k must be even, got %s", k);
     int half = k / 2;
     int cores = half * half;
-    for (int s = 1; s <= cores + k * k; s++) {
-      b.addSwitch();
-    }
+    addSwitches(cores + k * k, 0);
     for (int pod = 0; pod < k; pod++) {
       int aggregation = cores + pod * k + 1;
       int edge = aggregation + half;
       for (int a = 0; a < half; a++) {
         for (int c = 0; c < half; c++) {
-          b.addLink(a * half + c + 1, aggregation + a);
+          builder.addLink(a * half + c + 1, aggregation + a);
         }
         for (int e = 0; e < half; e++) {
-          b.addLink(aggregation + a, edge + e);
+          builder.addLink(aggregation + a, edge + e);
         }
       }
-      for (int host = 0; host < half * half; host++) {
-        b.addHost(edge + host / half);
+      for (int e = 0; e < half; e++) {
+        builder.addHosts(edge + e, half);
       }
     }
-    return b.build();
   }
 }

@@ -1,5 +1,7 @@
 package io.vantage.testbed.topology;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,15 +14,22 @@ final class TopologyBuilder {
   /** The address 10.0.0.0 as a number. */
   private static final int NETWORK = 10 << 24;
 
-  private final String name;
+  private static final int MAX_NODES = 5_000;
+
+  private final Optional<Double> defaultDelayMillis;
   private final Map<Long, TopologySpec.SwitchNode> switches = new LinkedHashMap<>();
   private final Map<Long, Integer> lastPort = new LinkedHashMap<>();
   private final List<TopologySpec.SwitchLink> links = new ArrayList<>();
   private final List<TopologySpec.HostNode> hosts = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final List<String> repairs = new ArrayList<>();
 
-  TopologyBuilder(String name) {
-    this.name = name;
+  TopologyBuilder(Optional<Double> defaultDelayMillis) {
+    this.defaultDelayMillis = defaultDelayMillis;
+  }
+
+  /** Returns the delay that the user has chosen for links that have none of their own. */
+  Optional<Double> defaultDelayMillis() {
+    return defaultDelayMillis;
   }
 
   /** Adds the next switch, without coordinates. */
@@ -35,41 +44,56 @@ final class TopologyBuilder {
   }
 
   long addSwitch(long id, String switchName, String label, Optional<Coordinates> coordinates) {
+    checkSize();
     switches.put(id, new TopologySpec.SwitchNode(switchName, id, label, coordinates));
     return id;
   }
 
-  /** Adds the next host at the next free port of a switch. */
-  void addHost(long atSwitch) {
+  /** Adds the next hosts at the next free ports of a switch. */
+  void addHosts(long atSwitch, int count) {
+    for (int i = 0; i < count; i++) {
+      addHost(atSwitch, "h" + (hosts.size() + 1));
+    }
+  }
+
+  void addHost(long atSwitch, String name) {
+    checkSize();
     int k = hosts.size() + 1;
-    hosts.add(new TopologySpec.HostNode(k, NETWORK + k, nextPort(atSwitch)));
+    hosts.add(new TopologySpec.HostNode(name, k, NETWORK + k, nextPort(atSwitch)));
   }
 
-  /**
-   * Adds a link. Its delay follows from the coordinates of its switches, or is zero if they have
-   * none.
-   */
+  private void checkSize() {
+    checkArgument(
+        switches.size() + hosts.size() < MAX_NODES,
+        "it has more than %s switches and hosts",
+        MAX_NODES);
+  }
+
+  /** Adds a link with the default delay, or else without a delay. */
   void addLink(long a, long b) {
-    Duration delay =
-        switches
-            .get(a)
-            .coordinates()
-            .flatMap(from -> switches.get(b).coordinates().map(from::delayTo))
-            .orElse(Duration.ZERO);
-    links.add(new TopologySpec.SwitchLink(nextPort(a), nextPort(b), delay));
+    addLink(a, b, defaultDelayMillis.orElse(0.0), Optional.empty());
   }
 
-  void warn(String warning) {
-    warnings.add(warning);
+  void addLink(long a, long b, double delayMillis, Optional<Double> megabitsPerSecond) {
+    links.add(
+        new TopologySpec.SwitchLink(
+            nextPort(a),
+            nextPort(b),
+            Duration.ofNanos(Math.round(1e6 * delayMillis)),
+            megabitsPerSecond));
   }
 
-  TopologySpec build() {
+  void repaired(String how) {
+    repairs.add(how);
+  }
+
+  TopologySpec build(String name) {
     return new TopologySpec(
         name,
         List.copyOf(switches.values()),
         List.copyOf(links),
         List.copyOf(hosts),
-        List.copyOf(warnings));
+        List.copyOf(repairs));
   }
 
   private TopologySpec.End nextPort(long atSwitch) {

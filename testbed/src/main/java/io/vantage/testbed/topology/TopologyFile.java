@@ -1,282 +1,298 @@
 package io.vantage.testbed.topology;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.common.base.Throwables;
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Utf8;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
-import com.google.common.primitives.Ints;
+import com.google.common.collect.Sets;
+import com.google.common.io.MoreFiles;
+import com.google.common.primitives.Doubles;
+import io.vantage.testbed.topology.GraphFile.Element;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.MalformedInputException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import org.jgrapht.alg.util.Pair;
-import org.jgrapht.nio.ImportException;
-import org.jgrapht.nio.gml.GmlEventDrivenImporter;
-import org.jgrapht.nio.graphml.SimpleGraphMLEventDrivenImporter;
-import org.xml.sax.SAXParseException;
+import java.util.stream.Collectors;
+import org.jgrapht.Graph;
+import org.jgrapht.Graphs;
+import org.jgrapht.alg.connectivity.ConnectivityInspector;
+import org.jgrapht.graph.Pseudograph;
 
 /**
- * Reads networks from GraphML and GML files, as the Internet Topology Zoo publishes them, and from
- * the node-link JSON of NetworkX.
+ * Reads a network from a file in GraphML, GML or the node-link JSON of NetworkX. The nodes become
+ * the switches s1, s2 and so on, in the order of the file.
  *
- * <p>The nodes become the switches s1, s2 and so on in document order, each with one host. A link's
- * delay is computed from its length if both nodes have a Latitude and a Longitude. Other links have
- * no delay, which causes a warning.
+ * <p>A link's delay comes from the first of these that is known: its own delay, its length, the
+ * user's default delay, and the coordinates of its nodes. Public files are often incomplete, so
+ * this class repairs what it can, and reports each repair.
  */
 final class TopologyFile {
-  private static final long MAX_BYTES = 32L << 20;
+  private static final int MAX_BYTES = 32 << 20;
   private static final int MAX_NODES = 2_500;
+  private static final int MAX_LISTED_NODES = 6;
+  private static final int ESTIMATION_ROUNDS = 500;
 
-  /** The name of the file in messages. */
-  private final String file;
+  private final TopologyBuilder builder;
+  private final Map<String, Element> nodes = new LinkedHashMap<>();
+  private final Graph<String, Edge> graph = new Pseudograph<>(null, null, false);
+  private final Map<String, Coordinates> coordinates = new HashMap<>();
+  private String whyNoCoordinates = "fewer than two sites have coordinates";
 
-  private final Map<String, Map<String, String>> nodes = new LinkedHashMap<>();
-  private final List<Pair<String, String>> edges = new ArrayList<>();
+  /** An edge. Its number tells parallel edges apart. */
+  private record Edge(int number, String source, String target, Element element) {}
 
-  private final Set<String> linkAttributes = new HashSet<>();
-
-  private TopologyFile(String file) {
-    this.file = file;
+  private TopologyFile(TopologyBuilder builder) {
+    this.builder = builder;
   }
 
-  /** Reads one of the networks in {@code mininet-topologies}, such as {@code abilene}. */
-  static TopologySpec builtIn(String name) {
+  /**
+   * Adds one of the networks in {@code mininet-topologies} to a builder, such as {@code abilene}.
+   */
+  static void readBuiltIn(String name, TopologyBuilder builder, int hostsPerSwitch) {
     try (InputStream in = TopologyFile.class.getResourceAsStream(name + ".graphml")) {
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return new TopologyFile(name).topology(name, text);
+      new TopologyFile(builder).add(GraphFile.parseGraphMl(text(in)), hostsPerSwitch);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /**
-   * Reads a file.
+   * Adds the network of a file to a builder.
    *
-   * @throws IllegalArgumentException with a message that names the file and the problem
+   * @throws IllegalArgumentException with the problem and its line
    */
-  static TopologySpec read(Path file) {
-    TopologyFile reader = new TopologyFile(file.toString());
-    String text = reader.text(file);
-    return reader.topology(String.valueOf(file.getFileName()), text);
-  }
-
-  private String text(Path path) {
-    try {
-      if (Files.isRegularFile(path) && Files.size(path) > MAX_BYTES) {
-        throw invalidFile("is larger than " + (MAX_BYTES >> 20) + " MiB");
-      }
-      return Files.readString(path);
-    } catch (NoSuchFileException e) {
-      throw invalidFile("does not exist");
-    } catch (MalformedInputException e) {
-      throw invalidFile("is not text in UTF-8");
+  static void read(Path file, TopologyBuilder builder, int hostsPerSwitch) {
+    checkArgument(Files.exists(file), "the file does not exist");
+    try (InputStream in = Files.newInputStream(file)) {
+      GraphFile graph =
+          switch (MoreFiles.getFileExtension(file).toLowerCase(Locale.ROOT)) {
+            case "gml" -> GmlParser.parse(text(in));
+            case "json" -> GraphFile.parseJson(text(in));
+            default -> GraphFile.parseGraphMl(text(in));
+          };
+      new TopologyFile(builder).add(graph, hostsPerSwitch);
     } catch (IOException e) {
-      throw invalidFile("cannot be read: " + e.getMessage());
+      throw new IllegalArgumentException("the file cannot be read: " + e.getMessage(), e);
     }
   }
 
-  private void parse(String text) {
-    String name = file.toLowerCase(Locale.ROOT);
-    if (name.endsWith(".gml")) {
-      parseGml(text);
-    } else if (name.endsWith(".json")) {
-      parseJson(text);
-    } else {
-      parseGraphMl(text);
-    }
-    if (nodes.isEmpty()) {
-      throw invalidFile("has no nodes");
-    }
-    if (nodes.size() > MAX_NODES) {
-      throw invalidFile("has " + nodes.size() + " nodes. At most " + MAX_NODES + " are possible");
-    }
+  /** Reads UTF-8, or else Latin-1, which is the encoding in the specification of GML. */
+  private static String text(InputStream in) throws IOException {
+    byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+    checkArgument(bytes.length <= MAX_BYTES, "the file is larger than %s MiB", MAX_BYTES >> 20);
+    String text =
+        new String(
+            bytes, Utf8.isWellFormed(bytes) ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1);
+    return CharMatcher.is('\uFEFF').trimLeadingFrom(text);
   }
 
-  /** Returns the attributes of a node, which is added if it is new. */
-  private Map<String, String> node(Object id) {
-    return nodes.computeIfAbsent(
-        id.toString(), added -> new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
-  }
-
-  private void parseGml(String text) {
-    GmlEventDrivenImporter importer = new GmlEventDrivenImporter();
-    Multiset<Integer> ids = HashMultiset.create();
-    importer.addVertexConsumer(ids::add);
-    importer.addVertexConsumer(this::node);
-    importer.addVertexAttributeConsumer(
-        (key, value) -> node(key.getFirst()).put(key.getSecond(), value.getValue().strip()));
-    importer.addEdgeAttributeConsumer((key, value) -> linkAttributes.add(key.getSecond()));
-    importer.addEdgeConsumer(
-        edge -> edges.add(Pair.of(edge.getFirst().toString(), edge.getSecond().toString())));
-    try {
-      importer.importInput(new StringReader(text));
-    } catch (ImportException e) {
-      throw invalidFile("is not GML: " + Throwables.getRootCause(e).getMessage());
+  private void add(GraphFile file, int hostsPerSwitch) {
+    readNodes(file.nodes());
+    readEdges(file);
+    keepLargestPart();
+    readCoordinates();
+    estimateMissingCoordinates();
+    Map<String, Long> dpids = new HashMap<>();
+    for (String node : graph.vertexSet()) {
+      dpids.put(node, builder.addSwitch(label(node), Optional.ofNullable(coordinates.get(node))));
+      builder.addHosts(dpids.get(node), hostsPerSwitch);
     }
-    for (Multiset.Entry<Integer> id : ids.entrySet()) {
-      if (id.getCount() > 1) {
-        throw invalidFile("has several nodes with the id " + id.getElement());
+    for (Edge edge : graph.edgeSet()) {
+      try {
+        builder.addLink(
+            dpids.get(edge.source),
+            dpids.get(edge.target),
+            delayMillis(edge),
+            megabitsPerSecond(edge.element));
+      } catch (IllegalArgumentException e) {
+        throw GraphFile.error(edge.element.line(), e.getMessage());
       }
     }
   }
 
-  private void parseJson(String text) {
-    JsonNode graph;
-    try {
-      graph = new ObjectMapper().readTree(text);
-    } catch (JsonProcessingException e) {
-      throw invalidFile(
-          "is not JSON: line %d: %s"
-              .formatted(
-                  e.getLocation() == null ? 1 : e.getLocation().getLineNr(),
-                  e.getOriginalMessage()));
-    }
-    boolean isLayout =
-        graph
-            .path("nodes")
-            .valueStream()
-            .flatMap(node -> node.path("pos").valueStream())
-            .allMatch(number -> Math.abs(number.asDouble()) <= 1);
-    for (JsonNode each : graph.path("nodes")) {
-      String id = each.path("id").asText(each.path("name").asText());
-      if (id.isEmpty() || nodes.containsKey(id)) {
-        throw invalidFile("needs an id or a name of its own in the node " + each);
+  private void readNodes(List<Element> all) {
+    checkArgument(!all.isEmpty(), "the file has no nodes");
+    checkArgument(
+        all.size() <= MAX_NODES,
+        "the file has %s nodes, but at most %s are possible",
+        all.size(),
+        MAX_NODES);
+    for (Element node : all) {
+      String id = node.require("id");
+      if (nodes.put(id, node) != null) {
+        throw GraphFile.error(node.line(), "there are several nodes with the id " + id);
       }
-      Map<String, String> attributes = node(id);
-      each.forEachEntry((key, value) -> attributes.put(key, value.asText("")));
-      // Positions that are all within the unit square are a layout for drawing, and not degrees.
-      if (each.path("pos").size() == 2 && !isLayout) {
-        attributes.put("longitude", each.get("pos").path(0).asText());
-        attributes.put("latitude", each.get("pos").path(1).asText());
+      graph.addVertex(id);
+    }
+  }
+
+  private void readEdges(GraphFile file) {
+    List<String> loops = new ArrayList<>();
+    Multiset<List<String>> unpaired = HashMultiset.create();
+    for (Element edge : file.edges()) {
+      String source = endpoint(edge, "source");
+      String target = endpoint(edge, "target");
+      if (source.equals(target)) {
+        loops.add(source);
+      } else if (!file.isDirected() || !unpaired.remove(List.of(target, source))) {
+        unpaired.add(List.of(source, target));
+        graph.addEdge(source, target, new Edge(graph.edgeSet().size(), source, target, edge));
       }
     }
-    for (JsonNode link : graph.has("edges") ? graph.get("edges") : graph.path("links")) {
-      link.fieldNames().forEachRemaining(linkAttributes::add);
-      edges.add(
-          Pair.of(
-              endpoint(link.isArray() ? link.path(0) : link.path("source")),
-              endpoint(link.isArray() ? link.path(1) : link.path("target"))));
+    if (!loops.isEmpty()) {
+      builder.repaired("left out the links from a node to itself at " + list(loops));
     }
+    if (file.isDirected()) {
+      builder.repaired(
+          "made the directed edges into two-way links. Of two opposite edges, the first one counts");
+    }
+  }
+
+  private String endpoint(Element edge, String end) {
+    String id = edge.require(end);
+    if (!nodes.containsKey(id)) {
+      throw GraphFile.error(
+          edge.line(), "the edge leads to the node '" + id + "', which does not exist");
+    }
+    return id;
+  }
+
+  private void keepLargestPart() {
+    List<Set<String>> parts = new ConnectivityInspector<>(graph).connectedSets();
+    if (parts.size() > 1) {
+      checkArgument(!graph.edgeSet().isEmpty(), "the file has no links");
+      Set<String> others =
+          Sets.difference(
+              nodes.keySet(), Collections.max(parts, Comparator.comparingInt(Set::size)));
+      builder.repaired(
+          "kept the largest of %d unconnected parts, and left out %s"
+              .formatted(parts.size(), list(others)));
+      graph.removeAllVertices(others);
+    }
+  }
+
+  private void readCoordinates() {
+    for (String id : graph.vertexSet()) {
+      Element node = nodes.get(id);
+      Optional<Double> latitude = degrees(node, "latitude", "lat", "pos.y");
+      Optional<Double> longitude = degrees(node, "longitude", "lon", "lng", "pos.x");
+      try {
+        if (latitude.isPresent() && longitude.isPresent()) {
+          coordinates.put(id, new Coordinates(latitude.get(), longitude.get()));
+        }
+      } catch (IllegalArgumentException e) {
+        ignoreCoordinates("in line " + node.line() + ", " + e.getMessage());
+        return;
+      }
+    }
+    if (Set.copyOf(coordinates.values()).size() < 2) {
+      coordinates.clear();
+    } else if (coordinates.values().stream()
+        .allMatch(at -> Math.abs(at.latitude()) <= 1 && Math.abs(at.longitude()) <= 1)) {
+      ignoreCoordinates("the coordinates lie between -1 and 1, as in a layout for drawing");
+    }
+  }
+
+  private static Optional<Double> degrees(Element node, String... names) {
+    return node.get(names)
+        .map(
+            text ->
+                Optional.ofNullable(Doubles.tryParse(text))
+                    .orElseThrow(
+                        () ->
+                            GraphFile.error(
+                                node.line(),
+                                "the %s '%s' is not a number".formatted(names[0], text))))
+        .filter(value -> !value.isNaN());
+  }
+
+  private void ignoreCoordinates(String reason) {
+    coordinates.clear();
+    whyNoCoordinates = reason;
+    builder.repaired(
+        "ignored all coordinates, because "
+            + reason
+            + ". If the file's lengths were computed from them, the delays are not realistic");
   }
 
   /**
-   * Returns the ID of a link's endpoint. Older files give the position of the node in the list
-   * instead.
+   * Moves each node without coordinates to the centre of its neighbours, again and again. A chain
+   * of such nodes is then spread evenly between its ends.
    */
-  private String endpoint(JsonNode end) {
-    boolean isPosition =
-        end.isInt()
-            && end.asInt() >= 0
-            && Ints.tryParse(Iterables.getFirst(nodes.keySet(), "")) == null;
-    return isPosition ? Iterables.get(nodes.keySet(), end.asInt(), end.asText()) : end.asText();
-  }
-
-  private void parseGraphMl(String text) {
-    if (!text.contains("<graphml")) {
-      throw invalidFile("is not GraphML: no <graphml> element");
+  private void estimateMissingCoordinates() {
+    List<String> missing = List.copyOf(Sets.difference(graph.vertexSet(), coordinates.keySet()));
+    if (missing.isEmpty() || coordinates.isEmpty()) {
+      return;
     }
-    SimpleGraphMLEventDrivenImporter importer = new SimpleGraphMLEventDrivenImporter();
-    importer.setSchemaValidation(false);
-    importer.addVertexConsumer(this::node);
-    importer.addVertexAttributeConsumer(
-        (key, value) -> node(key.getFirst()).put(key.getSecond(), value.getValue().strip()));
-    importer.addEdgeConsumer(edge -> edges.add(Pair.of(edge.getFirst(), edge.getSecond())));
-    try {
-      importer.importInput(new StringReader(text));
-    } catch (ImportException e) {
-      Throwable cause = Optional.ofNullable(e.getCause()).orElse(e);
-      String line =
-          cause instanceof SAXParseException xml ? "line " + xml.getLineNumber() + ": " : "";
-      throw invalidFile("is not XML: " + line + cause.getMessage());
+    builder.repaired("estimated the coordinates from the neighbours for " + list(missing));
+    Map<String, List<String>> neighbours =
+        Maps.toMap(missing, id -> Graphs.neighborListOf(graph, id));
+    Coordinates start = Coordinates.centreOf(coordinates.values());
+    missing.forEach(id -> coordinates.put(id, start));
+    for (int round = 0; round < ESTIMATION_ROUNDS; round++) {
+      neighbours.forEach(
+          (id, around) ->
+              coordinates.put(id, Coordinates.centreOf(Lists.transform(around, coordinates::get))));
     }
   }
 
-  private TopologySpec topology(String name, String text) {
-    parse(text);
-    TopologyBuilder builder = new TopologyBuilder(name);
-    Map<String, Long> numbers = new HashMap<>();
-    int withoutCoordinates = 0;
-    for (Map.Entry<String, Map<String, String>> node : nodes.entrySet()) {
-      Optional<Coordinates> location = coordinates(node.getKey(), node.getValue());
-      withoutCoordinates += location.isEmpty() ? 1 : 0;
-      String label =
-          node.getValue()
-              .getOrDefault("label", node.getValue().getOrDefault("name", node.getKey()));
-      long added = builder.addSwitch(label, location);
-      numbers.put(node.getKey(), added);
-      builder.addHost(added);
-    }
-    if (withoutCoordinates > 0) {
-      builder.warn(
-          "%s: %s of %s nodes have no coordinates. Their links get no delay"
-              .formatted(file, withoutCoordinates, nodes.size()));
-    }
-    if (linkAttributes.contains("delay") || linkAttributes.contains("latency")) {
-      builder.warn(
-          file
-              + ": the delays of the links are ignored. Vantage computes them from the coordinates");
-    }
-    addEdges(builder, numbers);
-    return builder.build();
+  private double delayMillis(Edge edge) {
+    Optional<Double> millis =
+        edge.element
+            .get("delay", "latency", "delay_ms", "latency_ms")
+            .map(Quantity.MILLISECONDS::parse)
+            .or(
+                () ->
+                    edge.element
+                        .get("length", "dist", "distance", "km", "length_km")
+                        .map(km -> Quantity.KILOMETRES.parse(km) / Coordinates.FIBRE_KM_PER_MILLI))
+            .or(builder::defaultDelayMillis);
+    checkArgument(
+        millis.isPresent() || !coordinates.isEmpty(),
+        "the link from %s to %s has neither a delay nor a length, and %s. Give each link a 'delay' in ms or a 'length' in km, or each node a 'Latitude' and a 'Longitude'. For equal delays, add ,delay=5ms to the file's name",
+        label(edge.source),
+        label(edge.target),
+        whyNoCoordinates);
+    return millis.orElseGet(
+        () -> coordinates.get(edge.source).millisTo(coordinates.get(edge.target)));
   }
 
-  private void addEdges(TopologyBuilder builder, Map<String, Long> numbers) {
-    int loops = 0;
-    for (Pair<String, String> edge : edges) {
-      long a = numberOf(edge.getFirst(), numbers);
-      long b = numberOf(edge.getSecond(), numbers);
-      if (a == b) {
-        loops++;
-      } else {
-        builder.addLink(a, b);
-      }
-    }
-    if (loops > 0) {
-      builder.warn(file + ": " + loops + " links from a node to itself dropped");
-    }
+  private static Optional<Double> megabitsPerSecond(Element edge) {
+    return edge.get("bandwidth", "bw")
+        .or(() -> edge.get("LinkSpeedRaw").map(bits -> bits + "bps"))
+        .map(Quantity.MEGABITS_PER_SECOND::parse)
+        .filter(megabits -> megabits > 0);
   }
 
-  private long numberOf(String node, Map<String, Long> numbers) {
-    return Optional.ofNullable(numbers.get(node))
-        .orElseThrow(() -> invalidFile("has an edge to node '" + node + "', which does not exist"));
+  private String label(String id) {
+    return CharMatcher.whitespace()
+        .collapseFrom(nodes.get(id).get("label", "name").orElse(id), ' ');
   }
 
-  private Optional<Coordinates> coordinates(String node, Map<String, String> attributes) {
-    String latitude = attributes.getOrDefault("latitude", attributes.getOrDefault("lat", ""));
-    String longitude = attributes.getOrDefault("longitude", attributes.getOrDefault("lon", ""));
-    if (latitude.isEmpty() || longitude.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(
-          new Coordinates(Double.parseDouble(latitude), Double.parseDouble(longitude)));
-    } catch (NumberFormatException e) {
-      throw invalidFile(
-          "node " + node + ": '" + latitude + "', '" + longitude + "' are not degrees");
-    } catch (IllegalArgumentException e) {
-      throw invalidFile("node " + node + ": " + e.getMessage());
-    }
-  }
-
-  private IllegalArgumentException invalidFile(String what) {
-    return new IllegalArgumentException("topology file '" + file + "' " + what);
+  /** Returns a text such as {@code 2 of 40 nodes (Kiev, Minsk)}. */
+  private String list(Collection<String> ids) {
+    return "%d of %d nodes (%s%s)"
+        .formatted(
+            ids.size(),
+            graph.vertexSet().size(),
+            ids.stream().limit(MAX_LISTED_NODES).map(this::label).collect(Collectors.joining(", ")),
+            ids.size() > MAX_LISTED_NODES ? " and others" : "");
   }
 }

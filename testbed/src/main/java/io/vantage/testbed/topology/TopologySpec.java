@@ -7,14 +7,19 @@ import java.util.Optional;
 /**
  * Describes a network: its switches, the links between them, and its hosts.
  *
- * @param warnings messages for the user about parts of the input that were incomplete or ignored
+ * @param repairs how an incomplete file was made usable, such as "left out the links from a node to
+ *     itself"
  */
 public record TopologySpec(
     String name,
     List<SwitchNode> switches,
     List<SwitchLink> links,
     List<HostNode> hosts,
-    List<String> warnings) {
+    List<String> repairs) {
+  /** Returns the repairs as lines for the user. */
+  public List<String> warnings() {
+    return repairs.stream().map(repair -> "warning: " + name + ": " + repair).toList();
+  }
 
   /**
    * A switch.
@@ -29,7 +34,7 @@ public record TopologySpec(
   public record End(long datapathId, int port) {}
 
   /** A link and its one-way delay, which is zero if unknown. */
-  public record SwitchLink(End a, End b, Duration delay) {
+  public record SwitchLink(End a, End b, Duration delay, Optional<Double> megabitsPerSecond) {
     /** Returns whether one of the endpoints is at this switch. */
     public boolean joins(long datapathId) {
       return a.datapathId() == datapathId || b.datapathId() == datapathId;
@@ -39,5 +44,5 @@ public record TopologySpec(
   /**
    * A host. Host K has the MAC address K and the IPv4 address 10.0.0.0 + K, both given as numbers.
    */
-  public record HostNode(long mac, int ipv4, End attachedTo) {}
+  public record HostNode(String name, long mac, int ipv4, End attachedTo) {}
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,7 +115,7 @@ class TopologiesTest {
         "torus,2,3 | x must be from 3",
         "tree,20,20 | more than 5000",
         "linear,3,9,9 | unknown argument '9'",
-        "internet2,7 | unknown argument '7'",
+        "internet2,1,7 | unknown argument '7'",
         "tree,deep=3 | unknown argument 'deep'",
         "star,5 | must be single,N",
         "missing.graphml | does not exist"
@@ -181,17 +182,79 @@ class TopologiesTest {
   }
 
   @Test
-  void shouldAcceptNodesWithoutCoordinatesAndWarn() throws Exception {
-    Path file = file(graphml(node("a", "Here", "1", "1") + "<node id='b'/>" + edge("a", "b")));
+  void shouldSpreadNodesWithoutCoordinatesBetweenTheirNeighbours() throws Exception {
+    TopologySpec topology =
+        gml(
+            """
+        node [ id 1 lat 0 lon 177 ] node [ id 2 label "K&#246;ln" ] node [ id 3 ] node [ id 4 lat 0 lon -177 ]
+        edge [ source 1 target 2 id "e0" ] edge [ source 2 target 3 ] edge [ source 3 target 4 ]
+        """,
+            "");
 
-    TopologySpec topology = Topologies.of(file.toString());
+    assertThat(topology.links())
+        .as("two degrees of the equator are 222 km")
+        .extracting(link -> link.delay().toNanos() / 10_000)
+        .containsExactly(111L, 111L, 111L);
+    assertThat(topology.repairs()).singleElement().asString().contains("2 of 4 nodes (Köln, 3)");
+  }
 
-    assertThat(topology.links().get(0).delay()).isZero();
-    assertThat(topology.switches().get(1).label()).isEqualTo("b");
-    assertThat(topology.warnings())
-        .singleElement()
-        .asString()
-        .contains("1 of 2 nodes have no coordinates");
+  private TopologySpec gml(String graph, String arguments) throws IOException {
+    return Topologies.of(
+        Files.writeString(directory.resolve("my.gml"), "graph [ " + graph + " ]") + arguments);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "delay 3 length 900 | '' | 3000",
+        "latency \"250 us\" | ,delay=1s | 250",
+        "dist 900 | '' | 4500",
+        "'' | ,2,delay=7ms | 7000",
+        "weight 5 | '' | 5559"
+      })
+  void shouldPreferADelayToALengthAndBothToCoordinates(
+      String attributes, String arguments, long micros) throws IOException {
+    TopologySpec topology =
+        gml(
+            "node [ id 1 lat 10 lon 0 ] node [ id 2 lat 20 lon 0 ] edge [ source 1 target 2 "
+                + attributes
+                + " ]",
+            arguments);
+
+    assertThat(topology.links().get(0).delay().toNanos() / 1_000).isEqualTo(micros);
+  }
+
+  @Test
+  void shouldNameEveryRepair() throws IOException {
+    TopologySpec topology =
+        gml(
+            """
+        directed 1 node [ id 0 ] node [ id 1 lat 250 lon 20 ] node [ id 2 lat 30 lon 20 ]
+        edge [ source 1 target 2 dist 100 LinkSpeedRaw 2.5E9 ] edge [ source 2 target 1 dist 100 ]
+        """,
+            "");
+
+    assertThat(topology.repairs().toString())
+        .contains("two-way links", "largest of 2", "ignored all coordinates");
+    assertThat(topology.switches()).hasSize(2);
+    assertThat(topology.links())
+        .extracting(SwitchLink::megabitsPerSecond)
+        .containsExactly(Optional.of(2_500.0));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "edge [ source 1 target 2 ] | Give each link a 'delay'",
+        "edge [ source 1 target 2 delay -1 ] | is not a delay",
+        "edge [ source 1 ] | the target is missing",
+        "node [ id 3 node [ id 4 ] | never closed"
+      })
+  void shouldNameTheLineOfABrokenElement(String element, String reason) {
+    assertThatThrownBy(() -> gml("node [ id 1 ] node [ id 2 ]\n# a comment [\n" + element, ""))
+        .hasMessageContainingAll("my.gml", "line 3: ", reason);
   }
 
   @ParameterizedTest
@@ -202,8 +265,7 @@ class TopologiesTest {
         "<graphml><graph> | is not XML",
         "GRAPH: | has no nodes",
         "GRAPH:<node id='a'/><edge source='a' target='z'/> | node 'z', which does not exist",
-        "LAT:200 | is not a location on Earth",
-        "LAT:north | are not degrees"
+        "LAT:north | line 1: the latitude 'north' is not a number"
       })
   void shouldNameTheFileWhenItIsUnusable(String content, String reason) throws Exception {
     String text = content;
@@ -226,7 +288,7 @@ class TopologiesTest {
 
     assertThatThrownBy(() -> Topologies.of(directory + "/")).hasMessageContaining("cannot be read");
     assertThatThrownBy(() -> Topologies.of(binary.toString()))
-        .hasMessageContaining("not text in UTF-8");
+        .hasMessageContaining("is not GraphML");
   }
 
   @Test
@@ -279,7 +341,7 @@ class TopologiesTest {
   }
 
   @Test
-  void shouldNotMisreadLayoutsDelaysOrRepeatedIds(@TempDir Path folder) throws IOException {
+  void shouldNotMisreadLayoutsOrRepeatedIds(@TempDir Path folder) throws IOException {
     Path json =
         Files.writeString(
             folder.resolve("a.json"),
@@ -290,7 +352,7 @@ class TopologiesTest {
     Path gml = Files.writeString(folder.resolve("a.gml"), "graph [ node [ id 1 ] node [ id 1 ] ]");
 
     assertThat(Topologies.of(json.toString()).warnings().toString())
-        .contains("no coordinates", "delays of the links are ignored");
+        .contains("a layout for drawing");
     assertThatThrownBy(() -> Topologies.of(gml.toString()))
         .hasMessageContaining("several nodes with the id 1");
   }

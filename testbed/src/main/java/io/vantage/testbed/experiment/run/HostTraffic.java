@@ -102,6 +102,7 @@ final class HostTraffic {
               for (int each : List.of(port, port + 1)) {
                 hosts.add(
                     new TopologySpec.HostNode(
+                        "h" + (hosts.size() + 1),
                         hosts.size() + 1,
                         hosts.size() + 1,
                         new TopologySpec.End(sites.dpid(site), each)));
