@@ -22,6 +22,7 @@ myst_heading_anchors = 3
 smartquotes = False  # It would turn the two dashes of an option into one.
 default_role = "code"
 autodoc_member_order = "bysource"
+autodoc_mock_imports = ["gymnasium", "numpy"]
 autodoc_typehints = "none"
 
 html_theme = "furo"

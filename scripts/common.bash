@@ -6,7 +6,7 @@ home=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 # Its time is that of the last successful build. It contains the home directory of the JDK that was used.
 stamp=$home/target/built
 
-linters=$home/target/linters
+conda_packages=$home/target/conda-forge
 
 # The kernel and the Debian roots of './vantage test --machines'. They are not in target/, because they must stay root's.
 machines=/var/cache/vantage-machines

@@ -39,7 +39,9 @@ def test_should_shape_links_and_report_repairs(tmp_path, capsys):
     assert "left out 1 of 4 nodes (Alone)" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(("spec", "reason"), [("ring,2", "^topology 'ring,2': n must be"), ("linear,1,2,3,4", "linear")])
+@pytest.mark.parametrize(
+    ("spec", "reason"), [("ring,2", "^topology 'ring,2': n must be"), ("linear,1,2,3,4", "linear")]
+)
 def test_should_refuse_in_one_line(spec, reason):
     with pytest.raises(TopologyError, match=reason) as caught:
         topology(spec)

@@ -38,3 +38,15 @@ def test_should_get_similar_results_live_and_in_simulation(tmp_path: Path) -> No
     assert max(live["vantage"]["p50Ms"], simulated["vantage"]["p50Ms"]) < nearest / 2
     assert [row["unanswered"] for row in live.values()] == [0, 0]
     assert replica_folders() <= before
+
+
+@pytest.mark.alone
+def test_should_run_a_python_strategy_live(tmp_path: Path) -> None:
+    (tmp_path / "mine.py").write_text(
+        "def decide(cluster):\n    cluster.move_leader('p1', 'r2')\n    cluster.move_switch(1, 'p2')\n"
+    )
+
+    rows(tmp_path, "--live", "--strategy", "mine.py", "--duration", "2s")
+
+    moves = (tmp_path / "results/moves.csv").read_text()
+    assert ",leader,p1,r1,r2," in moves and ",switch,s1," in moves

@@ -35,14 +35,19 @@ _TIMEOUT_SECONDS = 60
 _START_SECONDS = 600  # in a checkout, the launcher may have to build first
 
 
-@functools.cache
-def _simulator() -> subprocess.Popen[str]:
-    """Starts the process that simulates the networks. It ends when this Python process ends."""
+def launcher() -> str:
+    """Returns the path of the command `vantage`, which runs the simulations."""
     beside = Path(__file__).resolve().parents[2].with_name("vantage")
     program = os.environ.get("VANTAGE") or shutil.which(str(beside)) or shutil.which("vantage")
     if not program:
-        raise VantageError("the test kit needs the command 'vantage'. Put it on the PATH, or name it in $VANTAGE")
-    process = subprocess.Popen([program, "simulate"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        raise VantageError("a simulation needs the command 'vantage'. Put it on the PATH, or name it in $VANTAGE")
+    return program
+
+
+@functools.cache
+def _simulator() -> subprocess.Popen[str]:
+    """Starts the process that simulates the networks. It ends when this Python process ends."""
+    process = subprocess.Popen([launcher(), "simulate"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     atexit.register(process.communicate, timeout=_TIMEOUT_SECONDS)
     return process
 

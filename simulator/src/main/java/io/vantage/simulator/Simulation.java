@@ -100,6 +100,7 @@ public final class Simulation implements AutoCloseable {
   private long runHash;
   private volatile long steps;
   private volatile boolean closed;
+  private volatile boolean isPaused;
 
   /** Creates a simulation at time 0. */
   public Simulation(long seed) {
@@ -146,7 +147,7 @@ public final class Simulation implements AutoCloseable {
     main = outcome;
     carrier().giveTurn();
     for (long before = steps; !ended.tryAcquire(STUCK_SECONDS, TimeUnit.SECONDS); before = steps) {
-      if (steps == before) {
+      if (steps == before && !isPaused) {
         throw new IllegalStateException("the simulation is stuck at " + now + " ns" + stacks());
       }
     }
@@ -198,6 +199,20 @@ public final class Simulation implements AutoCloseable {
   /** Returns the nanoseconds since the start. */
   public long now() {
     return now;
+  }
+
+  /**
+   * Runs code that waits for the real world. The clock stands still, and the step does not count as
+   * stuck.
+   */
+  public void pauseFor(Runnable code) {
+    isPaused = true;
+    try {
+      code.run();
+    } finally {
+      steps++;
+      isPaused = false;
+    }
   }
 
   /** Blocks the caller for the given simulated time. */

@@ -78,6 +78,9 @@ public final class Seer implements AutoCloseable {
    */
   public final Agent agent;
 
+  /** The strategy that takes its moves from another process. */
+  public final RemoteStrategy remote;
+
   private final Cluster cluster;
   private final NetworkView view;
   private final SeerSettings settings;
@@ -117,7 +120,12 @@ public final class Seer implements AutoCloseable {
     this.cluster = cluster;
     this.view = view;
     this.settings = settings;
-    this.strategies = strategies;
+    this.remote = new RemoteStrategy(settings.limits().staleMillis());
+    this.strategies =
+        name ->
+            name.equals(RemoteStrategy.NAME)
+                ? remote.restart(cluster.ids())
+                : strategies.apply(name);
     this.transferHandler = new TransferRequestHandler(cluster, failures);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());

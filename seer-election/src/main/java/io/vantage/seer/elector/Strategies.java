@@ -97,7 +97,7 @@ public final class Strategies {
 
   /** Returns whether a name is taken, so that an installed strategy cannot use it. */
   public static boolean isReserved(String name) {
-    return isKnown(name) || name.equals(SeerSettings.OFF);
+    return isKnown(name) || name.equals(SeerSettings.OFF) || name.equals(RemoteStrategy.NAME);
   }
 
   /**

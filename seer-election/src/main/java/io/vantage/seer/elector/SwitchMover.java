@@ -15,13 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves switches between partitions for SEER, one at a time. A switch that has moved stays for ten
- * minutes, whoever has moved it. So SEER respects a user's choice for that long, and never moves a
- * switch quickly back and forth. Thread-safe.
+ * Moves switches between partitions for SEER, one at a time. It records when each switch has moved,
+ * whoever has moved it. Thread-safe.
  */
 public final class SwitchMover {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchMover.class);
-  private static final double MIN_STAY_MILLIS = 600_000;
 
   private final NetworkView view;
   private final Predicate<DatapathId> isRegional;
@@ -56,10 +54,14 @@ public final class SwitchMover {
   /** Asks the placement for a switch to move, and starts that move. */
   void moveNext(Placement placement) {
     double now = Seer.nowMillis();
-    movedAt.values().removeIf(at -> now - at > MIN_STAY_MILLIS);
+    movedAt.keySet().retainAll(view.assignments().keySet());
     if (view.moves().isEmpty()) {
       placement
-          .reassign(dpid -> isRegional.test(dpid) && !movedAt.containsKey(dpid))
+          .reassign(
+              dpid ->
+                  isRegional.test(dpid)
+                      ? now - movedAt.getOrDefault(dpid, Double.NEGATIVE_INFINITY)
+                      : Double.NaN)
           .ifPresent(this::move);
     }
   }

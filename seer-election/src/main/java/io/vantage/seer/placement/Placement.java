@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Runs a {@link Strategy} that chooses the leaders of the partitions. It enforces limits that no
@@ -143,10 +144,15 @@ public final class Placement {
    * Returns a switch that should move to another partition, if there is one. Call it after {@link
    * #decide}.
    *
-   * @param mayMove selects the switches that may move
+   * @param stayedMillis returns how long a switch has been in its partition, or NaN if it must
+   *     never move
    */
-  public Optional<Reassignment> reassign(Predicate<DatapathId> mayMove) {
-    return strategy.reassign(withAllowedTargetsOnly(lastSituation), mayMove);
+  public Optional<Reassignment> reassign(ToDoubleFunction<DatapathId> stayedMillis) {
+    long minMillis = strategy.minSwitchStay().toMillis();
+    Predicate<DatapathId> mayMove = dpid -> stayedMillis.applyAsDouble(dpid) >= minMillis;
+    return strategy
+        .reassign(withAllowedTargetsOnly(lastSituation), mayMove)
+        .filter(move -> mayMove.test(move.dpid()) && lastSituation.isChangedBy(move));
   }
 
   /**

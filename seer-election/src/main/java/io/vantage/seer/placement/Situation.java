@@ -28,6 +28,16 @@ public record Situation(
     return leaders;
   }
 
+  /** Returns whether a move takes a known switch to another known partition. */
+  public boolean isChangedBy(Reassignment move) {
+    return partitions.containsKey(move.to())
+        && partitions.entrySet().stream()
+            .anyMatch(
+                each ->
+                    !each.getKey().equals(move.to())
+                        && each.getValue().switches().contains(move.dpid()));
+  }
+
   /** Applies a function to each partition, and returns its decisions. */
   public List<Decision> decideEach(BiFunction<PartitionId, Partition, Decision> decider) {
     return partitions.entrySet().stream()

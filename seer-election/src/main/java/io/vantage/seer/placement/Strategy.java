@@ -3,6 +3,7 @@ package io.vantage.seer.placement;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -25,12 +26,17 @@ public interface Strategy {
 
   /**
    * Returns a switch that should move to another partition, if there is one. It is called after
-   * {@link #decide}. Only built-in strategies are asked.
+   * {@link #decide}, unless a switch is moving.
    *
    * @param mayMove selects the switches that may move
    */
   default Optional<Reassignment> reassign(Situation situation, Predicate<DatapathId> mayMove) {
     return Optional.empty();
+  }
+
+  /** Returns how long a switch stays in its partition after a move, whoever has moved it. */
+  default Duration minSwitchStay() {
+    return Duration.ofSeconds(2);
   }
 
   /** Adds the latest observation of a replica. */

@@ -3,6 +3,7 @@ package io.vantage.seer.placement;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,15 @@ public final class VantageStrategy implements Strategy {
   @Override
   public Optional<Reassignment> reassign(Situation situation, Predicate<DatapathId> mayMove) {
     return balancer.choose(situation, demands, mayMove);
+  }
+
+  /**
+   * This is long, so that SEER respects a user's choice, and never moves a switch quickly back and
+   * forth.
+   */
+  @Override
+  public Duration minSwitchStay() {
+    return Duration.ofMinutes(10);
   }
 
   private int leaderOf(Situation.Partition partitionState) {

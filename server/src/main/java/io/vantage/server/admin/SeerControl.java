@@ -4,17 +4,24 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Spelling;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkView;
+import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.SeerApi;
 import io.vantage.server.api.SeerApi.ExplanationResponse;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.RoundResponse;
 import io.vantage.server.api.SeerApi.SeerResponse;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -22,13 +29,12 @@ import java.util.stream.Stream;
 public final class SeerControl {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private record OptionalExplanation(Optional<ExplanationResponse> explanation) {}
-
   private final ReplicatedState state;
   private final Seer seer;
   private final Supplier<List<String>> installedStrategies;
   private final ReplicaQuery<String, SeerResponse> statusQuery;
-  private final ReplicaQuery<PartitionId, OptionalExplanation> explanationQuery;
+  private final ReplicaQuery<Long, RoundResponse> roundQuery;
+  private final ReplicaQuery<MovesRequest, Boolean> movesQuery;
 
   /** Creates the service, and registers the handlers that answer queries of other replicas. */
   public SeerControl(ReplicatedState state, Seer seer, Supplier<List<String>> installedStrategies) {
@@ -38,13 +44,27 @@ public final class SeerControl {
     this.statusQuery =
         new ReplicaQuery<>(
             state.cluster(), "admin/seer", String.class, SeerResponse.class, none -> localStatus());
-    this.explanationQuery =
+    this.roundQuery =
         new ReplicaQuery<>(
             state.cluster(),
-            "admin/seer-partition",
-            PartitionId.class,
-            OptionalExplanation.class,
-            this::explainLocally);
+            "admin/seer-round",
+            Long.class,
+            RoundResponse.class,
+            after ->
+                seer.remote
+                    .roundAfter(after)
+                    .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenApply(round -> SeerMapper.round(round, after)));
+    this.movesQuery =
+        new ReplicaQuery<>(
+            state.cluster(),
+            "admin/seer-moves",
+            MovesRequest.class,
+            Boolean.class,
+            moves -> {
+              SeerMapper.submit(moves, seer.remote);
+              return CompletableFuture.completedFuture(true);
+            });
   }
 
   /** Returns the elector's status. Without an elector, it returns this replica's measurements. */
@@ -63,8 +83,9 @@ public final class SeerControl {
           "SEER does not place partition system: its leader decides about the others, and leaves it only"
               + " to a replica that reaches more of them");
     }
-    return askElector(explanationQuery, partition)
-        .explanation
+    return askElector(statusQuery, "").partitions().stream()
+        .filter(each -> each.summary().id().equals(partition))
+        .findFirst()
         .orElseThrow(
             () ->
                 ApiException.notFound(
@@ -72,9 +93,42 @@ public final class SeerControl {
                         .formatted(partition, status().strategy())));
   }
 
+  /** Waits for a newer round than the one with the given time. */
+  public RoundResponse round(long afterMillis) {
+    requireRemoteStrategy();
+    return askElector(roundQuery, afterMillis);
+  }
+
+  /** Passes the moves of a strategy in another process to the elector. */
+  public void submit(MovesRequest moves) {
+    requireRemoteStrategy();
+    NetworkView view = state.view();
+    for (SeerApi.LeaderMove move : moves.leaders()) {
+      requireKnown("partition", move.partition(), view.dataPartitions());
+      requireKnown("replica", move.to(), state.cluster().ids());
+    }
+    for (SeerApi.SwitchReassignment move : moves.switches()) {
+      requireKnown("switch", move.dpid(), view.assignments().keySet());
+      requireKnown("partition", move.to(), view.dataPartitions());
+    }
+    askElector(movesQuery, moves);
+  }
+
+  private static <T> void requireKnown(String kind, T item, Collection<T> known) {
+    if (!known.contains(item)) {
+      throw ApiException.notFound("SEER knows no " + kind + " " + item);
+    }
+  }
+
+  private void requireRemoteStrategy() {
+    if (!RemoteStrategy.NAME.equals(state.view().configuration().get(SeerSettings.STRATEGY_KEY))) {
+      throw ApiException.conflict("another strategy than 'remote' is selected");
+    }
+  }
+
   /** Fails with status 400 for this field unless the strategy exists. */
   public void requireStrategy(String field, String name) {
-    if (!strategies().contains(name) && !Strategies.isKnown(name)) {
+    if (!strategies().contains(name) && !Strategies.isReserved(name)) {
       throw ApiException.badRequest(field, "unknown strategy" + Spelling.hint(name, strategies()));
     }
   }
@@ -107,16 +161,5 @@ public final class SeerControl {
     Optional<String> configured =
         Optional.ofNullable(state.view().configuration().get(SeerSettings.STRATEGY_KEY));
     return seer.status().thenApply(status -> SeerMapper.status(status, configured, strategies()));
-  }
-
-  private CompletableFuture<OptionalExplanation> explainLocally(PartitionId partition) {
-    return seer.status()
-        .thenApply(
-            status ->
-                new OptionalExplanation(
-                    Optional.ofNullable(status.partitions().get(partition))
-                        .map(
-                            explanation ->
-                                SeerMapper.explanation(explanation, status.nowMillis()))));
   }
 }

@@ -1,40 +1,51 @@
 package io.vantage.server.admin;
 
 import com.google.common.collect.Maps;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.Candidate;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Explanation;
 import io.vantage.seer.placement.Observation;
+import io.vantage.seer.placement.Reassignment;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.server.api.SeerApi.CandidateResponse;
+import io.vantage.server.api.SeerApi.CommitDelay;
 import io.vantage.server.api.SeerApi.DecisionKind;
 import io.vantage.server.api.SeerApi.DecisionResponse;
 import io.vantage.server.api.SeerApi.ExplanationResponse;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.PartitionInRound;
 import io.vantage.server.api.SeerApi.PastMove;
 import io.vantage.server.api.SeerApi.PlacementSummary;
 import io.vantage.server.api.SeerApi.ReplicaMeasurements;
+import io.vantage.server.api.SeerApi.RoundResponse;
 import io.vantage.server.api.SeerApi.SeerResponse;
 import io.vantage.server.api.SeerApi.TrackRecordResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /** Converts SEER's status to the responses of the API, and rounds its measurements. */
-final class SeerMapper {
+public final class SeerMapper {
   private SeerMapper() {}
 
-  static SeerResponse status(
+  /** Converts a status, and adds the configured and the available strategies. */
+  public static SeerResponse status(
       SeerStatus status, Optional<String> configured, List<String> strategies) {
     return new SeerResponse(
         status.strategy(),
         Optional.of(status.replica()).filter(replica -> status.deciding()),
         status.electorTerm(),
         status.replica(),
-        status.observations().stream().map(each -> measurements(each, status)).toList(),
+        status.observations().stream()
+            .map(each -> measurements(each, status.silent(), status.nowMillis()))
+            .toList(),
         status.partitions().values().stream()
-            .map(each -> summary(each, status.nowMillis()))
+            .map(each -> explanation(each, status.nowMillis()))
             .toList(),
         status.trackRecord().map(SeerMapper::trackRecord),
         status.vantageStrategy().sites().stream()
@@ -46,7 +57,51 @@ final class SeerMapper {
         strategies);
   }
 
-  static ExplanationResponse explanation(Explanation explanation, double nowMillis) {
+  /** Converts a round, without the commits that the rounds up to the given time already had. */
+  public static RoundResponse round(RemoteStrategy.Round round, long afterMillis) {
+    List<PartitionInRound> partitions = new ArrayList<>();
+    round
+        .situation()
+        .partitions()
+        .forEach(
+            (id, state) ->
+                partitions.add(
+                    new PartitionInRound(
+                        id,
+                        state.leader(),
+                        state.targets(),
+                        state.switches().stream().sorted().toList(),
+                        rounded(round.pausesMillis().getOrDefault(id, Double.NaN)))));
+    return new RoundResponse(
+        round.timeMillis(),
+        round.observations().stream()
+            .map(each -> measurements(each, round.silent(), round.situation().nowMillis()))
+            .toList(),
+        partitions,
+        round.commits().stream()
+            .filter(each -> each.roundMillis() > afterMillis)
+            .map(
+                each ->
+                    new CommitDelay(
+                        each.report().partition(),
+                        each.source(),
+                        each.report().leader(),
+                        each.report().delayMillis()))
+            .toList());
+  }
+
+  /** Passes the moves of a request to the strategy. */
+  public static void submit(MovesRequest moves, RemoteStrategy strategy) {
+    moves
+        .leaders()
+        .forEach(move -> strategy.moveLeader(move.partition(), move.to(), move.reason()));
+    moves
+        .switches()
+        .forEach(
+            move -> strategy.moveSwitch(new Reassignment(move.dpid(), move.to(), move.reason())));
+  }
+
+  private static ExplanationResponse explanation(Explanation explanation, double nowMillis) {
     return new ExplanationResponse(
         summary(explanation, nowMillis),
         explanation.candidates().stream().map(SeerMapper::candidate).toList(),
@@ -101,12 +156,15 @@ final class SeerMapper {
         candidate.note());
   }
 
-  private static ReplicaMeasurements measurements(Observation observation, SeerStatus status) {
+  private static ReplicaMeasurements measurements(
+      Observation observation, List<ReplicaId> silent, double nowMillis) {
     return new ReplicaMeasurements(
-        status.silent().contains(observation.replica()),
+        silent.contains(observation.replica()),
         observation.replica(),
-        rounded(status.nowMillis() - observation.atMillis()),
+        rounded(nowMillis - observation.atMillis()),
         rounded(observation.load().cpu()),
+        rounded(observation.load().ownCpu()),
+        rounded(observation.load().cores()),
         rounded(observation.load().memory()),
         byName(
             Maps.transformEntries(

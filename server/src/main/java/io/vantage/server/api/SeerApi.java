@@ -4,8 +4,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.server.api.schema.Body;
+import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Description;
 import io.vantage.server.api.schema.RequestBody;
 import io.vantage.server.api.schema.Route;
@@ -85,6 +87,10 @@ public interface SeerApi {
       ReplicaId id,
       @JsonInclude Optional<Double> ageMs,
       @JsonInclude @Description("CPU load, 0 to 1.") Optional<Double> cpu,
+      @JsonInclude @Description("The part of the CPU load that the replica causes itself.")
+          Optional<Double> ownCpu,
+      @JsonInclude @Description("The CPU time that the replica may use, in cores.")
+          Optional<Double> cores,
       @JsonInclude @Description("Memory use, 0 to 1.") Optional<Double> memory,
       @Description("Round-trip time to each other replica, or null if that is unreachable.")
           Map<String, Optional<Double>> replicaRttMs,
@@ -114,7 +120,7 @@ public interface SeerApi {
       @Description("Term of the elector.") long term,
       ReplicaId answeredBy,
       @Description("Latest measurements.") List<ReplicaMeasurements> replicas,
-      @Description("Latest decisions.") List<PlacementSummary> partitions,
+      @Description("Latest decisions.") List<ExplanationResponse> partitions,
       @JsonInclude Optional<TrackRecordResponse> trackRecord,
       @Description("The setting 'seer.sites', which the strategy 'vantage' uses.")
           List<List<ReplicaId>> sites,
@@ -126,6 +132,56 @@ public interface SeerApi {
       @JsonInclude @Description("Strategy set for the cluster, or null if none was set.")
           Optional<String> configured,
       @Description("Available strategies.") List<String> strategies) {}
+
+  @Description("A partition, as a strategy sees it.")
+  record PartitionInRound(
+      PartitionId id,
+      @JsonInclude Optional<ReplicaId> leader,
+      @Description("Replicas that may lead now.") List<ReplicaId> targets,
+      @Description("Its switches.") List<DatapathId> switches,
+      @JsonInclude @Description("How long its latest leader transfer has held up commands.")
+          Optional<Double> pauseMs) {}
+
+  @Description("The delay of one command, measured at the replica where it entered the cluster.")
+  record CommitDelay(
+      PartitionId partition,
+      ReplicaId source,
+      ReplicaId leader,
+      @Description("Time until the commit was known there.") double delayMs) {}
+
+  @Description("Everything that a strategy sees for one decision.")
+  record RoundResponse(
+      @Description("Time of the round, in milliseconds since 1970.") long timeMs,
+      @Description("Latest measurements.") List<ReplicaMeasurements> replicas,
+      @Description("All partitions except 'system'.") List<PartitionInRound> partitions,
+      @Description("A sample of the latest commands.") List<CommitDelay> commits) {}
+
+  @Description("A new leader for a partition.")
+  record LeaderMove(
+      PartitionId partition,
+      ReplicaId to,
+      @Description("The reason, in words.") @Bounds(max = 1_000) String reason) {}
+
+  @Description("A new partition for a switch.")
+  record SwitchReassignment(
+      DatapathId dpid,
+      PartitionId to,
+      @Description("The reason, in words.") @Bounds(max = 1_000) String reason) {}
+
+  @Description("The moves that a strategy asks for.")
+  @RequestBody(
+      examples =
+          "{\"leaders\": [{\"partition\": \"p1\", \"to\": \"r1\", \"reason\": \"it is idle\"}], \"switches\": []}")
+  record MovesRequest(
+      @Description("Moves of leaders.") List<LeaderMove> leaders,
+      @Description("Moves of switches.") List<SwitchReassignment> switches) {
+    public int count() {
+      return leaders.size() + switches.size();
+    }
+  }
+
+  @Description("Confirms that the elector has the moves.")
+  record MovesResponse(@Description("Number of moves.") int received) {}
 
   @Route(
       value = "GET seer",
@@ -142,4 +198,23 @@ public interface SeerApi {
   @Route("PUT seer/strategy")
   @Description("Sets the strategy that places leaders")
   StrategyResponse chooseStrategy(@Body StrategyRequest strategy);
+
+  @Route(
+      value = "GET seer/round",
+      waits = true,
+      errors = 409,
+      notes =
+          "The strategy must be 'remote'. There are about ten rounds a second, or two in an idle network.")
+  @Description("Returns the input for a strategy in another process")
+  RoundResponse getRound(
+      @Description("The timeMs of your previous round. The request then waits for a new one.")
+          Optional<Long> after);
+
+  @Route(
+      value = "POST seer/moves",
+      errors = {404, 409},
+      notes =
+          "The strategy must be 'remote'. The limits on moves apply as for any strategy, so see the next rounds for the result.")
+  @Description("Submits the moves of a strategy in another process")
+  MovesResponse submitMoves(@Body MovesRequest moves);
 }

@@ -8,15 +8,18 @@ import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.ImmutableMap;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.runtime.AppCaller;
 import io.vantage.runtime.Apps;
 import io.vantage.seer.placement.Candidate;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Decision;
 import io.vantage.seer.placement.Observation;
+import io.vantage.seer.placement.Reassignment;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
 import io.vantage.seer.placement.StrategyApp;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,6 +31,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Adapts a {@link StrategyApp} for SEER, so that the app's code never runs on SEER's thread. It
@@ -39,7 +44,7 @@ final class InstalledStrategy implements Strategy {
   private static final long TIMEOUT_MILLIS = 100;
   private static final int MAX_INPUTS = 10_000;
   private static final int MAX_TEXT_LENGTH = 500;
-  private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of());
+  private static final Round NOTHING = new Round(List.of(), Map.of(), Map.of(), Duration.ZERO);
 
   private final String name;
   private final Apps apps;
@@ -49,7 +54,7 @@ final class InstalledStrategy implements Strategy {
   private final Set<Commit> commits = new HashSet<>();
   private Optional<AppCaller<StrategyApp>> instance = Optional.empty();
   private CompletableFuture<Optional<Boolean>> learns = new CompletableFuture<>();
-  private CompletableFuture<?> pendingRound = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> pendingCall = CompletableFuture.completedFuture(null);
   private Round latest = NOTHING;
 
   private record Ranking(PartitionId partition, Optional<ReplicaId> excluded) {}
@@ -60,7 +65,8 @@ final class InstalledStrategy implements Strategy {
   private record Round(
       List<Decision> decisions,
       Map<Ranking, List<Candidate>> candidates,
-      Map<Commit, Double> delays) {}
+      Map<Commit, Double> delays,
+      Duration minSwitchStay) {}
 
   InstalledStrategy(String name, Apps apps, List<ReplicaId> members) {
     this.name = name;
@@ -76,7 +82,7 @@ final class InstalledStrategy implements Strategy {
     Optional<AppCaller<StrategyApp>> now = apps.caller(name, StrategyApp.class);
     if (!now.equals(instance)) {
       instance = now;
-      pendingRound = CompletableFuture.completedFuture(null);
+      pendingCall = CompletableFuture.completedFuture(null);
       inputs.clear();
       List.copyOf(newest.values()).forEach(this::observe);
       now.ifPresent(app -> learns = app.call("a decision", Strategy::learns));
@@ -89,25 +95,40 @@ final class InstalledStrategy implements Strategy {
     latest = NOTHING;
     if (instance.isEmpty()) {
       return stay(situation, "is not running");
-    } else if (!pendingRound.isDone()) {
+    } else if (!pendingCall.isDone()) {
       return stay(situation, "is late");
     }
     List<Consumer<Strategy>> newInputs = List.copyOf(inputs);
     inputs.clear();
     Set<Commit> requestedDelays = Set.copyOf(commits);
-    CompletableFuture<Optional<Round>> round =
-        instance.get().call("a decision", app -> round(app, newInputs, requestedDelays, situation));
-    pendingRound = round;
-    Optional<Round> answers =
-        round
-            .thenApply(done -> done)
-            .completeOnTimeout(Optional.empty(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-            .join();
+    Optional<Round> answers = ask(app -> round(app, newInputs, requestedDelays, situation));
     if (answers.isEmpty()) {
-      return stay(situation, round.isDone() ? "has failed" : "is late");
+      return stay(situation, pendingCall.isDone() ? "has failed" : "is late");
     }
     latest = answers.get();
     return latest.decisions;
+  }
+
+  @Override
+  public Optional<Reassignment> reassign(Situation situation, Predicate<DatapathId> mayMove) {
+    return latest == NOTHING
+        ? Optional.empty()
+        : ask(app -> app.reassign(situation, mayMove).map(move -> validated(move, situation)))
+            .flatMap(move -> move);
+  }
+
+  @Override
+  public Duration minSwitchStay() {
+    return latest.minSwitchStay;
+  }
+
+  /** Runs code on the app's thread. The result is empty if the code fails or is late. */
+  private <T> Optional<T> ask(Function<StrategyApp, T> code) {
+    CompletableFuture<Optional<T>> call = instance.orElseThrow().call("a decision", code);
+    pendingCall = call;
+    return call.copy()
+        .completeOnTimeout(Optional.empty(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private List<Decision> stay(Situation situation, String problem) {
@@ -150,7 +171,11 @@ final class InstalledStrategy implements Strategy {
     for (Commit each : requestedDelays) {
       delays.put(each, millis(app.commitDelay(each.partition, each.source, each.leader)));
     }
-    return new Round(List.copyOf(decisions.values()), candidates, delays);
+    return new Round(
+        List.copyOf(decisions.values()),
+        candidates,
+        delays,
+        requireNonNull(app.minSwitchStay(), "minSwitchStay returned null"));
   }
 
   private void check(Decision decision, Situation situation) {
@@ -179,6 +204,18 @@ final class InstalledStrategy implements Strategy {
         "replica %s is not one of the replicas %s",
         replica,
         members);
+  }
+
+  private static Reassignment validated(Reassignment move, Situation situation) {
+    checkArgument(
+        situation.partitions().containsKey(move.to()), "there is no partition %s", move.to());
+    checkArgument(
+        situation.partitions().values().stream()
+            .anyMatch(each -> each.switches().contains(move.dpid())),
+        "there is no switch %s",
+        move.dpid());
+    return new Reassignment(
+        move.dpid(), move.to(), Ascii.truncate(move.reason(), MAX_TEXT_LENGTH, " ..."));
   }
 
   private Candidate validated(Candidate candidate) {

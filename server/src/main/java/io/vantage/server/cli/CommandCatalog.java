@@ -176,7 +176,7 @@ final class CommandCatalog {
     }
     return text
         + """
-        Also: gateway, completion, docs, sbom, --version. With the sources: build, test, package.
+        Also: gateway, locations, completion, docs, sbom, --version. In a checkout: build, test, package.
         Exit codes: 1 failed, 2 wrong usage, 3 not found, 4 unreachable, 5 timeout, 6 not allowed.
         """;
   }

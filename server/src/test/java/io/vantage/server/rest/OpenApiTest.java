@@ -170,7 +170,12 @@ class OpenApiTest {
       getSeer              | 200 | GET    /api/v1/seer
       explainPartition     | 200 | GET    /api/v1/seer/partitions/p1
       explainPartition     | 404 | GET    /api/v1/seer/partitions/system
+      chooseStrategy       | 200 | PUT    /api/v1/seer/strategy | {"strategy":"remote"}
+      getRound             | 200 | GET    /api/v1/seer/round
+      submitMoves          | 200 | POST   /api/v1/seer/moves | {"leaders":[],"switches":[]}
+      submitMoves          | 404 | POST   /api/v1/seer/moves | {"leaders":[{"partition":"p1","to":"r9","reason":""}],"switches":[]}
       chooseStrategy       | 200 | PUT    /api/v1/seer/strategy | {"strategy":"rtt-only"}
+      getRound             | 409 | GET    /api/v1/seer/round
       moveSwitch           | 200 | PUT    /api/v1/switches/1/partition | {"partition":"p2"}
       moveSwitch           | 200 | PUT    /api/v1/switches/1/partition | {"partition":"p2"}
       moveSwitch           | 409 | PUT    /api/v1/switches/1/partition | {"partition":"system"}

@@ -95,13 +95,11 @@ class SeerApiTest {
   void shouldAskTheElectorAndFallBackToItsOwnView() {
     String explanation =
         """
-        {"explanation": {"id": %s, "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}}""";
+        {"partitions": [{"id": "p2", "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}]}""";
     api.cluster.answer(
         new ReplicaId("r2"),
-        "admin/seer-partition",
-        (from, partition) ->
-            CompletableFuture.completedFuture(
-                explanation.formatted(new String(partition, UTF_8)).getBytes(UTF_8)));
+        "admin/seer",
+        (from, request) -> CompletableFuture.completedFuture(explanation.getBytes(UTF_8)));
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
 
     PlacementSummary summary =

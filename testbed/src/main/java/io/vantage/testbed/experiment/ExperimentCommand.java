@@ -4,33 +4,24 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
+import io.vantage.server.cli.strategy.StrategyFailedException;
 import io.vantage.server.local.LocalCluster;
-import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
 import io.vantage.testbed.experiment.plan.Injection;
 import io.vantage.testbed.experiment.report.ResultFolder;
 import io.vantage.testbed.experiment.report.ResultTable;
-import io.vantage.testbed.experiment.run.ExperimentResult;
-import io.vantage.testbed.experiment.run.LiveTestbed;
 import io.vantage.testbed.experiment.run.RunQueue;
-import io.vantage.testbed.experiment.run.SimulatedTestbed;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,10 +36,11 @@ import picocli.CommandLine.Parameters;
       "Compares strategies for placing leaders, in simulation or live.",
       "Every strategy serves the same requests under the same disturbances. By default, the real code of the replicas runs on a simulated clock, so the same seed always gives the same result.",
       "Baselines are included. In 'native', the leaders are wherever Raft elects them. In 'nearest', each switch is served by its nearest replica. 'best-fixed' and 'oracle' choose the leaders in hindsight, for the whole run or between two disturbances.",
-      "A file can set more than the options, for example failures at given times. Options take precedence over it."
+      "A file can set more than the options, for example failures at given times. Options take precedence over it.",
+      "Each run is saved when it ends. So an interrupted command continues where it stopped, and more seeds or another strategy run only what is new."
     },
     footer = {"  vantage experiment --replicas 5 --scenario cpu"},
-    subcommands = {PaperCommand.class, RandomCommand.class})
+    subcommands = {PaperCommand.class, RandomCommand.class, EpisodesCommand.class})
 public final class ExperimentCommand extends LocalCommand {
   @Parameters(
       paramLabel = "FILE",
@@ -70,8 +62,16 @@ public final class ExperimentCommand extends LocalCommand {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Folder for the data, the charts and the report (default: experiment-TIME).")
-  private Optional<Path> directory = Optional.empty();
+      description = "Folder for the data, the charts and the report (default: ${DEFAULT-VALUE}).")
+  private Path directory = Path.of("results");
+
+  @Option(
+      names = "--merge",
+      arity = "1..*",
+      paramLabel = "DIR",
+      description =
+          "Runs nothing, but takes the runs from these folders, for example from several machines. The other options must describe the whole experiment.")
+  private List<Path> mergedFolders = List.of();
 
   @Option(
       names = "--json",
@@ -81,7 +81,8 @@ public final class ExperimentCommand extends LocalCommand {
   @Option(
       names = "--log",
       paramLabel = "LEVEL",
-      description = "Log level of simulated replicas (default: ${DEFAULT-VALUE}).")
+      description =
+          "Log level of simulated replicas (default: ${DEFAULT-VALUE}). With a log, runs are neither saved nor reused.")
   private SimulatedCluster.LogLevel log = SimulatedCluster.LogLevel.OFF;
 
   /** The values of the options below, by their keys in the file. */
@@ -127,9 +128,9 @@ public final class ExperimentCommand extends LocalCommand {
   @Option(
       names = "--strategy",
       split = ",",
-      paramLabel = "NAME|JAR",
+      paramLabel = "NAME|FILE",
       description =
-          "Strategies, such as vantage, rtt-only, seer-en, all, or the jar of your own (default: rtt-only,vantage).")
+          "Strategies, such as vantage, rtt-only, seer-en, all, or your own file in Python or as a jar (default: rtt-only,vantage).")
   void strategy(List<String> value) {
     values.put("strategies", value);
   }
@@ -193,35 +194,52 @@ public final class ExperimentCommand extends LocalCommand {
       return ExitCode.OK;
     }
     SimulatedCluster.log(log);
-    List<Experiment> experiments = orUsageError(this::experiments);
-    Path path =
-        directory.orElse(
-            Path.of(
-                "experiment-"
-                    + LocalDateTime.now().format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"))));
-    ResultFolder folder = orUsageError(() -> new ResultFolder(path, commandLineText()));
+    try {
+      return compare(orUsageError(this::experiments));
+    } catch (StrategyFailedException e) {
+      err().println(e.getMessage());
+      return ExitCode.FAILED;
+    }
+  }
+
+  private int compare(List<Experiment> experiments) throws IOException {
+    ResultFolder folder = orUsageError(() -> new ResultFolder(directory, commandLineText()));
     if (file.isPresent()) {
       folder.write(
           "experiment.conf", new String(Files.readAllBytes(file.get()), StandardCharsets.UTF_8));
     }
-    int failures = run(experiments, folder);
-    if (failures < experiments.size()) {
-      out().println(json ? ResultFolder.json(folder.rows()) : ResultTable.LEGEND);
-      err().println("\nThe data and the charts are in " + path + ". Open report.html there.");
+    ProgressLine progress = new ProgressLine(err());
+    boolean isComplete;
+    try (RunQueue queue = queue(progress)) {
+      isComplete =
+          orUsageError(() -> new Batch(experiments, queue))
+              .collect(
+                  folder,
+                  progress,
+                  err(),
+                  result -> {
+                    if (!json) {
+                      out().println(ResultTable.of(result));
+                    }
+                  });
     }
-    return failures == 0 ? ExitCode.OK : ExitCode.FAILED;
+    if (!folder.rows().isEmpty()) {
+      out().println(json ? ResultFolder.json(folder.rows()) : ResultTable.LEGEND);
+      err().println("\nThe data and the charts are in " + directory + ". Open report.html there.");
+    }
+    return isComplete ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private List<Experiment> experiments() {
     List<Experiment> experiments = ExperimentFile.read(file, values, err()::println);
+    mergedFolders.forEach(
+        folder ->
+            checkArgument(Files.isDirectory(folder), "--merge: there is no folder %s", folder));
     for (Experiment each : experiments) {
       checkArgument(
           !live || each.replicas() <= LocalCluster.MAX_REPLICAS,
           "--live can run at most %s replicas",
           LocalCluster.MAX_REPLICAS);
-      checkArgument(
-          !live || each.jars().isEmpty(),
-          "a strategy in a jar runs only in simulation. Leave out --live");
       checkArgument(
           !live
               || each.events().stream()
@@ -231,42 +249,17 @@ public final class ExperimentCommand extends LocalCommand {
     return experiments;
   }
 
-  /**
-   * Prints and saves each result as soon as it is known. Returns the number of experiments in which
-   * a run failed.
-   */
-  private int run(List<Experiment> experiments, ResultFolder folder) throws IOException {
-    int threads = live ? 1 : Runtime.getRuntime().availableProcessors();
-    int failures = 0;
-    ProgressLine progress = new ProgressLine(err());
-    if (live) {
+  private RunQueue queue(ProgressLine progress) throws IOException {
+    if (!mergedFolders.isEmpty()) {
+      return RunQueue.merging(mergedFolders, live, directory, progress);
+    } else if (live) {
       err()
           .println(
               "Each run starts new replicas, and takes its duration plus about half a minute.");
+      return RunQueue.live(directory, progress);
     }
-    try (Scratch scratch = SimulatedCluster.scratch(threads);
-        RunQueue queue =
-            new RunQueue(
-                live ? LiveTestbed.runner() : SimulatedTestbed.runner(scratch.path()),
-                threads,
-                progress)) {
-      Queue<CompletableFuture<ExperimentResult>> results =
-          new ArrayDeque<>(orUsageError(() -> experiments.stream().map(queue::add).toList()));
-      while (!results.isEmpty()) {
-        try {
-          ExperimentResult result = results.remove().join();
-          folder.add(result);
-          progress.clear();
-          if (!json) {
-            out().println(ResultTable.of(result));
-          }
-        } catch (CompletionException e) {
-          failures++;
-          progress.clear();
-          err().println("no result, because a run failed: " + e.getCause().getMessage());
-        }
-      }
-    }
-    return failures;
+    // A saved run would print no log.
+    return RunQueue.simulated(
+        Optional.of(directory).filter(folder -> log == SimulatedCluster.LogLevel.OFF), progress);
   }
 }

@@ -9,11 +9,11 @@ import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.report.PaperFigures;
 import io.vantage.testbed.experiment.report.ResultFolder;
 import io.vantage.testbed.experiment.run.RunQueue;
-import io.vantage.testbed.experiment.run.SimulatedTestbed;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -63,11 +63,9 @@ final class PaperCommand extends LocalCommand {
   @Override
   public Integer call() throws Exception {
     SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
-    int threads = Runtime.getRuntime().availableProcessors();
-    try (Scratch scratch = SimulatedCluster.scratch(threads + 1);
-        RunQueue queue =
-            new RunQueue(
-                SimulatedTestbed.runner(scratch.path()), threads, new ProgressLine(err()))) {
+    ResultFolder folder = orUsageError(() -> new ResultFolder(directory, commandLineText()));
+    try (Scratch scratch = SimulatedCluster.scratch(1);
+        RunQueue queue = RunQueue.simulated(Optional.of(directory), new ProgressLine(err()))) {
       PaperFigures figures =
           orUsageError(
               () -> {
@@ -78,11 +76,7 @@ final class PaperCommand extends LocalCommand {
                 return new PaperFigures(
                     queue, replicas.stream().distinct().toList(), injections, seeds, seed);
               });
-      out()
-          .println(
-              figures.write(
-                  orUsageError(() -> new ResultFolder(directory, commandLineText())),
-                  scratch.path()));
+      out().println(figures.write(folder, scratch.path()));
     } catch (CompletionException e) {
       throw new CliException(ExitCode.FAILED, "a run failed: " + e.getCause().getMessage());
     }

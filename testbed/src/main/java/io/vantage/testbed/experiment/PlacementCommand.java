@@ -8,14 +8,12 @@ import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Table;
-import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
 import io.vantage.testbed.experiment.plan.Schedule;
 import io.vantage.testbed.experiment.report.ResultFolder;
 import io.vantage.testbed.experiment.report.ResultTable;
 import io.vantage.testbed.experiment.report.SiteMap;
 import io.vantage.testbed.experiment.run.RunQueue;
-import io.vantage.testbed.experiment.run.SimulatedTestbed;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.topology.SiteRanking;
@@ -46,19 +44,16 @@ import picocli.CommandLine.Option;
     name = "placement",
     description = {
       "Finds the best sites for the replicas of a network.",
-      "It ranks the sites by the predicted time to set up a flow. That is the round trip from a switch to its leader, plus the one from the leader to a majority of the replicas. It also predicts this time after the failure of the most important replica, and draws the first choice."
+      "It ranks the sites by the predicted time to set up a flow. That is the round trip from a switch to its leader, plus the one from the leader to a majority of the replicas, plus the CPU time. It also predicts this time after the failure of the most important replica, and draws the first choice."
     },
     footer = {"  vantage placement --topology internet2 --replicas 3"})
 public final class PlacementCommand extends LocalCommand {
   private static final int MAX_REPLICAS = 25;
   private static final int RANDOM_PLACEMENTS = 10;
 
-  /**
-   * A quiet network with enough flows to weigh all switches about equally. Their cost is left out,
-   * as in the prediction.
-   */
+  /** A quiet network with enough flows to weigh all switches about equally. */
   private static final Map<String, String> SIMULATED_LOAD =
-      Map.of("scenario", "quiet", "cost", "0", "rate", "40", "duration", "20s");
+      Map.of("scenario", "quiet", "rate", "40", "duration", "20s");
 
   /**
    * One row of the output.
@@ -93,6 +88,12 @@ public final class PlacementCommand extends LocalCommand {
       description = "Number of placements to list (default: ${DEFAULT-VALUE}).")
   private int top = 5;
 
+  @Option(
+      names = "--cost",
+      paramLabel = "TIME",
+      description = "CPU time of a request, as in an experiment (default: ${DEFAULT-VALUE}).")
+  private String cost = "2ms";
+
   @Option(names = "--after-failure", description = "Ranks by the time after a failure.")
   private boolean afterFailure;
 
@@ -120,6 +121,12 @@ public final class PlacementCommand extends LocalCommand {
   public Integer call() throws IOException {
     Sites sites = orUsageError(this::sites);
     SiteRanking ranking = orUsageError(() -> new SiteRanking(sites, replicas));
+    double processing =
+        orUsageError(
+                () -> ExperimentFile.read(Optional.empty(), Map.of("cost", cost), warning -> {}))
+            .get(0)
+            .load()
+            .processingMillis();
     Map<String, int[]> placements = new LinkedHashMap<>();
     ranking
         .best(top, afterFailure)
@@ -143,7 +150,7 @@ public final class PlacementCommand extends LocalCommand {
                   "%s with %d replicas: %.1f ms to set up a flow",
                   sites.name(),
                   replicas,
-                  ranking.millis(best))));
+                  processing + ranking.millis(best))));
     } catch (IOException e) {
       throw new CliException(
           ExitCode.USAGE, "cannot write " + drawing + ". Choose another file with --out");
@@ -156,8 +163,8 @@ public final class PlacementCommand extends LocalCommand {
                 new Choice(
                     name,
                     Arrays.stream(at).mapToObj(sites::label).toList(),
-                    ranking.millis(at),
-                    ranking.millisAfterFailure(at),
+                    processing + ranking.millis(at),
+                    processing + ranking.millisAfterFailure(at),
                     simulated.getOrDefault(name, Double.NaN))));
     if (json) {
       out().println(ResultFolder.json(choices));
@@ -197,17 +204,14 @@ public final class PlacementCommand extends LocalCommand {
   private Map<String, Double> simulate(Sites sites, Map<String, int[]> placements)
       throws IOException {
     SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
-    int threads = Runtime.getRuntime().availableProcessors();
-    try (Scratch scratch = SimulatedCluster.scratch(threads);
-        RunQueue queue =
-            new RunQueue(
-                SimulatedTestbed.runner(scratch.path()), threads, new ProgressLine(err()))) {
+    try (RunQueue queue = RunQueue.simulated(Optional.empty(), new ProgressLine(err()))) {
       Map<String, CompletableFuture<Double>> means =
           Maps.toMap(
               placements.keySet(),
               name -> {
                 Map<String, Object> options = new HashMap<>(SIMULATED_LOAD);
                 options.put("topology", topology);
+                options.put("cost", cost);
                 options.put(
                     "at",
                     Arrays.stream(placements.get(name))
@@ -256,7 +260,7 @@ public final class PlacementCommand extends LocalCommand {
       out()
           .printf(
               Locale.ROOT,
-              "%nWith seed %d, the first choice is %.1f %% slower than the best of these.%nThe predictions, which leave out CPU time, are off by %.1f %% on average.%n",
+              "%nWith seed %d, the first choice is %.1f %% slower than the best of these.%nThe predictions are off by %.1f %% on average.%n",
               seed,
               100 * (choices.get(0).simulatedMs / fastest - 1),
               100 * error);

@@ -2,29 +2,24 @@ package io.vantage.testbed.experiment;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
-import io.vantage.server.local.Scratch;
+import io.vantage.server.cli.strategy.StrategyFailedException;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
 import io.vantage.testbed.experiment.plan.RandomExperiment;
+import io.vantage.testbed.experiment.plan.StrategyFile;
 import io.vantage.testbed.experiment.report.RandomReport;
 import io.vantage.testbed.experiment.report.ResultFolder;
-import io.vantage.testbed.experiment.run.ExperimentResult;
 import io.vantage.testbed.experiment.run.RunQueue;
-import io.vantage.testbed.experiment.run.SimulatedTestbed;
 import io.vantage.testbed.lab.ProgressLine;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -62,7 +57,7 @@ final class RandomCommand extends LocalCommand {
 
   @Option(
       names = "--strategy",
-      paramLabel = "NAME|JAR",
+      paramLabel = "NAME|FILE",
       description = "The strategy (default: ${DEFAULT-VALUE}).")
   private String strategy = "vantage";
 
@@ -74,30 +69,34 @@ final class RandomCommand extends LocalCommand {
   @Override
   public Integer call() throws IOException {
     SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
+    try {
+      return compare();
+    } catch (StrategyFailedException e) {
+      err().println(e.getMessage());
+      return ExitCode.FAILED;
+    }
+  }
+
+  private int compare() throws IOException {
     String name = orUsageError(this::checkedStrategyName);
     ResultFolder folder = orUsageError(() -> new ResultFolder(directory, commandLineText()));
-    int threads = Runtime.getRuntime().availableProcessors();
-    try (Scratch scratch = SimulatedCluster.scratch(threads);
-        RunQueue queue =
-            new RunQueue(
-                SimulatedTestbed.runner(scratch.path()), threads, new ProgressLine(err()))) {
-      Queue<CompletableFuture<ExperimentResult>> results = new ArrayDeque<>();
-      for (int i = 0; i < count; i++) {
-        String file = "seed-" + (seed + i) + ".conf";
-        folder.write(
-            file,
-            RandomExperiment.text(
-                seed + i,
-                strategy.endsWith(".jar")
-                    ? Path.of(strategy).toAbsolutePath().toString()
-                    : strategy));
-        results.add(queue.add(read(Optional.of(directory.resolve(file)))));
+    List<Experiment> experiments = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String file = "seed-" + (seed + i) + ".conf";
+      folder.write(
+          file,
+          RandomExperiment.text(
+              seed + i,
+              StrategyFile.isFile(strategy)
+                  ? Path.of(strategy).toAbsolutePath().toString()
+                  : strategy));
+      experiments.add(read(Optional.of(directory.resolve(file))));
+    }
+    ProgressLine progress = new ProgressLine(err());
+    try (RunQueue queue = RunQueue.simulated(Optional.of(directory), progress)) {
+      if (!new Batch(experiments, queue).collect(folder, progress, err(), result -> {})) {
+        return ExitCode.FAILED;
       }
-      while (!results.isEmpty()) {
-        folder.add(results.remove().join());
-      }
-    } catch (CompletionException e) {
-      throw new CliException(ExitCode.FAILED, "a run failed: " + e.getCause().getMessage());
     }
     RandomReport report = new RandomReport(name, folder.rows());
     folder.write("summary.svg", report.chart());

@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code vantage locations}, which stores the locations of switches in the cluster. */
 @Command(
     name = "locations",
+    hidden = true,
     description = {
       "Stores the locations of switches for the map in the web UI.",
       "Each location is stored as the configuration value place.ID, with a name, a"

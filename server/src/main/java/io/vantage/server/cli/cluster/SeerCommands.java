@@ -2,6 +2,7 @@ package io.vantage.server.cli.cluster;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.api.SeerApi;
@@ -18,8 +19,10 @@ import io.vantage.server.api.schema.Types;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
+import io.vantage.server.cli.strategy.SeerRunCommand;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,7 +37,8 @@ import picocli.CommandLine.Parameters;
       "Shows and controls where SEER places the leaders.",
       "Without COMMAND, it shows the decision for each partition."
     },
-    footer = "  vantage seer --watch")
+    footer = "  vantage seer --watch",
+    subcommands = SeerRunCommand.class)
 public final class SeerCommands implements Runnable {
   private static final String PARTS =
       """
@@ -167,6 +171,8 @@ public final class SeerCommands implements Runnable {
     }
     status.p99BoundMs().ifPresent(bound -> out.println("seer.p99-bound = " + bound + "ms"));
     out.println();
+    List<PlacementSummary> partitions =
+        Lists.transform(status.partitions(), ExplanationResponse::summary);
     new Columns<PlacementSummary>()
         .add("PARTITION", PlacementSummary::id)
         .add("LEADER", PlacementSummary::leader)
@@ -174,8 +180,8 @@ public final class SeerCommands implements Runnable {
         .add("PREDICTED MS", partition -> Columns.decimal(partition.predictedMs(), 2))
         .add("MEDIAN ERROR %", partition -> Columns.decimal(partition.medianErrorPercent(), 2))
         .add("DECISION", SeerCommands::decision)
-        .print(status.partitions(), out);
-    if (status.partitions().stream().anyMatch(SeerCommands::isFarSlowerThanPredicted)) {
+        .print(partitions, out);
+    if (partitions.stream().anyMatch(SeerCommands::isFarSlowerThanPredicted)) {
       out.println(
           "Commits take far longer than predicted, as on a busy machine. If that slows all replicas alike, the"
               + " best leader is still the same.");

@@ -1,15 +1,20 @@
 package io.vantage.testbed.experiment.plan;
 
 import com.google.common.collect.Maps;
+import com.google.common.io.Closer;
+import com.google.common.primitives.Ints;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
+import io.vantage.server.cli.strategy.PythonStrategy;
+import io.vantage.testbed.topology.SiteRanking;
 import io.vantage.testbed.topology.Sites;
-import java.nio.file.Path;
+import io.vantage.testbed.topology.TopologySpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -24,7 +29,7 @@ import java.util.stream.IntStream;
  * @param events the user's injections, in addition to those of the scenario
  * @param hasAllBaselines whether other baselines than {@link #NEAREST} are run
  * @param strategies the strategies to compare with the baselines
- * @param jars the files of the user's own strategies, by the names of the strategies
+ * @param strategyFiles the files of the user's own strategies, by the names of the strategies
  * @param settings settings of the replicas by their keys, such as {@code seer.min-gain}
  */
 public record Experiment(
@@ -41,7 +46,7 @@ public record Experiment(
     double warmUpSeconds,
     boolean hasAllBaselines,
     List<String> strategies,
-    Map<String, Path> jars,
+    Map<String, StrategyFile> strategyFiles,
     List<Long> seeds,
     Map<String, Object> settings) {
 
@@ -120,6 +125,39 @@ public record Experiment(
     return nearest;
   }
 
+  /**
+   * Returns a text with every value that affects a run, apart from its seed, its first leaders and
+   * its strategy.
+   */
+  public String conditions() {
+    TopologySpec topology = sites.topology();
+    return List.of(
+            topology.switches().stream().map(node -> node.name() + node.label()).toList(),
+            topology.links(),
+            topology.hosts(),
+            Ints.asList(replicaSites),
+            partitions,
+            load,
+            scenario,
+            intervalSeconds,
+            events,
+            jitter,
+            seconds,
+            warmUpSeconds,
+            new TreeMap<>(settings))
+        .toString();
+  }
+
+  /**
+   * Returns the mean response time that {@code vantage placement} predicts without disturbances, or
+   * NaN if it has no prediction for this workload.
+   */
+  public double predictedQuietMillis() {
+    return load.kind() == RequestLoad.Kind.FLOWS && partitions >= replicas()
+        ? new SiteRanking(sites, replicas()).millis(replicaSites) + load.processingMillis()
+        : Double.NaN;
+  }
+
   /** Returns the name of the disturbances, such as {@code delay} or {@code events}. */
   public String disturbances() {
     return events.isEmpty()
@@ -130,5 +168,12 @@ public record Experiment(
   /** Returns a title such as {@code internet2, 3 replicas, delay}. */
   public String title() {
     return "%s, %d replicas, %s".formatted(sites.name(), replicas(), disturbances());
+  }
+
+  /** Starts the process of a strategy if it is written in Python, and registers it for closing. */
+  public Optional<PythonStrategy> startPython(String strategy, long seed, Closer closer) {
+    return Optional.ofNullable(strategyFiles.get(strategy))
+        .filter(StrategyFile::isPython)
+        .map(file -> closer.register(file.start(seed)));
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.testbed.experiment.plan;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Iterables;
 import com.google.common.io.Resources;
 import com.google.common.primitives.Doubles;
 import com.typesafe.config.Config;
@@ -12,7 +13,6 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.Strategies;
-import io.vantage.server.apps.StrategyJar;
 import io.vantage.server.config.BadConfigurationException;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.topology.Sites;
@@ -28,11 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -59,6 +57,8 @@ public final class ExperimentFile {
 
   private final Map<String, FileValue> values;
   private final Consumer<String> warnings;
+  private final Map<String, StrategyFile> strategyFiles = new LinkedHashMap<>();
+  private final List<String> strategies;
 
   private ExperimentFile(Config config, Consumer<String> warnings) {
     Config defaults = ConfigFactory.parseResources(ExperimentFile.class.getClassLoader(), DEFAULTS);
@@ -66,6 +66,7 @@ public final class ExperimentFile {
         new FileValue("the file", config.withFallback(defaults).root())
             .fields(defaults.root().keySet());
     this.warnings = warnings;
+    this.strategies = readStrategies();
   }
 
   /** Returns the text of a file with all keys, their defaults and their explanations. */
@@ -115,45 +116,54 @@ public final class ExperimentFile {
             : values.get("scenario").choices(each -> each.oneOf(List.of(Scenario.values())));
     List<Experiment> experiments = new ArrayList<>();
     for (FileValue topology : values.get("topology").list()) {
-      for (Sites sites : networks(topology)) {
-        for (int[] replicaSites : replicaSites(sites)) {
-          scenarios.forEach(scenario -> experiments.add(experiment(sites, replicaSites, scenario)));
-        }
+      if (Files.isDirectory(topology.path())) {
+        experiments.addAll(inFolder(topology.path(), scenarios));
+      } else {
+        String name =
+            Topologies.isFile(topology.text()) ? topology.path().toString() : topology.text();
+        experiments.addAll(onNetwork(topology.locate(() -> Topologies.of(name)), scenarios));
       }
     }
     values.get("topology").check(!experiments.isEmpty(), "names no usable network");
+    values
+        .get("topology")
+        .check(
+            experiments.stream().map(Experiment::title).distinct().count() == experiments.size(),
+            "has two networks with the same name, which the results could not tell apart");
     return experiments;
   }
 
-  private List<Sites> networks(FileValue topology) {
-    if (!Files.isDirectory(topology.path())) {
-      return List.of(
-          topology.locate(
-              () ->
-                  sites(
-                      Topologies.isFile(topology.text())
-                          ? topology.path().toString()
-                          : topology.text())));
-    }
-    List<Sites> networks = new ArrayList<>();
-    for (String name :
-        new TreeSet<>(
-            List.of(Objects.requireNonNullElse(topology.path().toFile().list(), new String[0])))) {
+  /**
+   * Skips the networks that are broken or too small. If all are skipped, another value is probably
+   * wrong, so that is an error.
+   */
+  private List<Experiment> inFolder(Path folder, List<Scenario> scenarios) {
+    List<Experiment> experiments = new ArrayList<>();
+    Map<String, String> problems = new LinkedHashMap<>();
+    for (String file : Topologies.filesIn(folder)) {
       try {
-        if (Topologies.isFile(name)) {
-          networks.add(sites(topology.path().resolve(name).toString()));
-        }
+        experiments.addAll(onNetwork(Topologies.of(file), scenarios));
       } catch (IllegalArgumentException e) {
-        warnings.accept("skipped a network: " + e.getMessage());
+        problems.put(file, e.getMessage());
       }
     }
-    return networks;
+    checkArgument(
+        problems.isEmpty() || !experiments.isEmpty(), Iterables.getLast(problems.values(), ""));
+    problems.forEach(
+        (file, problem) ->
+            warnings.accept(
+                "warning: skipped " + (problem.contains(file) ? "" : file + ": ") + problem));
+    return experiments;
   }
 
-  private Sites sites(String name) {
-    TopologySpec topology = Topologies.of(name);
+  private List<Experiment> onNetwork(TopologySpec topology, List<Scenario> scenarios) {
+    Sites sites = new Sites(topology);
+    List<Experiment> experiments =
+        replicaSites(sites).stream()
+            .flatMap(at -> scenarios.stream().map(scenario -> experiment(sites, at, scenario)))
+            .toList();
     topology.warnings().forEach(warnings);
-    return new Sites(topology);
+    return experiments;
   }
 
   private List<int[]> replicaSites(Sites sites) {
@@ -209,7 +219,6 @@ public final class ExperimentFile {
         hasAllBaselines || (load.usesSwitches() && partitions >= replicas),
         "must be all, because nearest needs switches and a partition for each replica");
     long firstSeed = values.get("seed").wholeNumber(0, Integer.MAX_VALUE);
-    Map<String, Path> jars = new LinkedHashMap<>();
     return new Experiment(
         sites,
         replicaSites,
@@ -223,8 +232,8 @@ public final class ExperimentFile {
         seconds,
         warmUpSeconds,
         hasAllBaselines,
-        strategies(jars),
-        jars,
+        strategies,
+        strategyFiles,
         LongStream.range(firstSeed, firstSeed + values.get("seeds").wholeNumber(1, 1_000))
             .boxed()
             .toList(),
@@ -285,17 +294,19 @@ public final class ExperimentFile {
 
   /**
    * Returns the names of the strategies without the baselines, and adds the user's own ones to
-   * {@code jars}.
+   * {@link #strategyFiles}.
    */
-  private List<String> strategies(Map<String, Path> jars) {
+  private List<String> readStrategies() {
     Set<String> names = new LinkedHashSet<>();
     for (FileValue each : values.get("strategies").list()) {
-      if (each.text().endsWith(".jar")) {
-        String name = each.locate(() -> StrategyJar.nameOf(each.path()));
+      if (StrategyFile.isFile(each.text())) {
+        StrategyFile file = each.locate(() -> StrategyFile.read(each.path()));
         each.check(
-            jars.put(name, each.path()) == null && !Experiment.BASELINES.contains(name),
-            "has the name %s twice. Return another one from name()".formatted(name));
-        names.add(name);
+            strategyFiles.put(file.name(), file) == null
+                && !Experiment.BASELINES.contains(file.name()),
+            "has the name %s twice. Rename the Python file, or return another one from name()"
+                .formatted(file.name()));
+        names.add(file.name());
       } else if (each.is("all")) {
         names.addAll(Strategies.names());
       } else if (!Experiment.BASELINES.contains(each.text())) {

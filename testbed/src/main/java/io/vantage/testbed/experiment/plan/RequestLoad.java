@@ -18,6 +18,9 @@ public record RequestLoad(Kind kind, double perSecond, Duration cost, boolean im
   /** The time between two failures in {@link Kind#REPAIRS}. A link is down for half of it. */
   public static final double REPAIR_INTERVAL_SECONDS = 3;
 
+  /** The time that Vantage's own work adds to a flow at a low load, as measured in simulation. */
+  private static final double OWN_WORK_MILLIS = 1.7;
+
   /** What a request is, and when it counts as answered. */
   public enum Kind {
     /** The first packet of a new flow, until its switch has the rule for the flow. */
@@ -56,5 +59,10 @@ public record RequestLoad(Kind kind, double perSecond, Duration cost, boolean im
   /** Returns the name of the app that serves the requests. */
   public String app() {
     return kind == Kind.REPAIRS ? Forwarding.NAME : Reactive.NAME;
+  }
+
+  /** Returns the part of a flow's response time that does not depend on distances. */
+  public double processingMillis() {
+    return cost.toNanos() / 1e6 + OWN_WORK_MILLIS;
   }
 }

@@ -1,7 +1,12 @@
 package io.vantage.testbed.experiment.report;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.run.ExperimentResult;
+import io.vantage.testbed.experiment.run.ExperimentResult.Row;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -115,5 +120,41 @@ final class Charts {
       svg.text(RIGHT + 28, TOP + 18 * i + 11, "start", series.get(i));
     }
     return svg;
+  }
+
+  /**
+   * Draws one dot for each network, in one panel for each strategy, scenario and number of
+   * replicas. All panels have the same axes.
+   */
+  static Svg gainByDiameter(List<Row> all) {
+    List<Row> rows =
+        all.stream().filter(row -> !Experiment.BASELINES.contains(row.strategy())).toList();
+    DoubleSummaryStatistics gains = rows.stream().mapToDouble(Row::gainPercent).summaryStatistics();
+    Axis x = Axis.fitting(rows.stream().mapToDouble(Row::diameterMs), LEFT, RIGHT + 110);
+    Axis y = new Axis(Math.min(0, gains.getMin()), Math.max(0, gains.getMax()), BOTTOM, TOP);
+    List<Svg> panels = new ArrayList<>();
+    Multimaps.index(
+            rows,
+            row ->
+                "%s against %s, %d replicas, %s"
+                    .formatted(row.strategy(), row.reference(), row.replicas(), row.scenario()))
+        .asMap()
+        .forEach(
+            (title, group) -> {
+              Svg svg = panel(title);
+              svg.plot(x, "diameter of the network in ms, one-way", y, "gain in %", Map.of());
+              group.forEach(
+                  row ->
+                      svg.dot(
+                          x.at(row.diameterMs()),
+                          y.at(row.gainPercent()),
+                          3,
+                          LineStyle.of(row.strategy()).colour()));
+              panels.add(svg);
+            });
+    return Svg.grid(
+        "The reduction of the mean response time in each network",
+        Math.min(2, panels.size()),
+        panels);
   }
 }

@@ -8,25 +8,25 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.google.common.base.CharMatcher;
+import com.google.common.base.CaseFormat;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Multiset;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.Schedule;
+import io.vantage.testbed.experiment.run.DataTable;
 import io.vantage.testbed.experiment.run.ExperimentResult;
 import io.vantage.testbed.experiment.run.Run;
 import io.vantage.testbed.experiment.run.Trial;
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.function.IntFunction;
 
 /**
  * Writes results to a folder as soon as they are known: the command, the raw data, a summary,
@@ -63,7 +63,7 @@ public final class ResultFolder {
 
   /** Matches the files that {@link #add} writes. */
   private static final String RESULT_FILES =
-      "{delays-*-replicas-*.csv,cdf-*-replicas-*.svg,timeline-*-replicas-*.svg,summary.svg,results.csv,results.json,report.html}";
+      "{gain-by-diameter.svg,cdf-*-replicas-*.svg,timeline-*-replicas-*.svg,summary.svg,results.csv,results.json,report.html}";
 
   private final Path directory;
   private final String command;
@@ -85,7 +85,7 @@ public final class ResultFolder {
   }
 
   /**
-   * Creates the folder, and deletes the results of earlier experiments in it.
+   * Creates the folder, and deletes an earlier report in it. The finished runs stay.
    *
    * @throws IllegalArgumentException if it is not writable, or has other contents
    */
@@ -105,6 +105,9 @@ public final class ResultFolder {
         }
       }
       write("command.txt", command + "\n");
+      for (DataTable table : DataTable.values()) {
+        write(table.fileName(), table.header());
+      }
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "--out '%s': is not a writable directory".formatted(directory), e);
@@ -132,14 +135,32 @@ public final class ResultFolder {
     rows.addAll(result.rows());
     write("results.json", json(rows) + "\n");
     write("results.csv", csv(rows));
-    writeDelays(result, directory.resolve("delays-" + name + ".csv"));
+    for (Trial trial : result.trials()) {
+      for (Map.Entry<String, Run> run : trial.runs().entrySet()) {
+        append(trial.schedule(), run.getKey(), run.getValue());
+      }
+    }
+    experiment
+        .sites()
+        .topology()
+        .warnings()
+        .forEach(warning -> report.append("<p>").append(Svg.escaped(warning)).append("</p>\n"));
     report.append("<pre>").append(Svg.escaped(ResultTable.of(result))).append("</pre>\n");
     addChart("cdf-" + name, Charts.distribution(result, result.names()));
     for (String strategy : experiment.strategies()) {
       addChart(
-          "timeline-" + name + "-" + strategy, Timeline.draw(result.trials().get(0), strategy));
+          "timeline-" + name + "-" + strategy.replaceAll("[^\\w.-]", "-"),
+          Timeline.draw(result.trials().get(0), strategy));
     }
-    write("report.html", PAGE.formatted(Svg.escaped(command), report, ResultTable.LEGEND));
+    String overview = "";
+    if (rows.stream().map(ExperimentResult.Row::topology).distinct().count() > 1
+        && !experiment.strategies().isEmpty()) {
+      write("gain-by-diameter.svg", Charts.gainByDiameter(rows).finish());
+      overview =
+          "<img src=\"gain-by-diameter.svg\" alt=\"The gain by the diameter of the network\"/>\n";
+    }
+    write(
+        "report.html", PAGE.formatted(Svg.escaped(command), overview + report, ResultTable.LEGEND));
   }
 
   private void addChart(String name, Svg chart) throws IOException {
@@ -147,60 +168,66 @@ public final class ResultFolder {
     report.append("<img src=\"%1$s.svg\" alt=\"%1$s\"/>\n".formatted(name));
   }
 
-  private static void writeDelays(ExperimentResult result, Path file) throws IOException {
-    try (Writer out = Files.newBufferedWriter(file)) {
-      out.write("seed,run,time_s,source,delay_ms,answered\n");
-      for (Trial trial : result.trials()) {
-        for (int rotation = 0; rotation < trial.fixed().size(); rotation++) {
-          writeDelays(
-              trial.schedule(), "fixed-" + (rotation + 1), trial.fixed().get(rotation), out);
-        }
-        for (Map.Entry<String, Run> each : trial.strategies().entrySet()) {
-          writeDelays(trial.schedule(), each.getKey(), each.getValue(), out);
-        }
-      }
+  private void append(Schedule schedule, String strategy, Run run) throws IOException {
+    Experiment experiment = schedule.experiment();
+    String prefix =
+        DataTable.row(
+                experiment.sites().name(),
+                experiment.replicas(),
+                experiment.disturbances(),
+                schedule.seed(),
+                strategy,
+                "")
+            .stripTrailing();
+    for (DataTable table : DataTable.values()) {
+      String text = table == DataTable.REQUESTS ? requests(schedule, run) : run.tables().get(table);
+      Files.write(
+          directory.resolve(table.fileName()),
+          text.lines().map(prefix::concat).toList(),
+          StandardOpenOption.APPEND);
     }
   }
 
-  private static void writeDelays(Schedule schedule, String name, Run run, Writer out)
-      throws IOException {
+  private static String requests(Schedule schedule, Run run) {
     Experiment experiment = schedule.experiment();
+    IntFunction<String> name =
+        number ->
+            experiment.load().usesSwitches()
+                ? experiment.sites().topology().switches().get(number).name()
+                : "r" + (number + 1);
+    StringBuilder text = new StringBuilder();
     for (int i = schedule.firstMeasured(); i < schedule.requests().size(); i++) {
       Schedule.Request request = schedule.requests().get(i);
-      String source =
-          experiment.load().usesSwitches()
-              ? quoted(experiment.sites().label(request.source()))
-              : "r" + (request.source() + 1);
-      out.write(
-          String.format(
-              Locale.ROOT,
-              "%d,%s,%.4f,%s,%.3f,%b\n",
-              schedule.seed(),
-              name,
+      text.append(
+          DataTable.row(
               request.seconds(),
-              source,
+              name.apply(request.source()),
+              name.apply(request.destination()),
               run.delaysMillis()[i],
               !run.unanswered().contains(i)));
     }
+    return text.toString();
   }
 
   private static String csv(List<? extends Record> records) {
     JsonNode table = JSON.valueToTree(records);
     StringBuilder text =
-        new StringBuilder(String.join(",", ImmutableList.copyOf(table.get(0).fieldNames())))
-            .append('\n');
+        new StringBuilder(
+            DataTable.row(
+                table
+                    .get(0)
+                    .propertyStream()
+                    .map(
+                        column ->
+                            CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, column.getKey()))
+                    .toArray()));
     table.forEach(
         row ->
             text.append(
-                row.valueStream()
-                    .map(value -> quoted(value.isArray() ? value.toString() : value.asText("")))
-                    .collect(Collectors.joining(",", "", "\n"))));
+                DataTable.row(
+                    row.valueStream()
+                        .map(value -> value.isArray() ? value.toString() : value.asText(""))
+                        .toArray())));
     return text.toString();
-  }
-
-  private static String quoted(String text) {
-    return CharMatcher.anyOf(",\"\n").matchesNoneOf(text)
-        ? text
-        : '"' + text.replace("\"", "\"\"") + '"';
   }
 }

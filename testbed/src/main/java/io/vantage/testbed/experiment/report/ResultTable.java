@@ -5,10 +5,8 @@ import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.run.ExperimentResult;
 import io.vantage.testbed.experiment.run.ExperimentResult.Row;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /** Formats results as text tables that are 80 characters wide. */
 public final class ResultTable {
@@ -62,7 +60,9 @@ public final class ResultTable {
                     row.unanswered()));
       }
     }
-    verdict(result, rows).ifPresent(lines::add);
+    if (seeds.size() > 1) {
+      experiment.strategies().forEach(name -> lines.add(verdict(result, name)));
+    }
     return String.join("\n", lines) + "\n";
   }
 
@@ -80,28 +80,19 @@ public final class ResultTable {
         .stripTrailing();
   }
 
-  /** Compares the two best strategies seed by seed, if there are several of both. */
-  private static Optional<String> verdict(ExperimentResult result, List<Row> rows) {
-    List<Row> best =
-        rows.stream()
-            .filter(
-                row -> !List.of(Experiment.BEST_FIXED, Experiment.ORACLE).contains(row.strategy()))
-            .sorted(Comparator.comparingDouble(Row::meanMs))
-            .toList();
-    if (best.size() < 2 || result.trials().size() < 2) {
-      return Optional.empty();
-    }
-    double lead = best.get(1).meanMs() - best.get(0).meanMs();
-    double uncertainty = result.uncertainty(best.get(0).strategy(), best.get(1).strategy());
-    return Optional.of(
-        String.format(
-            Locale.ROOT,
-            "  %s is %.2f ± %.2f ms ahead of %s, which %s",
-            best.get(0).strategy(),
-            lead,
-            uncertainty,
-            best.get(1).strategy(),
-            lead > uncertainty ? "is significant" : "may be chance"));
+  /** Compares a strategy with the reference row, seed by seed. */
+  private static String verdict(ExperimentResult result, String strategy) {
+    Row row = result.row(strategy);
+    double lead = result.row(row.reference()).meanMs() - row.meanMs();
+    return String.format(
+        Locale.ROOT,
+        "  %s is %.2f ± %.2f ms %s than %s, which %s",
+        strategy,
+        Math.abs(lead),
+        row.ci95Ms(),
+        lead < 0 ? "slower" : "faster",
+        row.reference(),
+        Math.abs(lead) > row.ci95Ms() ? "is significant" : "may be chance");
   }
 
   /** Formats a number. An unknown one is left out. */

@@ -36,6 +36,9 @@ public final class ExperimentResult {
    * @param movedSwitches the switches that have changed their partition in one run
    * @param unanswered the requests in one run that were never answered
    * @param seedMeansMs the mean response time for each seed
+   * @param diameterMs the one-way delay between the two sites that are furthest apart
+   * @param predictedQuietMs the mean response time that {@code vantage placement} predicts
+   * @param repairs how the topology file was made usable
    */
   public record Row(
       String topology,
@@ -55,7 +58,11 @@ public final class ExperimentResult {
       double movedSwitches,
       double unanswered,
       List<Long> seeds,
-      List<Double> seedMeansMs) {}
+      List<Double> seedMeansMs,
+      int switches,
+      double diameterMs,
+      double predictedQuietMs,
+      List<String> repairs) {}
 
   private final Experiment experiment;
   private final List<Trial> trials;
@@ -113,7 +120,11 @@ public final class ExperimentResult {
         average(name, Outcome::movedSwitches),
         average(name, Outcome::unanswered),
         experiment.seeds(),
-        Doubles.asList(means(name)));
+        Doubles.asList(means(name)),
+        experiment.sites().size(),
+        experiment.sites().diameterMillis(),
+        experiment.predictedQuietMillis(),
+        experiment.sites().topology().repairs());
   }
 
   /** Returns the response times of all seeds in ascending order. */

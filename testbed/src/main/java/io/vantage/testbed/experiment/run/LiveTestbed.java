@@ -9,11 +9,19 @@ import io.vantage.model.FlowRule;
 import io.vantage.seer.elector.ManualTransfers;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AppApi;
+import io.vantage.server.api.AppOnReplica;
 import io.vantage.server.api.PartitionApi;
 import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.api.SeerApi;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.api.SeerApi.SeerResponse;
 import io.vantage.server.api.SwitchApi;
 import io.vantage.server.api.SwitchApi.SwitchResponse;
 import io.vantage.server.cli.cluster.ReplicaProcess;
+import io.vantage.server.cli.strategy.PythonStrategy;
+import io.vantage.server.cli.strategy.StrategyClient;
 import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.emulation.EmulatedNetwork;
@@ -27,6 +35,7 @@ import io.vantage.testbed.wan.Wan;
 import io.vantage.testbed.wan.WanEmulator;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +44,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -71,6 +83,7 @@ public final class LiveTestbed implements Testbed {
   private final List<ProcessLimit> limits;
   private final ExecutorService clients;
   private final Map<Integer, Long> terms = new HashMap<>();
+  private final ScheduledExecutorService strategyThread = Async.thread("experiment-strategy");
   private int polls;
   private long polledNanos = System.nanoTime();
 
@@ -99,6 +112,7 @@ public final class LiveTestbed implements Testbed {
         Executors.newFixedThreadPool(
             CLIENT_THREADS, task -> Async.daemon("experiment-client", task));
     closer.register(clients::shutdownNow);
+    closer.register(strategyThread::shutdownNow);
     cluster.awaitNetwork(network.size());
     for (int replica = 0; replica < limits.size(); replica++) {
       setCpu(replica, 0, 1);
@@ -110,7 +124,10 @@ public final class LiveTestbed implements Testbed {
   public static Runner runner() {
     return (schedule, leaders, strategy) -> {
       try (Closer closer = Closer.create()) {
-        return new RunDriver(schedule, new LiveTestbed(schedule, closer)).run(leaders, strategy);
+        Optional<PythonStrategy> python =
+            schedule.experiment().startPython(strategy, schedule.seed(), closer);
+        return new RunDriver(schedule, new LiveTestbed(schedule, closer))
+            .run(leaders, strategy, python);
       }
     };
   }
@@ -159,17 +176,22 @@ public final class LiveTestbed implements Testbed {
   @Override
   public Map<Long, Integer> assignments() {
     Map<Long, Integer> partitions = new HashMap<>();
-    for (int replica = 0; replica < experiment.replicas() && partitions.isEmpty(); replica++) {
+    for (SwitchResponse sw : askAny(SwitchApi.class, SwitchApi::listSwitches).orElse(List.of())) {
+      sw.partition()
+          .ifPresent(partition -> partitions.put(sw.id().value(), numberIn(partition.name())));
+    }
+    return partitions;
+  }
+
+  private <A, R> Optional<R> askAny(Class<A> api, Function<A, R> request) {
+    for (int replica = 0; replica < experiment.replicas(); replica++) {
       try {
-        for (SwitchResponse sw : cluster.api(replica, SwitchApi.class).listSwitches()) {
-          sw.partition()
-              .ifPresent(partition -> partitions.put(sw.id().value(), numberIn(partition.name())));
-        }
+        return Optional.of(request.apply(cluster.api(replica, api)));
       } catch (ApiException e) {
         // The replica has been killed, so ask the next one.
       }
     }
-    return partitions;
+    return Optional.empty();
   }
 
   @Override
@@ -258,5 +280,46 @@ public final class LiveTestbed implements Testbed {
   @Override
   public void setLinkState(TopologySpec.SwitchLink link, boolean up) {
     network.setLinkState(link, up);
+  }
+
+  @Override
+  public void install(String name, byte[] jar) {
+    cluster.api(0, AppApi.class).installApp(jar);
+    ClusterProcesses.await(
+        "the strategy to start",
+        Duration.ofMinutes(1),
+        () ->
+            cluster.api(0, SeerApi.class).getSeer().strategies().contains(name)
+                && stateOfApp(name).stream()
+                    .allMatch(app -> app.state() == AppOnReplica.State.RUNNING));
+  }
+
+  @Override
+  public Collection<AppOnReplica> stateOfApp(String name) {
+    return askAny(AppApi.class, api -> api.getApp(name).replicas().values()).orElse(List.of());
+  }
+
+  @Override
+  public void decideWith(Function<RoundResponse, MovesRequest> strategy) {
+    StrategyClient client = new StrategyClient(cluster.clients(), strategy);
+    Runnable poll =
+        () -> {
+          try {
+            client.poll();
+          } catch (ApiException e) {
+            // The run has not begun, or the cluster is disturbed. Built-in strategies cannot decide
+            // then either.
+          }
+        };
+    var unused =
+        strategyThread.scheduleWithFixedDelay(
+            poll, 0, StrategyClient.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void sampleSeer(Consumer<SeerResponse> receiver) {
+    askAny(SeerApi.class, SeerApi::getSeer)
+        .filter(status -> status.elector().isPresent())
+        .ifPresent(receiver);
   }
 }

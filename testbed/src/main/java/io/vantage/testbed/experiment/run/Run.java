@@ -16,13 +16,15 @@ import java.util.Set;
  *     partition
  * @param assignments the partition of each switch at the start, by datapath ID
  * @param movedSwitches the number of switches that were in another partition at the end
+ * @param tables what SEER has measured, predicted and moved, as rows of CSV
  */
 public record Run(
     double[] delaysMillis,
     Set<Integer> unanswered,
     List<LeaderPeriod> leaderPeriods,
     Map<Long, Integer> assignments,
-    int movedSwitches) {
+    int movedSwitches,
+    Map<DataTable, String> tables) {
   /**
    * The leader of a partition from the given time on. The time counts from the end of the warm-up.
    */

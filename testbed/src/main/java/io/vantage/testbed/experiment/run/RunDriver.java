@@ -2,19 +2,25 @@ package io.vantage.testbed.experiment.run;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
-import com.google.common.primitives.Doubles;
 import io.vantage.concurrent.Async;
+import io.vantage.seer.elector.RemoteStrategy;
+import io.vantage.seer.elector.SeerSettings;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.cli.strategy.PythonStrategy;
+import io.vantage.server.cli.strategy.StrategyFailedException;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.Injection;
 import io.vantage.testbed.experiment.plan.RecordedJitter;
 import io.vantage.testbed.experiment.plan.RequestLoad;
 import io.vantage.testbed.experiment.plan.Schedule;
+import io.vantage.testbed.experiment.plan.StrategyFile;
 import io.vantage.testbed.experiment.run.Run.LeaderPeriod;
 import io.vantage.testbed.topology.TopologySpec;
-import java.time.Duration;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.commons.math3.util.CombinatoricsUtils;
@@ -55,7 +62,17 @@ final class RunDriver {
   /** New ports carry traffic only when link discovery has found them to have no link. */
   private static final long DISCOVERY_MILLIS = 1_500;
 
+  /** SEER's status is sampled once a second, or less often if that would exceed this number. */
+  private static final int MAX_SAMPLES = 600;
+
+  /** Keeps the samples away from the whole seconds, at which disturbances begin. */
+  private static final double SAMPLE_OFFSET_SECONDS = 0.9;
+
+  private static final MovesRequest NO_MOVES = new MovesRequest(List.of(), List.of());
+
   private final Schedule schedule;
+  private final RunRecorder recorder;
+  private final ScheduledExecutorService sampler = Async.thread("experiment-samples");
   private final Experiment experiment;
   private final Testbed testbed;
   private final Optional<HostTraffic> hosts;
@@ -71,10 +88,7 @@ final class RunDriver {
   /** Injections have a thread of their own, because some of them take a while. */
   private final ScheduledExecutorService injector = Async.thread("experiment-injections");
 
-  // Confined to the injector.
-  private final List<Injection> active = new ArrayList<>();
-  private final Set<TopologySpec.SwitchLink> linksDown = new HashSet<>();
-
+  private final Disturbances disturbances;
   private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
   private volatile long zeroNanos;
 
@@ -82,13 +96,72 @@ final class RunDriver {
     this.schedule = schedule;
     this.experiment = schedule.experiment();
     this.testbed = testbed;
+    this.recorder = new RunRecorder(experiment.sites());
+    this.disturbances = new Disturbances(experiment, testbed);
     this.hosts =
         experiment.load().usesSwitches()
             ? Optional.of(new HostTraffic(schedule, this::answered))
             : Optional.empty();
   }
 
-  Run run(List<Integer> firstLeaders, String strategy) throws InterruptedException {
+  /**
+   * Runs with a strategy of the experiment.
+   *
+   * @param python the process of the strategy, if it is written in Python
+   */
+  Run run(List<Integer> firstLeaders, String strategy, Optional<PythonStrategy> python)
+      throws InterruptedException, IOException {
+    StrategyFile file = experiment.strategyFiles().get(strategy);
+    if (python.isPresent()) {
+      return run(firstLeaders, python.get()::decide);
+    } else if (file == null) {
+      return play(firstLeaders, strategy);
+    }
+    testbed.install(strategy, file.jar());
+    Run run = play(firstLeaders, strategy);
+    testbed.stateOfApp(strategy).forEach(RunDriver::requireHealthy);
+    return run;
+  }
+
+  /** Runs with a strategy outside the replicas. Its first exception ends the run. */
+  Run run(List<Integer> firstLeaders, Function<RoundResponse, MovesRequest> strategy)
+      throws InterruptedException {
+    testbed.decideWith(
+        round -> {
+          try {
+            return failure.get() == null ? strategy.apply(round) : NO_MOVES;
+          } catch (RuntimeException e) {
+            failure.compareAndSet(null, e);
+            return NO_MOVES;
+          }
+        });
+    return play(firstLeaders, RemoteStrategy.NAME);
+  }
+
+  /** A failed strategy moves no leaders, which would look like a valid result. */
+  private static void requireHealthy(AppOnReplica app) {
+    String problem =
+        app.lastFailure()
+            .map(last -> last.error() + (last.frame().isEmpty() ? "" : " at " + last.frame()))
+            .orElse(app.late().orElse(0L) > 0 ? "a call took longer than 100 ms" : app.reason());
+    if (!problem.isEmpty() && app.state() != AppOnReplica.State.UNKNOWN) {
+      throw new StrategyFailedException(problem);
+    }
+  }
+
+  /**
+   * Returns how long all requests together have waited so far, including those that are still
+   * unanswered.
+   */
+  double waitedSeconds() {
+    return IntStream.range(0, schedule.requests().size())
+            .mapToDouble(
+                request -> delaysMillis.getOrDefault(request, Math.max(0, ageMillis(request))))
+            .sum()
+        / 1e3;
+  }
+
+  private Run play(List<Integer> firstLeaders, String strategy) throws InterruptedException {
     try {
       if (hosts.isPresent()) {
         introduce(hosts.get());
@@ -96,21 +169,22 @@ final class RunDriver {
       Map<Long, Integer> assignments = testbed.assignments();
       for (int partition = 0; partition < firstLeaders.size(); partition++) {
         testbed.lead(partition, firstLeaders.get(partition));
-        recordLeader(-experiment.warmUpSeconds(), partition, firstLeaders.get(partition));
+        recordLeader(
+            -experiment.warmUpSeconds() - LEAD_IN_SECONDS, partition, firstLeaders.get(partition));
       }
       testbed.setStrategy(strategy);
       start();
+      recorder.assignments(now(), assignments);
+      if (!strategy.equals(SeerSettings.OFF)) {
+        keepSampling(SAMPLE_OFFSET_SECONDS - Math.ceil(experiment.warmUpSeconds()));
+      }
       while (now() < experiment.seconds()) {
         pause();
         testbed
             .leaders()
             .forEach(
                 (partition, leader) ->
-                    recordLeader(
-                        Doubles.constrainToRange(
-                            now(), -experiment.warmUpSeconds(), experiment.seconds()),
-                        partition,
-                        leader));
+                    recordLeader(Math.min(now(), experiment.seconds()), partition, leader));
       }
       while (delaysMillis.size() < schedule.requests().size()
           && now() < experiment.seconds() + DRAIN_SECONDS) {
@@ -120,6 +194,7 @@ final class RunDriver {
     } finally {
       sender.shutdownNow();
       injector.shutdownNow();
+      sampler.shutdownNow();
     }
   }
 
@@ -158,7 +233,7 @@ final class RunDriver {
     // Injections at the same time share a task, so that they keep their order.
     Multimaps.index(schedule.injections(), Injection::seconds)
         .asMap()
-        .forEach((seconds, all) -> at(seconds, injector, () -> all.forEach(this::inject)));
+        .forEach((seconds, all) -> at(seconds, injector, () -> all.forEach(disturbances::inject)));
     hosts.ifPresent(traffic -> keepAnnouncing(traffic, ANNOUNCEMENT_SECONDS));
     if (!experiment.jitter().equals(RecordedJitter.NONE)) {
       SplittableRandom random = new SplittableRandom(schedule.seed());
@@ -271,74 +346,6 @@ final class RunDriver {
         });
   }
 
-  // ---- injections
-
-  private void inject(Injection injection) {
-    active.removeIf(before -> before.isReplacedBy(injection));
-    if (injection.disturbs()) {
-      active.add(injection);
-    }
-    int target = injection.target();
-    switch (injection.kind()) {
-      case DELAY -> testbed.wan().delay(target, injection.value());
-      case CPU, CPU_LIMIT ->
-          testbed.setCpu(
-              target,
-              inForce(Injection.Kind.CPU).getOrDefault(target, 0.0),
-              inForce(Injection.Kind.CPU_LIMIT).getOrDefault(target, 1.0));
-      case LOSS -> testbed.wan().lose(target, injection.value());
-      case SLOW_DISK ->
-          testbed.setFlushTime(target, Duration.ofNanos((long) (1e6 * injection.value())));
-      case ISOLATION -> {
-        Set<Integer> isolated = inForce(Injection.Kind.ISOLATION).keySet();
-        IntStream.range(0, experiment.replicas())
-            .filter(other -> other != target)
-            .forEach(
-                other ->
-                    testbed
-                        .wan()
-                        .cut(target, other, injection.disturbs() || isolated.contains(other)));
-      }
-      case HOT_SPOT -> {} // The schedule's requests reflect it already.
-      case REPLICA_FAILURE -> testbed.setRunning(target, !injection.disturbs());
-      case SWITCH_FAILURE -> {
-        testbed.setConnected(target, !injection.disturbs());
-        updateLinks();
-      }
-      case LINK_FAILURE -> {
-        testbed
-            .wan()
-            .reroute(
-                experiment
-                    .sites()
-                    .withoutLinks(inForce(Injection.Kind.LINK_FAILURE).keySet())
-                    .delaysTo(experiment.replicaSites()));
-        updateLinks();
-      }
-    }
-  }
-
-  /** Returns the values of the injections of one kind that are in force, by their target. */
-  private Map<Integer, Double> inForce(Injection.Kind kind) {
-    return active.stream()
-        .filter(each -> each.kind() == kind)
-        .collect(Collectors.toMap(Injection::target, Injection::value));
-  }
-
-  private void updateLinks() {
-    List<TopologySpec.SwitchLink> links = experiment.sites().topology().links();
-    for (int number = 0; number < links.size(); number++) {
-      TopologySpec.SwitchLink link = links.get(number);
-      boolean down =
-          inForce(Injection.Kind.LINK_FAILURE).containsKey(number)
-              || inForce(Injection.Kind.SWITCH_FAILURE).keySet().stream()
-                  .anyMatch(site -> link.joins(experiment.sites().dpid(site)));
-      if (down ? linksDown.add(link) : linksDown.remove(link)) {
-        testbed.setLinkState(link, !down);
-      }
-    }
-  }
-
   private void replayJitter(Iterator<Double> millis, int a, int b, double seconds) {
     testbed.wan().delay(a, b, millis.next());
     double next = seconds + RecordedJitter.STEP.toMillis() / 1e3;
@@ -346,6 +353,18 @@ final class RunDriver {
   }
 
   // ---- results
+
+  private void keepSampling(double seconds) {
+    at(
+        seconds,
+        sampler,
+        () -> {
+          testbed.sampleSeer(status -> recorder.status(seconds, status));
+          recorder.assignments(seconds, testbed.assignments());
+          double interval = Math.ceil(experiment.seconds() / MAX_SAMPLES);
+          keepSampling(seconds + interval * Math.max(1, Math.ceil((now() - seconds) / interval)));
+        });
+  }
 
   private void recordLeader(double seconds, int partition, Integer leader) {
     if (!leader.equals(leaders.put(partition, leader))) {
@@ -356,6 +375,8 @@ final class RunDriver {
   private Run result(Map<Long, Integer> assignments) {
     Map<Integer, Double> known = new HashMap<>(delaysMillis);
     int count = schedule.requests().size();
+    Map<Long, Integer> finalAssignments = testbed.assignments();
+    recorder.assignments(now(), finalAssignments);
     return new Run(
         IntStream.range(0, count)
             .mapToDouble(request -> known.getOrDefault(request, ageMillis(request)))
@@ -366,6 +387,7 @@ final class RunDriver {
             .collect(Collectors.toSet()),
         List.copyOf(leaderPeriods),
         assignments,
-        Maps.difference(assignments, testbed.assignments()).entriesDiffering().size());
+        Maps.difference(assignments, finalAssignments).entriesDiffering().size(),
+        recorder.finish(leaderPeriods));
   }
 }

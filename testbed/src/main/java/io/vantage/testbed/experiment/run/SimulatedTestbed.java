@@ -2,6 +2,7 @@ package io.vantage.testbed.experiment.run;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.io.Closer;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -12,13 +13,20 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateKey;
 import io.vantage.network.Topology;
+import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.SeerSettings;
+import io.vantage.server.admin.SeerMapper;
 import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.api.SeerApi.SeerResponse;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BadAppException;
+import io.vantage.server.cli.strategy.PythonStrategy;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Simulation;
 import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.Schedule;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.simulated.SimulatedConnection;
 import io.vantage.testbed.simulated.SimulatedReplica;
@@ -29,6 +37,7 @@ import io.vantage.testbed.wan.Wan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,10 +49,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.commons.lang3.function.FailableFunction;
 
 /**
  * Runs the real code of the replicas in a deterministic simulation. Each replica has one core, as
@@ -62,6 +73,7 @@ public final class SimulatedTestbed implements Testbed {
   private final Wan wan;
   private final SimulatedSwitches switches;
   private final Set<Integer> failedSites = new HashSet<>();
+  private Function<RoundResponse, MovesRequest> remoteStrategy;
 
   private SimulatedTestbed(
       Experiment experiment,
@@ -105,34 +117,46 @@ public final class SimulatedTestbed implements Testbed {
   }
 
   /**
-   * Returns a runner with further control over the simulation.
-   *
-   * @param taskNanos returns the CPU time of a task, given the name of its thread
-   * @param started is called in the simulation when the cluster of a run has formed
+   * Returns a runner that calls {@code started} in the simulation, when the cluster of a run has
+   * formed. The CPU time of a task comes from {@code taskNanos}, by the name of its thread.
    */
   public static Runner runner(
       Path scratch, ToLongFunction<String> taskNanos, Consumer<SimulatedCluster> started) {
     return (schedule, leaders, strategy) -> {
-      Path jarFile = schedule.experiment().jars().get(strategy);
-      Optional<byte[]> jar =
-          jarFile == null ? Optional.empty() : Optional.of(Files.readAllBytes(jarFile));
-      Path directory = Files.createTempDirectory(scratch, "run-");
-      try (Simulation simulation = new Simulation(schedule.seed())) {
-        return simulation.run(
-            () -> {
-              SimulatedTestbed testbed =
-                  new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
-              testbed.start();
+      try (Closer closer = Closer.create()) {
+        Optional<PythonStrategy> python =
+            schedule.experiment().startPython(strategy, schedule.seed(), closer);
+        return simulate(
+            schedule,
+            scratch,
+            taskNanos,
+            testbed -> {
               started.accept(testbed.cluster);
-              jar.ifPresent(bytes -> testbed.install(strategy, bytes));
-              Run run = new RunDriver(schedule, testbed).run(leaders, strategy);
-              jar.ifPresent(bytes -> testbed.requireHealthy(strategy));
-              return run;
+              return new RunDriver(schedule, testbed).run(leaders, strategy, python);
             });
-      } finally {
-        Scratch.delete(directory);
       }
     };
+  }
+
+  /** Starts a cluster in a new simulation, and runs code in it. */
+  static Run simulate(
+      Schedule schedule,
+      Path scratch,
+      ToLongFunction<String> taskNanos,
+      FailableFunction<SimulatedTestbed, Run, Exception> code)
+      throws Exception {
+    Path directory = Files.createTempDirectory(scratch, "run-");
+    try (Simulation simulation = new Simulation(schedule.seed())) {
+      return simulation.run(
+          () -> {
+            SimulatedTestbed testbed =
+                new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
+            testbed.start();
+            return code.apply(testbed);
+          });
+    } finally {
+      Scratch.delete(directory);
+    }
   }
 
   private LongSupplier delayNanos(int from, int to) {
@@ -185,6 +209,7 @@ public final class SimulatedTestbed implements Testbed {
         id(number),
         replica -> {
           replica.onReady(ready);
+          answerRounds(replica.controller().seer().remote);
           if (!experiment.load().usesSwitches()) {
             chargeForClients(replica);
           }
@@ -251,7 +276,8 @@ public final class SimulatedTestbed implements Testbed {
 
   // ---- the user's own strategies
 
-  private void install(String strategy, byte[] jar) {
+  @Override
+  public void install(String strategy, byte[] jar) {
     cluster
         .replica(id(0))
         .orElseThrow()
@@ -265,10 +291,10 @@ public final class SimulatedTestbed implements Testbed {
               }
             });
     await(
-        () -> {
-          requireHealthy(strategy);
-          return apps().allMatch(apps -> apps.strategies().contains(strategy));
-        },
+        () ->
+            apps().allMatch(apps -> apps.strategies().contains(strategy))
+                || stateOfApp(strategy).stream()
+                    .anyMatch(app -> app.state() == AppOnReplica.State.FAILED),
         "the strategy does not run on all replicas");
   }
 
@@ -278,21 +304,43 @@ public final class SimulatedTestbed implements Testbed {
         .map(replica -> replica.controller().apps());
   }
 
-  /**
-   * Fails if a custom strategy has failed. A failed strategy moves no leaders, which would look
-   * like a valid result.
-   */
-  private void requireHealthy(String strategy) {
-    for (AppOnReplica app : apps().flatMap(apps -> apps.local(strategy).stream()).toList()) {
-      checkState(app.reason().isEmpty(), "%s", app.reason());
-      checkState(app.late().orElse(0L) == 0, "a call took longer than 100 ms");
-      app.lastFailure()
-          .ifPresent(
-              last -> {
-                throw new IllegalStateException(
-                    last.error() + (last.frame().isEmpty() ? "" : " at " + last.frame()));
-              });
-    }
+  /** The strategy runs inside each round, so it takes no simulated time. */
+  @Override
+  public void decideWith(Function<RoundResponse, MovesRequest> strategy) {
+    remoteStrategy = strategy;
+  }
+
+  private void answerRounds(RemoteStrategy remote) {
+    remote.listen(
+        round -> {
+          simulation.pauseFor(
+              () ->
+                  SeerMapper.submit(
+                      remoteStrategy.apply(SeerMapper.round(round, round.timeMillis() - 1)),
+                      remote));
+        });
+  }
+
+  @Override
+  public Collection<AppOnReplica> stateOfApp(String name) {
+    return apps().flatMap(apps -> apps.local(name).stream()).toList();
+  }
+
+  @Override
+  public void sampleSeer(Consumer<SeerResponse> receiver) {
+    cluster
+        .leader(PartitionId.SYSTEM)
+        .flatMap(cluster::replica)
+        .ifPresent(
+            elector ->
+                elector
+                    .controller()
+                    .seer()
+                    .status()
+                    .thenAccept(
+                        status ->
+                            receiver.accept(
+                                SeerMapper.status(status, Optional.empty(), List.of()))));
   }
 
   // ---- the testbed

@@ -1,12 +1,18 @@
 package io.vantage.testbed.experiment.run;
 
 import io.vantage.datapath.Datapath;
+import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.SeerApi.MovesRequest;
+import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.api.SeerApi.SeerResponse;
 import io.vantage.testbed.topology.TopologySpec;
 import io.vantage.testbed.wan.Wan;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The replicas and the network on which one run takes place, either simulated or live. Replicas,
@@ -38,6 +44,21 @@ interface Testbed {
   void lead(int partition, int replica);
 
   void setStrategy(String name);
+
+  /** Installs the jar of a strategy, and waits until it runs. */
+  void install(String name, byte[] jar);
+
+  /** Returns the state of an installed strategy on the replicas that are running. */
+  Collection<AppOnReplica> stateOfApp(String name);
+
+  /** Lets a function make the decisions of the strategy "remote". It must not throw. */
+  void decideWith(Function<RoundResponse, MovesRequest> strategy);
+
+  /**
+   * Passes on the status of SEER's elector, now or later on any thread. Without an elector, it does
+   * nothing.
+   */
+  void sampleSeer(Consumer<SeerResponse> receiver);
 
   /**
    * Sets the CPU time of a replica.

@@ -58,6 +58,22 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
     return outcomes;
   }
 
+  /**
+   * Returns all runs by name. Those with fixed leaders are {@code fixed-1} and so on, but the first
+   * one is usually {@code nearest}.
+   */
+  public Map<String, Run> runs() {
+    Map<String, Run> runs = new LinkedHashMap<>();
+    boolean hasNearest = schedule.experiment().reference().equals(Experiment.NEAREST);
+    fixed.forEach(
+        run ->
+            runs.put(
+                runs.isEmpty() && hasNearest ? Experiment.NEAREST : "fixed-" + (runs.size() + 1),
+                run));
+    runs.putAll(strategies);
+    return runs;
+  }
+
   private Outcome outcome(List<Run> runs) {
     int first = schedule.firstMeasured();
     return new Outcome(

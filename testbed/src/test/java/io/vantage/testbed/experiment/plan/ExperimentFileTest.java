@@ -62,14 +62,15 @@ class ExperimentFileTest {
   void shouldReadAFolderBesideTheFileAndSkipWhatIsUnusable() throws IOException {
     Path zoo = Files.createDirectory(directory.resolve("zoo"));
     Files.writeString(
-        zoo.resolve("pair.json"), "{\"nodes\": [{\"id\": 1}, {\"id\": 2}], \"links\": [[1, 2]]}");
+        zoo.resolve("pair.json"),
+        "{\"nodes\": [{\"id\": 1}, {\"id\": 2}], \"links\": [{\"source\": 1, \"target\": 2, \"delay\": 1}]}");
     Files.writeString(zoo.resolve("split.json"), "{\"nodes\": [{\"id\": 1}, {\"id\": 2}]}");
 
     assertThat(read("topology = zoo\nreplicas = 2", Map.of()))
         .extracting(Experiment::title)
         .containsExactly("pair.json, 2 replicas, delay");
     assertThat(warnings)
-        .anyMatch(warning -> warning.contains("split.json") && warning.contains("not connected"));
+        .anyMatch(warning -> warning.contains("split.json") && warning.contains("no links"));
   }
 
   @ParameterizedTest

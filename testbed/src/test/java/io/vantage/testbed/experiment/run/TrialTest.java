@@ -30,7 +30,8 @@ class TrialTest {
         Set.of(),
         List.of(),
         Map.of(),
-        0);
+        0,
+        Map.of());
   }
 
   @Test
