@@ -57,7 +57,7 @@ class PlacementEnv(gymnasium.Env):  # type: ignore[misc]
     """
 
     cluster: Cluster
-    """Everything that a strategy would see now. Call its `move_switch` before `step` to move switches too."""
+    """Everything that a strategy would see now. Call its `move_switch` before `step` to move one switch too."""
 
     def __init__(self, experiment: str | os.PathLike[str] | None = None, step_seconds: float = 0.5, **keys: Any):
         """Starts the simulator. `experiment` is an experiment's file, and keys such as `scenario="cpu"` override it."""
@@ -65,7 +65,7 @@ class PlacementEnv(gymnasium.Env):  # type: ignore[misc]
             raise ValueError(f"step_seconds must be above 0, not {step_seconds}")
         self._step_seconds = step_seconds
         self._is_running = False
-        values = json.dumps({key.replace("_", "-"): value for key, value in keys.items()}, default=os.fspath)
+        values = json.dumps({key.replace("_", "-"): value for key, value in keys.items()}, default=str)
         command = [launcher(), "experiment", "episodes", "--keys", values, *([experiment] if experiment else [])]
         self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         size = self._receive()

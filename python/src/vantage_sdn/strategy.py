@@ -114,7 +114,8 @@ class Cluster:
     def move_switch(self, switch: Switch | int, to: Partition | str, reason: str = "") -> None:
         """Moves a switch to another partition, whose leader becomes its master.
 
-        Switches move one after the other, and each then stays for at least two seconds. Until then, the move waits.
+        Only one switch moves at a time, and it then stays for at least two seconds. The first switch that may move is
+        chosen, so ask again for the others in the next round. The reason appears in the replica's log.
         An unknown ID or name raises a ValueError.
         """
         dpid, target = _key("switch", switch, self.switches), _key("partition", to, self.partitions)

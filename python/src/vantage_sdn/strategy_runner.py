@@ -48,17 +48,20 @@ def _load(file: Path) -> tuple[types.ModuleType, str]:
     sys.argv = [str(file)]
     module = sys.modules["__strategy__"] = types.ModuleType("__strategy__")
     module.__file__ = str(file)
+    globals()["__getattr__"] = module.__getattribute__  # A pickled model may look for its class in __main__.
     exec(compile(file.read_bytes(), str(file), "exec", dont_inherit=True), vars(module))
     read.update(str(getattr(each, "__file__", "")) for each in list(sys.modules.values()))
-    hashes = sorted(hashlib.sha256(path.read_bytes()).digest() for path in {file, *_users_files(read)})
+    hashes = sorted(
+        hashlib.sha256(os.fsencode(path.name) + path.read_bytes()).digest() for path in {file, *_users_files(read)}
+    )
     return module, hashlib.sha256(b"".join(hashes)).hexdigest()
 
 
 def _users_files(names: Iterable[str]) -> Iterator[Path]:
     """Leaves out libraries, caches and the system's files, because they differ between machines."""
-    system = ("/dev/", "/etc/", "/proc/", "/sys/", "/usr/", sys.base_prefix + "/lib/", str(Path(__file__).parent))
+    system = ("/etc/", "/proc/", "/sys/", "/usr/share/", sys.base_prefix + "/lib/", str(Path(__file__).parent))
     for path in [Path(name) for name in names if not name.startswith(system)]:
-        if path.is_file() and not {"site-packages", "__pycache__", ".cache"} & set(path.parts):
+        if path.is_file() and not {"site-packages", "dist-packages", "__pycache__", "matplotlib"} & set(path.parts):
             yield path
 
 

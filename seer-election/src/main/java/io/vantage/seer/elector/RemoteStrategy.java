@@ -63,6 +63,7 @@ public final class RemoteStrategy implements Strategy {
   private final Queue<MeasuredCommit> commits = EvictingQueue.create(MAX_COMMITS);
   private final Map<PartitionId, LeaderMove> leaderMoves = new HashMap<>();
   private final Map<DatapathId, Reassignment> switchMoves = new LinkedHashMap<>();
+  private List<Reassignment> switchMovesOfRound = List.of();
   private Optional<Round> latest = Optional.empty();
   private CompletableFuture<Round> next = new CompletableFuture<>();
   private Consumer<Round> listener = round -> {};
@@ -124,7 +125,7 @@ public final class RemoteStrategy implements Strategy {
     leaderMoves.put(partition, new LeaderMove(to, reason));
   }
 
-  /** Moves a switch as soon as it may move. This replaces a waiting move of the same switch. */
+  /** Proposes a move in the next round, which carries out the first one that is allowed. */
   public synchronized void moveSwitch(Reassignment move) {
     switchMoves.put(move.dpid(), move);
   }
@@ -156,6 +157,8 @@ public final class RemoteStrategy implements Strategy {
     next.complete(latest.get());
     next = new CompletableFuture<>();
     listener.accept(latest.get());
+    switchMovesOfRound = List.copyOf(switchMoves.values());
+    switchMoves.clear();
     return situation.decideEach(this::decide);
   }
 
@@ -169,8 +172,9 @@ public final class RemoteStrategy implements Strategy {
   @Override
   public synchronized Optional<Reassignment> reassign(
       Situation situation, Predicate<DatapathId> mayMove) {
-    switchMoves.values().removeIf(move -> !situation.isChangedBy(move));
-    return switchMoves.keySet().stream().filter(mayMove).findFirst().map(switchMoves::remove);
+    return switchMovesOfRound.stream()
+        .filter(move -> mayMove.test(move.dpid()) && situation.isChangedBy(move))
+        .findFirst();
   }
 
   @Override

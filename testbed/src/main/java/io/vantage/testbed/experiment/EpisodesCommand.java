@@ -42,7 +42,7 @@ final class EpisodesCommand extends LocalCommand {
     SimulatedCluster.log(SimulatedCluster.LogLevel.OFF);
     try (Scratch scratch = SimulatedCluster.scratch(1)) {
       Map<String, Object> values = Json.MAPPER.readerForMapOf(Object.class).readValue(keys);
-      values.put("strategies", List.of());
+      values.putAll(Map.of("strategies", List.of(), "reference", "auto"));
       List<Experiment> experiments = ExperimentFile.read(file, values, err()::println);
       checkArgument(
           experiments.size() == 1,

@@ -177,6 +177,15 @@ public final class ExperimentCommand extends LocalCommand {
     values.put("baselines", value);
   }
 
+  @Option(
+      names = "--reference",
+      paramLabel = "NAME",
+      description =
+          "The strategy with which all rows are compared (default: the baseline nearest).")
+  void reference(String value) {
+    values.put("reference", value);
+  }
+
   @Option(names = "--seeds", paramLabel = "N", description = "Number of repetitions (default: 4).")
   void seeds(String value) {
     values.put("seeds", value);

@@ -20,7 +20,9 @@ enum Quantity {
   MEGABITS_PER_SECOND(
       "a bandwidth such as 100Mbps",
       Double.MAX_VALUE,
-      Map.of("", 1.0, "bps", 1e-6, "kbps", 1e-3, "mbps", 1.0, "gbps", 1e3));
+      Map.of(
+          "", 1.0, "bps", 1e-6, "kbps", 1e-3, "mbps", 1.0, "gbps", 1e3, "k", 1e-3, "m", 1.0, "g",
+          1e3));
 
   private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(.*[\\d.]) *([a-z]*)");
 

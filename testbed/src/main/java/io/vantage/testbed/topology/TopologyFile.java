@@ -202,6 +202,7 @@ final class TopologyFile {
         return;
       }
     }
+    coordinates.values().removeIf(new Coordinates(0, 0)::equals); // a common placeholder
     if (Set.copyOf(coordinates.values()).size() < 2) {
       coordinates.clear();
     } else if (coordinates.values().stream()
@@ -212,6 +213,7 @@ final class TopologyFile {
 
   private static Optional<Double> degrees(Element node, String... names) {
     return node.get(names)
+        .filter(text -> !text.equals("None"))
         .map(
             text ->
                 Optional.ofNullable(Doubles.tryParse(text))

@@ -186,7 +186,7 @@ class TopologiesTest {
     TopologySpec topology =
         gml(
             """
-        node [ id 1 lat 0 lon 177 ] node [ id 2 label "K&#246;ln" ] node [ id 3 ] node [ id 4 lat 0 lon -177 ]
+        node [ id 1 lat 0 lon 177 ] node [ id 2 label "K&#246;ln" ] node [ id 3 lat 0 lon 0 ] node [ id 4 lat 0 lon -177 ]
         edge [ source 1 target 2 id "e0" ] edge [ source 2 target 3 ] edge [ source 3 target 4 ]
         """,
             "");

@@ -54,9 +54,15 @@ public final class SeerRunCommand extends LocalCommand {
                 printChanges(round);
                 return strategy.decide(round);
               });
+      if (api.of(SeerApi.class).getSeer().strategy().equals(RemoteStrategy.NAME)) {
+        api.warn(
+            List.of(
+                "if an earlier 'vantage seer run' is still running, stop it. Otherwise, both move the leaders"));
+      }
       api.of(SeerApi.class).chooseStrategy(new SeerApi.StrategyRequest(RemoteStrategy.NAME));
       api.note(
-          file
+          "ready: "
+              + file
               + " places the leaders. To return to the default afterwards: vantage seer strategy vantage");
       serve(client);
       api.note("Another strategy has been selected, so " + file + " ends.");

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
  * @param events the user's injections, in addition to those of the scenario
  * @param hasAllBaselines whether other baselines than {@link #NEAREST} are run
  * @param strategies the strategies to compare with the baselines
+ * @param chosenReference the strategy that takes the place of the usual {@link #reference}
  * @param strategyFiles the files of the user's own strategies, by the names of the strategies
  * @param settings settings of the replicas by their keys, such as {@code seer.min-gain}
  */
@@ -46,6 +47,7 @@ public record Experiment(
     double warmUpSeconds,
     boolean hasAllBaselines,
     List<String> strategies,
+    Optional<String> chosenReference,
     Map<String, StrategyFile> strategyFiles,
     List<Long> seeds,
     Map<String, Object> settings) {
@@ -75,11 +77,16 @@ public record Experiment(
   }
 
   /**
-   * Returns the baseline against which gains are measured. It is the fairest one that needs no
-   * knowledge of the future.
+   * Returns the row against which gains are measured. By default, it is the fairest baseline that
+   * needs no knowledge of the future.
    */
   public String reference() {
-    return load.usesSwitches() && partitions >= replicas() ? NEAREST : NATIVE;
+    return chosenReference.orElse(hasNearest() ? NEAREST : NATIVE);
+  }
+
+  /** Returns whether the baseline {@link #NEAREST} is possible. */
+  public boolean hasNearest() {
+    return load.usesSwitches() && partitions >= replicas();
   }
 
   /**
@@ -96,7 +103,7 @@ public record Experiment(
   public List<Integer> firstLeaders(long seed) {
     return !leaders.isEmpty()
         ? leaders
-        : fixedLeaders(reference().equals(NEAREST) ? 0 : Math.floorMod(seed, replicas()));
+        : fixedLeaders(hasNearest() ? 0 : Math.floorMod(seed, replicas()));
   }
 
   /**

@@ -233,6 +233,9 @@ public final class ExperimentFile {
         warmUpSeconds,
         hasAllBaselines,
         strategies,
+        Optional.of(values.get("reference"))
+            .filter(each -> !each.is(AUTO))
+            .map(each -> each.oneOf(strategies)),
         strategyFiles,
         LongStream.range(firstSeed, firstSeed + values.get("seeds").wholeNumber(1, 1_000))
             .boxed()

@@ -63,7 +63,8 @@ public record StrategyFile(String name, Path path, String fingerprint) {
 
   private StrategyFailedException changed() {
     return new StrategyFailedException(
-        path + ", or a file that it reads, has changed during the experiment. Repeat the command");
+        path
+            + ", or a file that it reads, has changed during the experiment. Repeat the command. A strategy must not write the files that it loads, because runs must be independent");
   }
 
   private static String hash(byte[] bytes) {

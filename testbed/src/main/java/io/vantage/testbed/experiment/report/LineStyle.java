@@ -34,6 +34,8 @@ record LineStyle(String colour, String dash) {
 
   private static final List<String> REPLICAS =
       List.of("#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#000000");
+  private static final List<String> OWN_STRATEGIES =
+      List.of("#009e73", "#cc79a7", "#e69f00", "#d55e00", "#56b4e9");
   private static final List<String> DASHES = List.of("1 3", "8 2", "3 1", "6 2 1 2");
 
   /**
@@ -45,7 +47,11 @@ record LineStyle(String colour, String dash) {
       return new LineStyle(colour(Integer.parseInt(strategy.substring(1)) - 1), "none");
     }
     String base = strategy.replaceFirst("(seer-[a-z]+)-.*", "$1");
-    String colour = STRATEGIES.getOrDefault(base, new LineStyle("#444444", "none")).colour();
+    if (!STRATEGIES.containsKey(base)) {
+      return new LineStyle(
+          OWN_STRATEGIES.get(Math.floorMod(strategy.hashCode(), OWN_STRATEGIES.size())), "none");
+    }
+    String colour = STRATEGIES.get(base).colour();
     String dash = DASHES.get(Math.floorMod(strategy.hashCode(), DASHES.size()));
     return STRATEGIES.getOrDefault(strategy, new LineStyle(colour, dash));
   }

@@ -12,6 +12,7 @@ import com.google.common.base.CaseFormat;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.vantage.testbed.experiment.plan.Experiment;
+import io.vantage.testbed.experiment.plan.Injection;
 import io.vantage.testbed.experiment.plan.Schedule;
 import io.vantage.testbed.experiment.run.DataTable;
 import io.vantage.testbed.experiment.run.ExperimentResult;
@@ -56,7 +57,8 @@ public final class ResultFolder {
       <body>
       <h1>Results of the experiment</h1>
       <pre>%1$s</pre>
-      %2$s<pre>%3$s</pre>
+      <pre>%3$s</pre>
+      %2$s
       </body>
       </html>
       """;
@@ -105,6 +107,11 @@ public final class ResultFolder {
         }
       }
       write("command.txt", command + "\n");
+      Files.write(
+          directory.resolve("history.txt"),
+          List.of(command),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
       for (DataTable table : DataTable.values()) {
         write(table.fileName(), table.header());
       }
@@ -180,7 +187,12 @@ public final class ResultFolder {
                 "")
             .stripTrailing();
     for (DataTable table : DataTable.values()) {
-      String text = table == DataTable.REQUESTS ? requests(schedule, run) : run.tables().get(table);
+      String text =
+          switch (table) {
+            case REQUESTS -> requests(schedule, run);
+            case DISTURBANCES -> disturbances(schedule);
+            default -> run.tables().get(table);
+          };
       Files.write(
           directory.resolve(table.fileName()),
           text.lines().map(prefix::concat).toList(),
@@ -205,6 +217,23 @@ public final class ResultFolder {
               name.apply(request.destination()),
               run.delaysMillis()[i],
               !run.unanswered().contains(i)));
+    }
+    return text.toString();
+  }
+
+  private static String disturbances(Schedule schedule) {
+    StringBuilder text = new StringBuilder();
+    for (Injection each : schedule.injections()) {
+      String target =
+          switch (each.kind()) {
+            case HOT_SPOT, SWITCH_FAILURE ->
+                schedule.experiment().sites().topology().switches().get(each.target()).name();
+            case LINK_FAILURE -> "link " + (each.target() + 1);
+            default -> "r" + (each.target() + 1);
+          };
+      text.append(
+          DataTable.row(
+              each.seconds(), each.kind().name().toLowerCase(Locale.ROOT), target, each.value()));
     }
     return text.toString();
   }

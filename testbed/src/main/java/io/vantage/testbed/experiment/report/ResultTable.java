@@ -16,7 +16,7 @@ public final class ResultTable {
       ±      95 % confidence interval of the difference from the row with *
       gain   reduction of the mean response time, compared with the row with *
       share  the gain as a share of the oracle's, if there is something to gain
-      moves  changes of leaders in one run""";
+      moves  changes of leaders in an average run, after the warm-up""";
 
   private static final String ROW = "  %-18s %9s %7s %8s %8s %7s %6s %6s";
 
@@ -48,8 +48,7 @@ public final class ResultTable {
             "  "
                 + row.strategy()
                 + number(
-                    " moved %.1f switches in one run, which the baselines never do",
-                    row.movedSwitches()));
+                    " left %.1f switches in another partition, on average", row.movedSwitches()));
       }
       if (row.unanswered() > 0) {
         lines.add(
@@ -61,7 +60,9 @@ public final class ResultTable {
       }
     }
     if (seeds.size() > 1) {
-      experiment.strategies().forEach(name -> lines.add(verdict(result, name)));
+      experiment.strategies().stream()
+          .filter(name -> !name.equals(experiment.reference()))
+          .forEach(name -> lines.add(verdict(result, name)));
     }
     return String.join("\n", lines) + "\n";
   }

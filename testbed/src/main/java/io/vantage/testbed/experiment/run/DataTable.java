@@ -7,11 +7,12 @@ import java.util.stream.Collectors;
 import org.apache.commons.text.StringEscapeUtils;
 
 /**
- * The tables of raw data that an experiment writes. The guide to experiments explains their
+ * The tables of raw data that an experiment writes. The guide to large studies explains their
  * columns.
  */
 public enum DataTable {
   REQUESTS("time_s,source,destination,response_ms,answered"),
+  DISTURBANCES("time_s,kind,target,value"),
   MEASUREMENTS("time_s,replica,metric,target,value"),
   PREDICTIONS("time_s,partition,candidate,is_leader,predicted_ms"),
   MOVES("time_s,kind,subject,from,to,pause_ms,reason");

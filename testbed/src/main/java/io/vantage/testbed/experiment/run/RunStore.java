@@ -67,9 +67,10 @@ public final class RunStore {
     String code =
         Optional.ofNullable(experiment.strategyFiles().get(strategy))
             .map(StrategyFile::fingerprint)
-            .orElse(strategy);
+            .orElse("");
     List<?> key =
-        List.of(BUILD.get(), isLive, experiment.conditions(), schedule.seed(), leaders, code);
+        List.of(
+            BUILD.get(), isLive, experiment.conditions(), schedule.seed(), leaders, strategy, code);
     return directory.resolve(Hashing.sha256().hashUnencodedChars(key.toString()) + ".json.gz");
   }
 

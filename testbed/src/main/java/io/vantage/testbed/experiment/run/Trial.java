@@ -44,7 +44,7 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
     if (hasAllBaselines) {
       outcomes.put(Experiment.NATIVE, outcome(fixed));
     }
-    if (schedule.experiment().reference().equals(Experiment.NEAREST)) {
+    if (schedule.experiment().hasNearest()) {
       outcomes.put(Experiment.NEAREST, outcome(fixed.subList(0, 1)));
     }
     strategies.forEach((name, run) -> outcomes.put(name, outcome(List.of(run))));
@@ -64,7 +64,7 @@ public record Trial(Schedule schedule, List<Run> fixed, Map<String, Run> strateg
    */
   public Map<String, Run> runs() {
     Map<String, Run> runs = new LinkedHashMap<>();
-    boolean hasNearest = schedule.experiment().reference().equals(Experiment.NEAREST);
+    boolean hasNearest = schedule.experiment().hasNearest();
     fixed.forEach(
         run ->
             runs.put(
