@@ -239,10 +239,10 @@ class ScenarioProgram(Program):
         """Waits until all three replicas know this network."""
         await_discovery(REPLICAS, self.first["switches"], self.first["links"])
 
-    def await_table_miss_rules(self, table: int = 0) -> None:
+    def await_table_miss_rules(self) -> None:
         """Waits until a controller other than Vantage has asked every switch for its packets."""
         for switch in self.do("topology")["switches"]:
-            dump = ["dump-flows", switch["name"], f"table={table}"]
+            dump = ["dump-flows", switch["name"], "cookie=0/-1"]
             eventually(lambda args=dump: "CONTROLLER" in self.do("ofctl", args=args)["out"], "the table-miss rule")
 
     def do(self, cmd: str, **fields: Any) -> dict[str, Any]:

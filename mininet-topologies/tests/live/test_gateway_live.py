@@ -10,7 +10,10 @@ import subprocess
 import sys
 import time
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from urllib.error import HTTPError
+from urllib.request import Request, urlopen
 
 import pytest
 from dummy_switches import dummy_switches
@@ -20,7 +23,7 @@ from scripted_controller import ScriptedController, messages, ofp
 
 sys.path.insert(0, str(MODULE.parent / "python" / "src"))
 
-from vantage_sdn import Client
+from vantage_sdn import Client, VantageError
 
 pytestmark = pytest.mark.slow
 
@@ -73,7 +76,7 @@ def output(port: int):
 
 
 def random_selection(chance: random.Random) -> dict:
-    match = chance.choice([{}, {"in_port": chance.randint(1, 2)}])
+    match = chance.choice([{}, {"in_port": chance.randint(1, 2)}, {"vlan_vid": ofp.OFPVID_PRESENT}, {"pkt_mark": 1}])
     subnet = ("10.0.0.0", chance.choice(["255.0.0.0", "255.255.0.0", "255.255.255.255"]))
     match.update(chance.choice([{}, {"eth_type": 0x0800}, {"eth_type": 0x0800, "ipv4_dst": subnet}]))
     return {
@@ -96,17 +99,15 @@ def random_change(chance: random.Random):
         bands = [messages.OFPMeterBandDrop(rate=chance.randint(1, 999))]
         return messages.OFPMeterMod(DP, chance.choice([0, 0, 1, 2]), ofp.OFPMF_KBPS | ofp.OFPMF_STATS, number, bands)
     command, selection = chance.choice([ofp.OFPFC_ADD] * 6 + [1, 2, 3, 4]), random_selection(chance)
-    instructions = apply(chance.choice([output(1), output(2), messages.OFPActionGroup(number)]))
+    shortened = messages.OFPActionOutput(ofp.OFPP_CONTROLLER, chance.randrange(200))
+    instructions = apply(chance.choice([output(1), shortened, messages.OFPActionGroup(number)]))
     instructions += chance.choice(
         [[], [], [messages.OFPInstructionGotoTable(2)], [messages.OFPInstructionMeter(number)]]
     )
     if command >= ofp.OFPFC_DELETE:
         instructions, selection["table_id"] = [], chance.choice([0, 1, ofp.OFPTT_ALL])
     flags = chance.choice([0, 0, ofp.OFPFF_CHECK_OVERLAP])
-    # A late report names only the key and the cookie, so rules that share both must agree on this flag and the timeout.
-    flags |= ofp.OFPFF_SEND_FLOW_REM * (selection["cookie"] != COOKIES[0])
-    if flags & ofp.OFPFF_CHECK_OVERLAP:  # Of two errors in one message, a switch may report either.
-        instructions = instructions and apply(output(1))
+    flags |= chance.choice([0, ofp.OFPFF_RESET_COUNTS, ofp.OFPFF_SEND_FLOW_REM, ofp.OFPFF_SEND_FLOW_REM])
     timeout = 900 * (number - 1)
     return messages.OFPFlowMod(
         DP, command=command, priority=number, flags=flags, idle_timeout=timeout, instructions=instructions, **selection
@@ -117,14 +118,15 @@ def identity(rule) -> str:
     return f"{rule.table_id} {rule.priority} {rule.cookie:x} {rule.idle_timeout} {sorted(rule.match.items())}"
 
 
-def summary(rules: list) -> list[str]:
-    def instruction(each) -> str:
-        targets = [
-            getattr(action, "port", None) or f"group {action.group_id}" for action in getattr(each, "actions", [])
-        ]
-        return f"{each.type} {targets} {getattr(each, 'table_id', '')} {getattr(each, 'meter_id', '')}"
-
-    return sorted(f"{identity(rule)} {rule.flags & 1} {sorted(map(instruction, rule.instructions))}" for rule in rules)
+def listed(controller, **selection) -> list[str]:
+    """Returns the bytes of the selected rules, without their durations."""
+    items = []
+    for reply in controller.ask(messages.OFPFlowStatsRequest(DP, **selection)):
+        rest = bytes(reply.buf[16:]) if reply.msg_type == ofp.OFPT_MULTIPART_REPLY else b""
+        while length := int.from_bytes(rest[:2], "big"):
+            items.append((rest[:4] + rest[12:length]).hex())
+            rest = rest[length:]
+    return sorted(items)
 
 
 def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
@@ -137,8 +139,12 @@ def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
         results = []
         for controller in (ours, theirs):
             answers = controller.ask(*changes)
-            errors = [(each.xid - changes[0].xid, each.type, each.code) for each in answers if each.msg_type == 1]
-            results.append((sorted(errors), summary(controller.rules()), summary(controller.rules(**selection))))
+            errors = [
+                (each.xid - changes[0].xid, each.type, each.code, each.data[8:])
+                for each in answers
+                if each.msg_type == 1
+            ]
+            results.append((sorted(errors), listed(controller), listed(controller, **selection)))
         assert results[0] == results[1], "\n".join(map(str, changes))
         refusals += len(results[1][0])
     assert refusals > 30
@@ -147,13 +153,12 @@ def test_should_have_the_semantics_of_open_vswitch(cluster, ours):
         controller.ask()
         return Counter(map(identity, controller.removed))
 
-    # The gateway also reports the rules that are removed with their meter, which Open vSwitch does not.
-    eventually(lambda: len(removed(theirs)) > 30 and removed(ours) >= removed(theirs), "all reports arrive", 60)
-    assert all(each.cookie != COOKIES[0] for each in ours.removed)
+    eventually(lambda: len(removed(theirs)) > 30 and removed(ours) == removed(theirs), "all reports arrive", 60)
 
 
 def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluster, ours):
-    assert ours.features.n_tables == 238 and not ours.rules()
+    assert ours.features.n_tables == 254 and not ours.rules()
+    eventually(lambda: "actions" not in cluster.ofctl("dump-flows", "s1"), "the rule for probes has expired")
     goto = messages.OFPFlowMod(DP, instructions=[messages.OFPInstructionGotoTable(3)])
     to_controller = add(7, output(ofp.OFPP_CONTROLLER), table_id=3, cookie=COOKIES[2])
     ours.send(goto, to_controller, messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [output(ofp.OFPP_TABLE)], FRAME))
@@ -168,8 +173,9 @@ def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluste
 
     (ports,) = ours.ask(messages.OFPPortDescStatsRequest(DP))
     port = next(each for each in ports.body if each.port_no == 4)
-    ours.send(messages.OFPPortMod(DP, 4, port.hw_addr, ofp.OFPPC_NO_FWD, ofp.OFPPC_NO_FWD))
-    assert ours.receive().desc.config == ofp.OFPPC_NO_FWD
+    ours.ask(messages.OFPPortMod(DP, 4, port.hw_addr, ofp.OFPPC_NO_FWD, ofp.OFPPC_NO_FWD))
+    cluster.ofctl("mod-port", "s1", "4", "no-receive")  # Open vSwitch reports only the changes of others.
+    assert ours.receive().desc.config == ofp.OFPPC_NO_FWD | ofp.OFPPC_NO_RECV
     cluster.run("ovs-vsctl", "del-port", "s1-eth4")
     while ours.receive().reason != ofp.OFPPR_DELETE:
         pass
@@ -177,22 +183,36 @@ def test_should_report_packets_and_ports_with_the_controllers_own_numbers(cluste
     ours.ask(
         messages.OFPFlowMod(DP, table_id=255, command=ofp.OFPFC_DELETE, out_port=ofp.OFPP_ANY, out_group=ofp.OFPG_ANY)
     )
-    assert not ours.rules() and sum(flow.owner == "core" for flow in Client().flows(1)) == 11
+    assert not ours.rules() and not Client().flows(1)
 
 
-def test_should_report_the_expiry_of_a_rule_that_follows_a_deleted_one(ours):
-    delete = messages.OFPFlowMod(DP, command=ofp.OFPFC_DELETE, out_port=ofp.OFPP_ANY, out_group=ofp.OFPG_ANY)
-    ours.ask(add(3), delete)
-    ours.ask(add(3, hard_timeout=1, flags=ofp.OFPFF_SEND_FLOW_REM))
+def test_should_restore_a_restarted_switch_without_what_the_user_has_deleted(cluster, ours):
+    def tables() -> list[str]:
+        dumps = ("dump-flows", "s1", "--no-stats", "table=1"), ("dump-groups", "s1"), ("dump-meters", "s1")
+        return sorted("".join(cluster.ofctl(*each) for each in dumps).splitlines())
 
-    def has_expired() -> bool:
-        ours.ask()
-        return (ofp.OFPRR_HARD_TIMEOUT, 1) in [(each.reason, each.hard_timeout) for each in ours.removed]
+    ours.ask(add(1, table_id=1))
+    cluster.ofctl("del-flows", "s1")
+    cluster.ofctl("add-group", "s1", "group_id=1,type=ff,bucket=watch_port:1,output:1")
+    cluster.ofctl("add-meter", "s1", "meter=1,kbps,band=type=drop,rate=9")
+    cluster.ofctl("add-flow", "s1", "table=1,actions=meter:1,learn(table=2,eth_dst=eth_src),group:1")
+    answers = ours.ask(
+        messages.ONFBundleAddMsg(DP, 7, ofp.ONF_BF_ATOMIC, add(2, output(2), table_id=1), []),
+        messages.ONFBundleCtrlMsg(DP, 7, ofp.ONF_BCT_COMMIT_REQUEST, ofp.ONF_BF_ATOMIC, []),
+    )
+    assert [each.msg_type for each in answers] == [ofp.OFPT_EXPERIMENTER]
+    ours.ask(add(3, output(3), table_id=1))
+    before, replicas = tables(), cluster.run("ovs-vsctl", "get-controller", "s1").split()
 
-    eventually(has_expired, "the report arrives", 60)
+    cluster.run("ovs-vsctl", "del-controller", "s1")
+    assert "actions" not in cluster.ofctl("dump-flows", "s1")
+    cluster.run("ovs-vsctl", "set-controller", "s1", *replicas)
+
+    eventually(lambda: tables() == before, "the tables are back", 60)
+    assert sorted(flow.priority for flow in Client().flows(1) if flow.table) == [2, 3, 32768]
 
 
-def test_should_keep_the_state_of_the_connection_and_refuse_what_it_lacks(ours):
+def test_should_keep_the_state_of_the_connection_and_survive_nonsense(ours):
     def error_of(request) -> tuple[int, int]:
         (error,) = ours.ask(request)
         return error.type, error.code
@@ -205,11 +225,6 @@ def test_should_keep_the_state_of_the_connection_and_refuse_what_it_lacks(ours):
     assert error_of(messages.OFPRoleRequest(DP, ofp.OFPCR_ROLE_MASTER, 4)) == (ofp.OFPET_ROLE_REQUEST_FAILED, 0)
     ours.ask(messages.OFPRoleRequest(DP, ofp.OFPCR_ROLE_MASTER, 6))
 
-    assert error_of(add(1, match=messages.OFPMatch(pkt_mark=1))) == (ofp.OFPET_BAD_MATCH, ofp.OFPBMC_BAD_FIELD)
-    assert error_of(add(1, table_id=250)) == (ofp.OFPET_FLOW_MOD_FAILED, ofp.OFPFMFC_BAD_TABLE_ID)
-    assert error_of(messages.OFPTableMod(DP, 0, 0)) == (ofp.OFPET_BAD_REQUEST, ofp.OFPBRC_BAD_TYPE)
-    ours.gateway.expect("a message of type 17 gets the error")
-
     chance = random.Random(SEED)
     for kind in [9, 13, 14, 15, 16, 18, 24, 28, 29, 77] * 30:
         body = bytes(chance.choice([0, 0, 0, 1, 4, 8, chance.randrange(256)]) for _ in range(chance.choice([0, 4, 64])))
@@ -217,32 +232,46 @@ def test_should_keep_the_state_of_the_connection_and_refuse_what_it_lacks(ours):
     assert not ours.ask(add(1, output(2)))
 
 
-def test_should_keep_the_rules_of_a_dead_controller_from_another_one(cluster):
+def test_should_leave_the_switch_to_a_dead_controller_until_it_is_released(cluster):
     with attached(cluster, "--clear") as first:
-        first.ask(add(5, output(2)))
-    with contextlib.closing(ScriptedController()) as second:
-        rival = Program([LAUNCHER, "gateway", second.address, "--name", "other"])
-        with pytest.raises((EOFError, ConnectionError)):
-            second.accept(1)
-        assert rival.wait() == 1 and "another controller, 'gateway'" in rival.said
-    stranger = Program([LAUNCHER, "gateway", "1"], VANTAGE_TOKEN="wrong")
-    assert stranger.wait() == 1 and "operator" in stranger.said
-    with attached(cluster) as first_again:
-        assert [rule.priority for rule in first_again.rules()] == [5]
+        first.ask(add(4321, output(2)))
+    with attached(cluster) as second:
+        assert [rule.priority for rule in second.rules()] == [4321]
+    with pytest.raises(VantageError, match="--release"):
+        Client().add_flow(1, {"in_port": 1}, 2)
+    upgrade = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "A" * 22 + "=="}
+    with pytest.raises(HTTPError, match="401"):
+        urlopen(Request(f"http://127.0.0.1:8181/api/v1/openflow?dpid={1:016x}", headers=upgrade))
+
+    subprocess.run([LAUNCHER, "gateway", "--release"], check=True, timeout=DEADLINE_SECONDS)
+
+    eventually(lambda: "goto_table" in cluster.ofctl("dump-flows", "s1"), "Vantage's rules are back")
+    assert "priority=4321" not in cluster.ofctl("dump-flows", "s1")
 
 
 def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
     directory, count, pauses = next(Path("/tmp").glob("controllers-*")), 0, []
+    packet_out = messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [], FRAME)
     for victim in ("r1", "r2", "r3"):
-        kill_replica(victim)
         pauses.append(0.0)
-        for _ in range(200):
-            start, count = time.monotonic(), count + 1
-            assert not ours.ask(add(count, output(2)))
-            pauses[-1] = max(pauses[-1], time.monotonic() - start)
+        with ThreadPoolExecutor() as pool:
+            killed, rounds_left = pool.submit(kill_replica, victim), 20
+            while rounds_left := rounds_left - killed.done():
+                start = time.monotonic()
+                for _ in range(10):
+                    count += 1
+                    ours.send(add(1, output(2), match=messages.OFPMatch(metadata=count)), packet_out)
+                assert not ours.ask()
+                pauses[-1] = max(pauses[-1], time.monotonic() - start)
+        killed.result()
         assert len(ours.rules()) == count
         subprocess.run([LAUNCHER, "cluster", "start", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
         eventually(
             lambda: all(each["ready"] for each in Client().request("GET", "members")["members"]), "all are ready"
         )
     print("the longest pauses, in seconds:", pauses)
+
+    replicas = cluster.run("ovs-vsctl", "get-controller", "s1").split()
+    cluster.run("ovs-vsctl", "del-controller", "s1")  # This empties the switch, so the rules must come from the store.
+    cluster.run("ovs-vsctl", "set-controller", "s1", *replicas)
+    eventually(lambda: cluster.ofctl("dump-flows", "s1").count("metadata") == count, "all rules are back", 60)

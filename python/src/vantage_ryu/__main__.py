@@ -12,11 +12,12 @@ import subprocess
 import sys
 
 from vantage_sdn import Client, Unavailable, VantageError
+from vantage_sdn.credentials import address
 from vantage_sdn.gateway import Gateway, add_options
-from vantage_sdn.rest import log
+from vantage_sdn.rest import Replicas, log
 from vantage_sdn.websocket import Refused
 
-OLD_OPENFLOW_PORT, OPENFLOW_PORT = 6633, 6653
+OLD_OPENFLOW_PORT, OPENFLOW_PORT, HTTP_PORT = 6633, 6653, 8181
 STOP_SECONDS = 20
 NAMESAKE_SECONDS = 8
 """How long to wait for Vantage to notice that an earlier run has ended."""
@@ -47,7 +48,7 @@ def parse_options() -> tuple[argparse.Namespace, list[str]]:
         metavar="ADDRESS",
         help="Address for switches (default: 127.0.0.1). Any program that reaches it can act as a switch.",
     )
-    add_options(parser, "ryu")
+    add_options(parser)
     options, rest = parser.parse_known_args()
     if not rest:
         parser.error("name an app, for example ryu.app.simple_switch_13")
@@ -74,6 +75,12 @@ def free_port() -> int:
         return probe.getsockname()[1]
 
 
+def is_free(port: int) -> bool:
+    with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
+        return True
+    return False
+
+
 async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
     with contextlib.closing(writer), contextlib.suppress(OSError):
         while data := await reader.read(1 << 16):
@@ -85,15 +92,15 @@ class RyuGateway(Gateway):
     """A gateway that starts its controller, and Vantage if necessary. If one of them ends, all end."""
 
     def __init__(self, options: argparse.Namespace, words: list[str]) -> None:
-        super().__init__(options.name, ("127.0.0.1", free_port()), options.url, options.clear)
+        super().__init__(("127.0.0.1", free_port()), options.url, options.clear)
         self._settings, self._words = options, words
-        self._host = options.ofp_listen_host or "127.0.0.1"
+        self._host = "127.0.0.1"
 
     async def serve(self) -> None:
         async with contextlib.AsyncExitStack() as self._cleanup:
             apps = await self._start_apps()
             self._vantage_ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-            tasks = [asyncio.ensure_future(each) for each in (self._await_exit(apps), self._connect())]
+            tasks = [asyncio.ensure_future(each) for each in (self._await_exit(apps), self._attach())]
             tasks.append(self._vantage_ended)
             try:
                 done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
@@ -121,31 +128,35 @@ class RyuGateway(Gateway):
         return process
 
     async def _start_apps(self) -> asyncio.subprocess.Process:
-        address = "--ofp-listen-host", self._controller[0], "--ofp-tcp-listen-port", str(self._controller[1])
-        command = python_with_os_ken(), "-B", "-m", "vantage_ryu.manager", *address, *self._words
-        self._started, signal = os.pipe()
-        environment = {**os.environ, "RYU_SOURCE": self._settings.ryu_source, "CLOSE_WHEN_STARTED": str(signal)}
-        try:
-            return await self._start(*command, env=environment, pass_fds=[signal])
-        finally:
-            os.close(signal)
+        listen = "--ofp-listen-host", self._controller[0], "--ofp-tcp-listen-port", str(self._controller[1])
+        python = python_with_os_ken()
+        environment = {**os.environ, "RYU_SOURCE": self._settings.ryu_source}
+        if python != sys.executable:
+            environment["VANTAGE_SKIPPED_PYTHON"] = sys.executable
+        return await self._start(python, "-B", "-m", "vantage_ryu.manager", *listen, *self._words, env=environment)
 
     @staticmethod
     async def _await_exit(apps: asyncio.subprocess.Process) -> None:
         if code := await apps.wait():
             raise Refused(f"the apps have ended with the exit code {code}")
 
-    async def _connect(self) -> None:
-        if self._settings.url or "VANTAGE_URL" in os.environ or await asyncio.to_thread(self._finds_vantage):
+    async def _attach(self) -> None:
+        port = self._settings.ofp_tcp_listen_port
+        if self._settings.url or "VANTAGE_URL" in os.environ or await asyncio.to_thread(self._finds_vantage, port):
             await self._await_end_of_namesake()
-            await asyncio.to_thread(self._warn_about_running_vantage)
+            if port or self._settings.ofp_listen_host:
+                log.warning("Vantage is running already, so the switches connect to its address and port")
         else:
             await self._start_vantage()
-        await asyncio.to_thread(os.read, self._started, 1)  # returns when the apps have started or ended
+        if not port:
+            await self._listen_at_old_port()
         await super().serve()
 
     @staticmethod
-    def _finds_vantage() -> bool:
+    def _finds_vantage(port: int | None) -> bool:
+        """Returns whether a Vantage serves this port. One on another port belongs to another controller."""
+        if port and is_free(port):
+            return False
         try:
             Client().request("GET", "replicas")
         except VantageError as error:
@@ -160,22 +171,26 @@ class RyuGateway(Gateway):
             except VantageError:
                 return
             await asyncio.sleep(1)
-        raise Refused(f"the app '{self.name}' is running already. Stop it, and name all Ryu apps in one command")
+        raise Refused(
+            "another controller is running already. Either name all Ryu apps in one command, "
+            "or give each command its own --ofp-tcp-listen-port"
+        )
 
-    def _warn_about_running_vantage(self) -> None:
-        if self._settings.ofp_tcp_listen_port or self._settings.ofp_listen_host:
-            log.warning("Vantage is running already, so the switches connect to its address and port")
-        running = set()
-        with contextlib.suppress(VantageError):
-            running = {app["name"] for app in self._list("apps") if app["desiredState"].lower() == "running"}
-        if "router" in running:
-            raise Refused("your app would take all packets from the app router. Run: vantage app stop router --clear")
-        for name in running & {"forwarding", "learning-switch", "reactive"}:
-            log.warning("the built-in app %s competes with yours. Run: vantage app stop %s", name, name)
+    def _choose_http_port(self) -> int:
+        """Prefers the usual port. A lock decides between commands that start at the same time."""
+        with contextlib.suppress(OSError):
+            self._cleanup.enter_context(socket.socket(socket.AF_UNIX)).bind("\0vantage-ryu-http")
+            if is_free(HTTP_PORT):
+                return HTTP_PORT
+        return free_port()
 
     async def _start_vantage(self) -> None:
         port = self._settings.ofp_tcp_listen_port or OPENFLOW_PORT
+        self._host = self._settings.ofp_listen_host or self._host
         command = [os.environ.get("VANTAGE", "vantage"), "run", "--apps", "", "--port", str(port), "--bind", self._host]
+        http_port = self._choose_http_port()
+        self._replicas = Replicas(f"http://127.0.0.1:{http_port}")
+        command += ["--http", str(http_port)]
         command += ["--insecure"] if self._settings.ofp_listen_host else []
         log.info("starting Vantage for switches at %s:%d", self._host, port)
         vantage = await self._start(
@@ -187,8 +202,6 @@ class RyuGateway(Gateway):
             if last_lines[-1].startswith("Map of the network"):
                 log.info("%s", last_lines[-1])
                 self._spawn(self._show_problems(vantage.stdout))
-                if not self._settings.ofp_tcp_listen_port:
-                    await self._listen_at_old_port()
                 return
         raise Refused("Vantage has not started: " + " ".join(last_lines))
 
@@ -204,11 +217,14 @@ class RyuGateway(Gateway):
 
         async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
-                from_vantage, to_vantage = await asyncio.open_connection(self._host, OPENFLOW_PORT)
+                host = address(self._replicas.urls[0])[0] if self._host == "127.0.0.1" else self._host
+                from_vantage, to_vantage = await asyncio.open_connection(host, OPENFLOW_PORT)
                 await asyncio.gather(copy(reader, to_vantage), copy(from_vantage, writer))
 
-        with contextlib.suppress(OSError):  # Another program has the port.
+        try:
             self._cleanup.callback((await asyncio.start_server(forward, self._host, OLD_OPENFLOW_PORT)).close)
+        except OSError:
+            log.warning("another program has the port %d, so switches must use %d", OLD_OPENFLOW_PORT, OPENFLOW_PORT)
 
 
 RyuGateway(*parse_options()).run()

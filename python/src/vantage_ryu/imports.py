@@ -12,6 +12,10 @@ OWN_MODULES = {"ryu.app.wsgi": "vantage_ryu.wsgi", "ryu.app.simple_switch_13": "
 """The modules that many apps import, and that os-ken has dropped."""
 
 
+EDITABLE = ("ryu.flags", "ryu.topology")
+"""The modules that many apps tell their users to edit. A checkout of Ryu takes precedence for these."""
+
+
 class RyuFinder:
     """Finds a module of Ryu in os-ken, or else in a checkout of Ryu, or else among `OWN_MODULES`."""
 
@@ -21,7 +25,7 @@ class RyuFinder:
     def find_spec(self, name: str, path=None, target=None) -> importlib.machinery.ModuleSpec | None:
         if name.partition(".")[0] != "ryu":
             return None
-        if name != "ryu.app.wsgi" and not _is_in_os_ken(name) and self._checkout:
+        if self._checkout and name != "ryu.app.wsgi" and (name.startswith(EDITABLE) or not _is_in_os_ken(name)):
             folder = os.path.join(self._checkout, *name.split(".")[:-1])
             if spec := importlib.machinery.PathFinder.find_spec(name, [folder]):
                 return spec
@@ -58,6 +62,11 @@ def required_apps() -> list[str]:
 def install(checkout: str = "") -> None:
     """Installs the finder. It takes precedence over a real Ryu, which does not run on a current Python."""
     sys.meta_path.insert(0, RyuFinder(checkout))
+    if checkout:
+        print(
+            f"using ryu/app, ryu/topology and ryu/flags.py of {checkout}. Changes to its other files have no effect",
+            file=sys.stderr,
+        )
     # 'from ryu.base import app_manager' finds a module that os-ken has loaded without asking the finder.
     for name in ("ryu.base.app_manager", "ryu.exception"):
         importlib.import_module(name)

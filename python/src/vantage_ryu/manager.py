@@ -1,21 +1,24 @@
 """Loads and runs Ryu apps on os-ken, as ryu-manager does. It listens for switches, and knows nothing of Vantage."""
 
 # ruff: noqa: E402
+import os
+
+os.environ["OSKEN_HUB_TYPE"] = "eventlet"  # Ryu apps expect it, but os-ken 4 has another default.
+
 from os_ken.lib import hub
 
 hub.patch(thread=False)  # before any module that uses sockets
 
-import os
+import importlib
 import runpy
 import signal
 import sys
 from importlib import metadata
 
-from os_ken import cfg, flags, log  # noqa: F401
+from os_ken import cfg, log
 from os_ken.base.app_manager import AppManager
 from os_ken.controller import controller  # noqa: F401
 from os_ken.ofproto import ofproto_v1_0
-from os_ken.topology import switches  # noqa: F401
 
 from . import imports, wsgi
 
@@ -45,9 +48,14 @@ def load(manager: AppManager, names: list[str]) -> None:
                 "and add '--ryu-source ryu'"
             )
         if missing == "tinyrpc":
-            sys.exit("WebSockets are not supported. For a map, open Vantage's web UI with 'vantage login'")
+            sys.exit("this app needs tinyrpc. Run 'sudo apt-get install python3-tinyrpc' or 'pip install tinyrpc'")
         if any(missing and name.split(".")[0] == missing for name in names):
             sys.exit(f"there is no file or module {next(name for name in names if name.split('.')[0] == missing)}")
+        if python := os.environ.get("VANTAGE_SKIPPED_PYTHON"):
+            sys.exit(
+                f"{error}. The apps run with {sys.executable}, because {python} lacks os-ken. To use its packages, "
+                f"run: {python} -m pip install os-ken routes webob"
+            )
         raise
     seen = set(manager.contexts_cls.values())
     for name, app in list(manager.applications_cls.items()):
@@ -67,6 +75,12 @@ def await_end(threads: list) -> None:
 
 def main() -> None:
     imports.install(os.environ.get("RYU_SOURCE", ""))
+    try:
+        importlib.import_module("ryu.flags")
+    except ImportError as error:
+        print(f"ryu/flags.py is ignored, because it cannot be loaded: {error}", file=sys.stderr)
+        importlib.import_module("os_ken.flags")
+    importlib.import_module("ryu.topology.switches")  # It registers options too.
     ofproto_v1_0.OFPET_EXPERIMENTER = 0xFFFF  # Without it, os-ken drops an OpenFlow 1.0 switch at its first error.
     if "--user-flags" in sys.argv[:-1]:
         runpy.run_path(sys.argv[sys.argv.index("--user-flags") + 1])
@@ -85,9 +99,6 @@ def main() -> None:
     threads = manager.instantiate_apps(**contexts)
     if server := wsgi.start_service(manager):
         threads.append(hub.spawn(server))
-    hub.sleep(0.1)  # lets the apps open their ports
-    if "CLOSE_WHEN_STARTED" in os.environ:
-        os.close(int(os.environ["CLOSE_WHEN_STARTED"]))
     await_end(threads)
     with hub.Timeout(CLOSE_SECONDS, False):  # An app's thread may never end.
         manager.close()

@@ -1,4 +1,9 @@
-"""Provides `ryu.app.wsgi`, with which apps offer a REST API. It builds on WebOb and Routes, and has no WebSockets."""
+"""Provides `ryu.app.wsgi`, with which apps offer a REST API and WebSockets. It builds on WebOb and Routes."""
+
+import functools
+import importlib
+import ipaddress
+from urllib.parse import urlsplit
 
 import routes
 import webob
@@ -33,6 +38,59 @@ def route(name, path, methods=None, requirements=None):
     return mark
 
 
+def websocket(name, path):
+    """Marks a method of a controller as the handler of a WebSocket, which it gets as its argument."""
+
+    def mark(method):
+        @route(name, path)
+        @functools.wraps(method)
+        def upgrade(controller, req, **_):
+            def serve(ws):
+                controller.parent.websocketmanager.add_connection(ws)
+                try:
+                    method(controller, ws)
+                finally:
+                    controller.parent.websocketmanager.delete_connection(ws)
+
+            return hub.WebSocketWSGI(serve)
+
+        return upgrade
+
+    return mark
+
+
+class WebSocketManager:
+    """The open WebSockets of all apps."""
+
+    def __init__(self):
+        self._connections = []
+        self.add_connection, self.delete_connection = self._connections.append, self._connections.remove
+
+    def broadcast(self, msg):
+        for each in list(self._connections):
+            each.send(msg)
+
+
+def __getattr__(name):
+    """Loads JSON-RPC only for the apps that use it, because it needs another package."""
+    if name not in ("rpc_public", "WebSocketRPCClient", "WebSocketRPCServer"):
+        raise AttributeError(f"ryu.app.wsgi has no {name}")
+    return getattr(importlib.import_module("vantage_ryu.rpc"), name)
+
+
+def _is_loopback(host) -> bool:
+    try:
+        return host == "localhost" or ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return False
+
+
+def _is_foreign(request) -> bool:
+    """Returns whether another site's page has made the user's browser send a request."""
+    urls = "//" + request.host, request.headers.get("Origin", "//localhost")
+    return not all(_is_loopback(host) or host == "0.0.0.0" for host in (urlsplit(url).hostname for url in urls))
+
+
 class ControllerBase:
     """The base class of request handlers. Each request gets a new instance."""
 
@@ -52,6 +110,7 @@ class WSGIApplication:
     def __init__(self, **config):
         self.config = config
         self.mapper = routes.Mapper()
+        self.websocketmanager = WebSocketManager()
         self.registory = {}  # Apps use Ryu's spelling.
 
     def register(self, controller, data=None):
@@ -70,6 +129,8 @@ class WSGIApplication:
 
     @webob.dec.wsgify
     def __call__(self, request):
+        if _is_loopback(cfg.CONF.wsapi_host) and _is_foreign(request):
+            return webob.exc.HTTPForbidden("The Host or Origin is not this machine. See the option --wsapi-host.")
         match = self.mapper.match(environ=request.environ)
         if not match:
             return webob.exc.HTTPNotFound()

@@ -214,12 +214,9 @@ class App(Client):
             self._has_earlier_rules = False
 
     def _clear_stored(self) -> None:
-        self._clear_entries_of(self.name)
-
-    def _clear_entries_of(self, owner: str, switch: Switch | None = None) -> None:
-        self.request("DELETE", "flows", owner=owner, dpid=switch_json(switch) if switch else None)
+        self.request("DELETE", "flows", owner=self.name)
         for kind in ("groups", "meters"):
-            for each in self._list(kind, switch, owner=owner):
+            for each in self._list(kind, owner=self.name):
                 if each["state"] != "PENDING_REMOVE":
                     self.request("DELETE", f"switches/{each['dpid']}/{kind}/{each['id']}")
 

@@ -1,182 +1,169 @@
-"""Implements `vantage gateway`, which presents Vantage's switches to an external OpenFlow controller.
-
-The gateway opens one connection to the controller for each switch. It only relays most messages, because the replicas
-decode and execute them. `Session` handles the few that concern the connection itself.
-"""
+"""Implements `vantage gateway`, which presents Vantage's switches to an external OpenFlow controller (ADR 54)."""
 
 from __future__ import annotations
 
 import argparse
 import asyncio
-import base64
 import contextlib
+import functools
+import math
+import sys
+import time
 
+from . import openflow as of
 from .app import App
-from .model import Json, Switch
-from .rest import Unavailable, VantageError, backoff, log
-from .session import Mismatch, Session
+from .client import Client
+from .model import Switch
+from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
+from .session import ControllerConnection, Mismatch, Session
+from .stream import Disconnected, SwitchStream
 from .websocket import Refused
 
-_ANSWER_SECONDS = 5.0
-_FIRST_RESERVED_PORT = 0xFFFFFF00
-_KNOWN_PORTS = 1000
+_MODE = "configuration/gateway.openflow"
+"""While this has a value, the replicas leave the switches to an external controller with that version."""
+
+_CONNECT_SECONDS = 30.0
+_QUIET_SECONDS = 3.0
 
 
 class Gateway(App):
-    """Relays between Vantage and one controller. Its rules stay when it stops.
+    """Opens one connection to a controller for each switch. The switches keep their rules when it stops.
 
     Args:
-        name: the owner of the controller's rules.
         controller: the host and port where the controller listens.
         url: as for `Client`.
-        clear: first removes the rules, groups and meters that external controllers have left.
+        clear: first removes all rules, groups and meters from the switches that are connected.
     """
 
-    def __init__(self, name: str, controller: tuple[str, int], url: str | None = None, clear: bool = False) -> None:
-        super().__init__(name, url, keep_flows=True)
-        self._options.update(openflow=True, removals=True)
-        self._filters += [{}, {"match": "eth_type=0x88cc"}]
+    def __init__(self, controller: tuple[str, int], url: str | None = None, clear: bool = False) -> None:
+        super().__init__("gateway", url, keep_flows=True)
         self._controller = controller
         self._clear = clear
+        self._uncleared: set[int] = set()
         self._connectors: dict[int, asyncio.Future[None]] = {}
-        self._sessions: dict[int, Session] = {}
-        self._answers: dict[tuple[str, int], asyncio.Future[Json]] = {}
+        self._first_connection: ControllerConnection | None = None
         self.on_switch(self._switch_changed)
 
     async def serve(self) -> None:
-        """Runs the gateway until it is cancelled. Raises `VantageError` if another controller has a switch."""
-        self._refusal: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        serving = asyncio.ensure_future(super().serve())
-        try:
-            done, _ = await asyncio.wait([serving, self._refusal], return_when=asyncio.FIRST_COMPLETED)
-            done.pop().result()
-        finally:
-            serving.cancel()
-            await asyncio.wait([serving])
+        """Runs the gateway until it is cancelled. Raises `VantageError` if Vantage refuses it."""
+        # The hello names the controller's version. The first switch gets this connection, so that none is wasted.
+        self._first_connection = await self._await_controller()
+        hello = self._first_connection.hello
+        versions = (of.VERSION_13, of.VERSION_14, of.VERSION_10)
+        usable = [each for each in (hello[0], *versions) if each in versions and of.offers(hello, each)]
+        self._newest_version, self._version = hello[0], usable[0] if usable else of.VERSION_13
+        await super().serve()
 
-    def _kinds(self) -> list[str]:
-        return ["switch", "port"]
+    async def _await_controller(self) -> ControllerConnection:
+        delays, warning_time = backoff(longest=0.2), time.monotonic() + _QUIET_SECONDS
+        while True:
+            try:
+                return await asyncio.wait_for(self._connect(), _CONNECT_SECONDS)
+            except (OSError, EOFError, asyncio.TimeoutError) as error:
+                if time.monotonic() > warning_time:
+                    warning_time = math.inf
+                    log.warning("waiting for the controller at %s:%d: %s", *self._controller, str(error) or "no hello")
+                await asyncio.sleep(next(delays))
+
+    async def _connect(self) -> ControllerConnection:
+        first, self._first_connection = self._first_connection, None
+        if first and not first.reader.at_eof():
+            return first
+        reader, writer = await asyncio.open_connection(*self._controller)
+        with contextlib.ExitStack() as on_failure:
+            on_failure.callback(writer.close)
+            header = await reader.readexactly(of.HEADER_BYTES)
+            if header[1] != of.HELLO:
+                raise ConnectionError("it has not begun with an OpenFlow hello")
+            body = await reader.readexactly(max(0, int.from_bytes(header[2:4], "big") - of.HEADER_BYTES))
+            on_failure.pop_all()
+        return ControllerConnection(reader, writer, header + body)
 
     def _read_topology(self, again: bool = False) -> None:
         if self._clear:
-            self._clear = False
-            entrances = [
-                each for each in self._list("flows", table=5) if each["priority"] == 1 and each.get("gotoTable")
-            ]
-            for owner in {self.name, *(each["owner"] for each in entrances if each["priority"] == 1)}:
-                self._clear_entries_of(owner)
-        super()._read_topology(again)
-        for session in self._sessions.values():
-            session.check_ports()
-
-    def _event(self, event: Json) -> None:
-        super()._event(event)
-        if event["type"] == "port-changed" and (session := self._sessions.get(int(event["port"]["dpid"], 16))):
-            session.check_ports()
-            self._spawn(self._reconnect_if_replaced(session))
-
-    def _receive(self, message: Json) -> None:
-        if message["type"] == "openflow-event":
-            if session := self._sessions.get(int(message["dpid"], 16)):
-                session.deliver(base64.b64decode(message["data"]))
-        elif message["type"] == "openflow":
-            if (answer := self._answers.pop((message["dpid"], message["number"]), None)) and not answer.done():
-                answer.set_result(message)
-        elif message["type"] != "refused":  # The controller has got that as an OpenFlow error.
-            super()._receive(message)
+            self._clear, self._uncleared = False, {each.id for each in self.switches() if each.connected}
+        try:
+            self.request("PUT", _MODE, {"value": of.version_name(self._version)})
+        except VantageError as error:
+            raise (error if isinstance(error, Unavailable) else Refused(str(error))) from None
+        super()._read_topology()
 
     def _switch_changed(self, switch: Switch) -> None:
-        if connector := self._connectors.pop(switch.id, None):
-            connector.cancel()
-        if switch.connected:
-            self._connectors[switch.id] = self._spawn(self._stay_connected(switch))
+        if not switch.connected and switch.id in self._connectors:
+            self._connectors.pop(switch.id).cancel()
+        elif switch.connected and switch.id not in self._connectors:
+            self._connectors[switch.id] = self._spawn(self._stay_connected(switch.id))
 
-    async def _stay_connected(self, switch: Switch) -> None:
+    async def _stay_connected(self, dpid: int) -> None:
         delays, reported = backoff(), ""
         while True:
+            problem = ""
             try:
-                await asyncio.to_thread(self._clear_if_replaced, switch)
-                reader, writer = await asyncio.wait_for(asyncio.open_connection(*self._controller), _ANSWER_SECONDS)
-                with contextlib.closing(writer):
-                    await self._run(Session(switch, reader, writer, self._ask))
+                await self._serve_switch(dpid)
+            except Disconnected:
+                delays = backoff()
             except Mismatch as mismatch:
-                problem, delays = await asyncio.to_thread(self._explain, switch, mismatch), backoff(5, 5)
-            except (OSError, EOFError, asyncio.TimeoutError, VantageError) as error:
-                reason = "it has closed the connection" if isinstance(error, EOFError) else error
-                problem = f"switch {switch.id:x} waits for the controller at %s:%d: " % self._controller + str(reason)
-            if problem != reported:
-                log.warning("%s", problem)
+                problem, delays = await asyncio.to_thread(self._explain, dpid, mismatch.args[0]), backoff(5, 5)
+            except EOFError:
+                problem = "the controller has closed the connection"
+            except (OSError, VantageError) as error:
+                problem = str(error)
+            if problem and problem != reported:
+                log.warning("switch %x: %s", dpid, problem)
             reported = problem
             await asyncio.sleep(next(delays))
 
-    async def _reconnect_if_replaced(self, session: Session) -> None:
-        """Starts a new session for a switch that was replaced so quickly that it never counted as disconnected."""
-        with contextlib.suppress(VantageError):  # Each new connection checks this too.
-            is_replaced = await asyncio.to_thread(self._is_replaced, session.switch)
-            if is_replaced and self._sessions.get(session.switch.id) is session:
-                del self._sessions[session.switch.id]
-                self._switch_changed(session.switch)
+    async def _serve_switch(self, dpid: int) -> None:
+        stream = SwitchStream(self._replicas, dpid)
 
-    def _port_macs(self, switch: Switch) -> list[str]:
-        return sorted(port.mac for port in self.ports(switch) if port.number < _FIRST_RESERVED_PORT)[:_KNOWN_PORTS]
+        async def talk() -> None:
+            if dpid in self._uncleared:
+                await _clear(stream)
+                self._uncleared.remove(dpid)
+            controller = await self._await_controller()
+            with contextlib.closing(controller.writer):
+                await Session(stream, controller).run()
 
-    def _is_replaced(self, switch: Switch) -> bool:
-        """Returns whether all ports of a switch are new, as in each run of Mininet. If not, it remembers them."""
-        known = self.map("ports")
-        before, now = known.get(str(switch.id)), self._port_macs(switch)
-        if before and now and set(before).isdisjoint(now):
-            return True
-        if now and now != before:
-            known[str(switch.id)] = now
-        return False
+        await stream.run(talk)
 
-    def _clear_if_replaced(self, switch: Switch) -> None:
-        """Removes the rules of a replaced switch, because they may not fit the new network."""
-        if self._is_replaced(switch):
-            self._clear_entries_of(self.name, switch)
-            self.map("ports")[str(switch.id)] = self._port_macs(switch)
-            log.warning("switch %x has only new ports, so it starts without the rules of its predecessor", switch.id)
-
-    async def _run(self, session: Session) -> None:
-        self._sessions[session.switch.id] = session
-        try:
-            await session.run()
-        finally:
-            if self._sessions.get(session.switch.id) is session:
-                del self._sessions[session.switch.id]
-
-    def _explain(self, switch: Switch, mismatch: Mismatch) -> str:
-        problem = f"switch {switch.id:x} speaks OpenFlow {switch.openflow}, but the controller needs {mismatch}"
-        if str(mismatch) not in ("1.0", "1.3", "1.4"):
-            return problem + ". Vantage supports only 1.0, 1.3 and 1.4"
-        bridge = "BRIDGE"
+    def _explain(self, dpid: int, version: int) -> str:
+        if self._version == version or self._newest_version not in (self._version, of.VERSION_14 + 1):
+            needed = of.version_name(self._newest_version)
+            return f"the controller needs OpenFlow {needed}, but Vantage supports only 1.0, 1.3 and 1.4"
+        bridge, needed = "BRIDGE", of.version_name(self._version)
         with contextlib.suppress(Unavailable, LookupError):
-            bridge = self.ports(switch)[0].name.rpartition("-eth")[0] or bridge  # as Mininet names ports
-        return f"{problem}. Run: sudo ovs-vsctl set bridge {bridge} protocols=OpenFlow{str(mismatch).replace('.', '')}"
-
-    async def _ask(self, batch: Json) -> Json:
-        """Sends a batch once. The answer lacks `done` if it is unknown whether the switch's master has got it."""
-        connection, key = self._connection, (batch["dpid"], batch["number"])
-        if not connection:
-            return {}
-        answer = self._answers[key] = asyncio.get_running_loop().create_future()
-        try:
-            connection.socket.send(batch)
-            waiting: list[asyncio.Future[object]] = [answer, connection.socket.closed]  # type: ignore[list-item]
-            await asyncio.wait(waiting, timeout=_ANSWER_SECONDS, return_when=asyncio.FIRST_COMPLETED)
-        finally:
-            self._answers.pop(key, None)
-        result: Json = answer.result() if answer.done() else {}
-        if "rival" in result and not self._refusal.done():
-            problem = f"switch {int(key[0], 16):x} has the rules of another controller, '{result['rival']}'"
-            self._refusal.set_exception(Refused(f"{problem}. Stop that one, and start this one again with --clear"))
-        return result
+            bridge = self.ports(dpid)[0].name.rpartition("-eth")[0] or bridge  # as Mininet names ports
+        return (
+            f"it speaks OpenFlow {of.version_name(version)}, but the controller needs {needed}. "
+            f"Run: sudo ovs-vsctl set bridge {bridge} protocols=OpenFlow{needed.replace('.', '')}"
+        )
 
 
-def add_options(parser: argparse.ArgumentParser, name: str) -> None:
+async def _clear(stream: SwitchStream) -> None:
+    stream.send([*of.clearing(stream.version), of.barrier(stream.version)])
+    await stream.finished.wait()
+
+
+async def release(url: str | None) -> str:
+    """Empties the connected switches and gives all switches back to Vantage. Returns what has happened."""
+    client, replicas = Client(url=url), Replicas(url)
+    try:
+        client.request("GET", _MODE)
+    except NotFound:
+        return "Vantage controls the switches already"
+    with contextlib.suppress(NotFound):
+        client.request("GET", "apps/gateway")
+        raise VantageError("the gateway or 'vantage ryu' is still running. Stop it first")
+    replicas.discover()
+    streams = [SwitchStream(replicas, each.id) for each in client.switches() if each.connected]
+    await asyncio.gather(*(each.run(functools.partial(_clear, each)) for each in streams))
+    client.request("DELETE", _MODE)
+    return "Vantage controls the switches again. To forward packets, run: vantage app start forwarding"
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
     """Adds the options that `vantage gateway` and `vantage ryu` share."""
-    parser.add_argument("--name", default=name, help=f"Owner of the controller's rules (default: {name}).")
-    parser.add_argument("--clear", action="store_true", help="First removes the rules of earlier external controllers.")
+    parser.add_argument("--clear", action="store_true", help="First empties the tables of the connected switches.")
     parser.add_argument("--url", help="REST API of a replica (default: $VANTAGE_URL, or this machine).")
 
 
@@ -192,13 +179,21 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         prog="vantage gateway",
         description="Lets an OpenFlow controller control the switches through Vantage. To the controller, each switch "
-        "appears as one OpenFlow connection. Vantage stores its rules, and they stay when the controller stops.",
+        "appears as one OpenFlow connection. It owns the switches until you release them, even after it has stopped.",
         epilog="Example: vantage gateway 127.0.0.1:6633",
     )
-    parser.add_argument("controller", type=_address, metavar="HOST:PORT", help="Where the controller listens.")
-    add_options(parser, "gateway")
+    task = parser.add_mutually_exclusive_group(required=True)
+    task.add_argument("controller", nargs="?", type=_address, metavar="HOST:PORT", help="Where the controller listens.")
+    task.add_argument("--release", action="store_true", help="Empties the switches, and gives them back to Vantage.")
+    add_options(parser)
     options = parser.parse_args()
-    Gateway(options.name, options.controller, options.url, options.clear).run()
+    try:
+        if options.release:
+            print(asyncio.run(release(options.url)))
+        else:
+            Gateway(options.controller, options.url, options.clear).run()
+    except (VantageError, Disconnected) as error:
+        sys.exit(f"vantage gateway: {error}")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Implements a WebSocket client (RFC 6455) for JSON messages, because Python's standard library has none."""
+"""Implements a WebSocket client (RFC 6455), because Python's standard library has none."""
 
 from __future__ import annotations
 
@@ -10,12 +10,12 @@ import os
 import struct
 import threading
 from collections.abc import Callable
-from typing import cast
+from typing import Any, cast
 
 from .model import Json
 from .rest import VantageError
 
-_TEXT, _CLOSE, _PING, _PONG = 1, 8, 9, 10
+_TEXT, _BINARY, _CLOSE, _PING, _PONG = 1, 2, 8, 9, 10
 _CLOSE_PERMANENT = 4000
 _BATCH = 20  # messages per frame. A replica accepts this many even if all have the maximum size
 _MAX_UNSENT_BYTES = 16 << 20
@@ -31,11 +31,14 @@ class Refused(VantageError):
 class WebSocket(asyncio.BufferedProtocol):
     """One WebSocket connection. `send` is thread-safe, and all other methods must run on the event loop."""
 
-    def __init__(self, receive: Callable[[Json], None]) -> None:
+    def __init__(self, receive: Callable[[Any], None]) -> None:
+        """`receive` gets the JSON of each text message, and the bytes of each binary one."""
         self._loop = asyncio.get_running_loop()
         self.closed: asyncio.Future[bool] = self._loop.create_future()
         """Completes when the connection ends, with whether the replica has asked the app not to reconnect."""
+        self.close_reason = ""
         self.reads = 0
+        self._is_binary = False
         self._thread = threading.get_ident()
         self._receive = receive
         self._open = False
@@ -116,15 +119,25 @@ class WebSocket(asyncio.BufferedProtocol):
 
     def _frame(self, is_last: bool, opcode: int, payload: bytes) -> None:
         if opcode == _CLOSE:
+            self.close_reason = payload[2:].decode(errors="replace")
             self._end(int.from_bytes(payload[:2], "big") == _CLOSE_PERMANENT)
         elif opcode == _PING:
             self._write(_PONG, payload)
         elif opcode != _PONG:
+            self._is_binary = opcode == _BINARY if opcode else self._is_binary
             self._fragments.append(payload)
             if is_last:
-                text = b"".join(self._fragments).decode()
+                whole = b"".join(self._fragments)
                 self._fragments.clear()
-                self._receive(json.loads(text))
+                self._receive(whole if self._is_binary else json.loads(whole.decode()))
+
+    def ping(self) -> None:
+        self._write(_PING, b"")
+
+    def send_bytes(self, payload: bytes) -> None:
+        """Sends a binary message on the open connection. The caller must limit how much is in flight."""
+        if not self._transport.is_closing():
+            self._write(_BINARY, payload)
 
     def send(self, message: Json) -> None:
         """Sends a message, unless the connection has ended. A rule may be batched with the next message."""

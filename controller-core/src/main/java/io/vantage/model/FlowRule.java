@@ -20,8 +20,6 @@ import java.util.stream.Stream;
  * @param idleTimeoutSeconds the time without packets until the rule is removed, at most 65535, or 0
  *     for never
  * @param hardTimeoutSeconds the time until the rule is removed, at most 65535, or 0 for never
- * @param reportsRemoval whether the external controller that owns the rule wants a message when the
- *     rule is removed (OFPFF_SEND_FLOW_REM)
  * @param owner the name of the app or user that requested the rule
  */
 public record FlowRule(
@@ -35,7 +33,6 @@ public record FlowRule(
     long cookie,
     int idleTimeoutSeconds,
     int hardTimeoutSeconds,
-    boolean reportsRemoval,
     String owner) {
   public FlowRule {
     check("table", table, 254);
@@ -91,7 +88,7 @@ public record FlowRule(
 
   /** Returns the rule without its owner and the owner's wish for a report, as a switch lists it. */
   public FlowRule withoutOwner() {
-    return toBuilder().owner("").reportsRemoval(false).build();
+    return toBuilder().owner("").build();
   }
 
   /** Returns a builder that starts with the values of this rule. */
@@ -100,7 +97,7 @@ public record FlowRule(
     same.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
     same.gotoTable = gotoTable;
     same.meter = meter;
-    return same.cookie(cookie).reportsRemoval(reportsRemoval).owner(owner);
+    return same.cookie(cookie).owner(owner);
   }
 
   /** Returns a builder for a rule in table 0 with priority 100 that drops every packet. */
@@ -120,7 +117,7 @@ public record FlowRule(
     private long cookie;
     private int idleTimeoutSeconds;
     private int hardTimeoutSeconds;
-    private boolean reportsRemoval;
+
     private String owner = "";
 
     private Builder(DatapathId dpid) {
@@ -185,11 +182,6 @@ public record FlowRule(
       return this;
     }
 
-    public Builder reportsRemoval(boolean value) {
-      reportsRemoval = value;
-      return this;
-    }
-
     public Builder owner(String value) {
       owner = value;
       return this;
@@ -207,7 +199,6 @@ public record FlowRule(
           cookie,
           idleTimeoutSeconds,
           hardTimeoutSeconds,
-          reportsRemoval,
           owner);
     }
   }

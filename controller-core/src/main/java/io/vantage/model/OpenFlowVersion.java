@@ -8,7 +8,10 @@ public enum OpenFlowVersion {
   OF_1_0(1, "1.0"),
   OF_1_3(4, "1.3"),
 
-  /** Used only with a switch that does not offer 1.3. Vantage uses none of its new features. */
+  /**
+   * Used only with a switch that does not offer 1.3, or for an external controller. Vantage uses
+   * none of its new features.
+   */
   OF_1_4(5, "1.4");
 
   private final int wire;

@@ -59,8 +59,8 @@ public enum Stage {
    */
   RECEIVERS("acl"),
   /**
-   * The first of the tables for an external controller, or for a user's own pipeline. They end
-   * before the last table of the switch, which is the egress table of the segments.
+   * The first of the tables for a user's own pipeline. They end before the last table of the
+   * switch, which is the egress table of the segments.
    */
   EXTERNAL("users");
 

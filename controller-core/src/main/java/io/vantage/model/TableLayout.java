@@ -15,12 +15,6 @@ import java.util.Optional;
 public final class TableLayout {
   // Priorities, from lowest to highest. Rules that users add have priority 100 by default.
 
-  /**
-   * The priority of the rule that leads from the forwarding table to the tables of an external
-   * controller.
-   */
-  public static final int GATEWAY_PRIORITY = 1;
-
   /** The first of eight priorities of the app "forwarding". */
   public static final int DESTINATION_PRIORITY = 2;
 

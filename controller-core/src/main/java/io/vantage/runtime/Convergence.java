@@ -8,6 +8,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
 import io.vantage.model.Port;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import java.time.Duration;
@@ -132,7 +133,7 @@ public final class Convergence {
     if (switches.active(dpid).isEmpty()) {
       return Optional.of("switch " + dpid + " has no master");
     }
-    if (!view.flows(dpid, FlowEntry::isPending).isEmpty()) {
+    if (!GatewayMode.isOn(view) && !view.flows(dpid, FlowEntry::isPending).isEmpty()) {
       return Optional.of("switch " + dpid + " has not confirmed all rules");
     }
     return view.topology().portsOf(dpid).stream()

@@ -93,10 +93,21 @@ public interface SwitchChannel {
    * @return the switch's replies and errors, with the transaction IDs of the messages that they
    *     answer
    */
-  default CompletableFuture<List<byte[]>> exchange(List<byte[]> messages) {
+  default CompletableFuture<List<Answer>> exchange(List<byte[]> messages) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("this switch is only simulated"));
   }
+
+  /**
+   * A reply or an error in an {@link #exchange}, with the position of the message that it answers.
+   */
+  record Answer(int position, byte[] message) {}
+
+  /**
+   * Passes a copy of each message that the switch sends by itself to the receiver, such as a
+   * packet-in. Call it on the event loop.
+   */
+  default void copyEventsTo(Consumer<byte[]> receiver) {}
 
   /**
    * Returns whether the switch is known to accept {@link #sendBundle}. The first call asks the

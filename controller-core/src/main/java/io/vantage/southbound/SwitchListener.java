@@ -1,6 +1,7 @@
 package io.vantage.southbound;
 
 import io.vantage.model.FlowRemoved;
+import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
@@ -48,4 +49,9 @@ public interface SwitchListener {
    * @param gone completes when the second switch's connection has ended
    */
   default void duplicateRefused(SwitchChannel present, String address, CompletableFuture<?> gone) {}
+
+  /** Returns the version to negotiate with a new switch, if the switch offers it. */
+  default OpenFlowVersion preferredVersion() {
+    return OpenFlowVersion.OF_1_3;
+  }
 }

@@ -27,7 +27,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.network.NetworkTypes;
-import io.vantage.openflow.gateway.Gateway;
+import io.vantage.openflow.gateway.GatewaySwitch;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -123,8 +123,10 @@ class ArchitectureTest {
                       "io.vantage.cluster.transport..",
                       "io.vantage.openflow..",
                       "io.atomix..")
-                  // The gateway's client is made for the server, and knows no connection.
-                  .and(DescribedPredicate.not(JavaClass.Predicates.belongToAnyOf(Gateway.class))));
+                  // The server attaches external controllers here, and passes only bytes.
+                  .and(
+                      DescribedPredicate.not(
+                          JavaClass.Predicates.belongToAnyOf(GatewaySwitch.class))));
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_CONTRACT_FREE_OF_SERVER_AND_CLIENT =

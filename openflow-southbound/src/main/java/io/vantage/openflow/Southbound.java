@@ -9,18 +9,20 @@ import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRemoved;
+import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.Assignment;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.discovery.SwitchDiscovery;
-import io.vantage.openflow.gateway.Gateway;
+import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.IndirectEcho;
 import io.vantage.openflow.reachability.Reachability;
@@ -133,7 +135,6 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     ProbeRequests probes =
         new ProbeRequests(
             cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
-    Gateway.serve(cluster.messaging(), id -> session(id).map(it -> it.virtualSwitch));
     this.duplicates =
         new DuplicateDpids(
             cluster,
@@ -152,7 +153,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             discovery,
             probes,
             this::hasMaster,
-            MemoryLimit.quarterOfHeap());
+            MemoryLimit.quarterOfHeap(),
+            cluster::isOperational);
     this.network = network;
     this.clock = environment.clock();
     this.subscription = view.subscribe(this::onEvent);
@@ -171,12 +173,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     long rules =
         sessions.values().stream()
             .mapToLong(
-                session ->
-                    session
-                        .reconciler
-                        .lastListedRules()
-                        .map(listed -> listed.items().size())
-                        .orElse(0))
+                session -> session.lastListedRules().map(listed -> listed.items().size()).orElse(0))
             .sum();
     sessions.forEach((id, session) -> session.check(hasMaster(id), allHaveMasters, rules));
   }
@@ -201,6 +198,19 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     return session(dpid).map(session -> session.channel);
   }
 
+  /**
+   * Returns a switch for an external controller, if it has connected to this replica in {@link
+   * GatewayMode}.
+   */
+  public Optional<GatewaySwitch> gateway(DatapathId dpid) {
+    return session(dpid).flatMap(session -> session.gateway);
+  }
+
+  @Override
+  public OpenFlowVersion preferredVersion() {
+    return GatewayMode.version(view).orElse(OpenFlowVersion.OF_1_3);
+  }
+
   private Optional<SwitchSession> session(DatapathId dpid) {
     return Optional.ofNullable(sessions.get(dpid));
   }
@@ -215,7 +225,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * result is empty if this replica is not the master, or has not read the rules yet.
    */
   public Optional<Counters<FlowCounters>> rulesOn(DatapathId dpid) {
-    return session(dpid).flatMap(session -> session.reconciler.lastListedRules());
+    return session(dpid).flatMap(session -> session.lastListedRules());
   }
 
   @Override
@@ -253,9 +263,13 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   public void packetIn(SwitchChannel channel, PacketIn packet) {
     if (SwitchDiscovery.isProbe(packet.data())) {
       withSession(channel, session -> session.discovery.packetIn(packet));
-    } else if (shouldPassOn(channel)) {
+      return;
+    }
+    SwitchSession session = sessions.get(channel.dpid());
+    if (shouldPassOn(channel.dpid(), session)) {
       packetInCounter.accept(channel.dpid());
-      listener.packetIn(channel, packet);
+      listener.packetIn(
+          session != null && session.gateway.isPresent() ? session.appChannel : channel, packet);
     }
   }
 
@@ -275,9 +289,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
    * Returns whether this replica should pass on a packet-in. If all replicas receive a copy, only
    * one of them passes it on.
    */
-  private boolean shouldPassOn(SwitchChannel channel) {
-    DatapathId dpid = channel.dpid();
-    SwitchSession session = sessions.get(dpid);
+  private boolean shouldPassOn(DatapathId dpid, SwitchSession session) {
     if (session != null && session.role.isSoleReceiver()) {
       return true;
     }
@@ -302,7 +314,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
   @Override
   public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
     listener.flowRemoved(channel, removed);
-    withSession(channel, session -> session.reconciler.flowRemoved(removed));
+    withSession(channel, session -> session.reconciler.ifPresent(own -> own.flowRemoved(removed)));
   }
 
   @Override
@@ -366,6 +378,9 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
     discovery.onEvent(event);
+    if (mayBringNewLinks(event) && GatewayMode.isOn(view)) {
+      sessions.values().forEach(session -> session.gateway.ifPresent(GatewaySwitch::discoverLinks));
+    }
     if (event instanceof NetworkEvent.FlowChanged flow) {
       notifyProgrammer(flow.entry().rule().dpid(), event);
     } else if (event instanceof NetworkEvent.GroupChanged group) {
@@ -379,16 +394,26 @@ public final class Southbound implements SwitchListener, AutoCloseable {
           .ifPresentOrElse(
               session -> session.switchChanged(),
               () -> timers.run(() -> connections.watch(changed.sw().id())));
+    } else if (event instanceof NetworkEvent.ConfigurationChanged changed
+        && changed.key().equals(GatewayMode.KEY)) {
+      sessions.values().forEach(SwitchSession::reconnectIfOwnerChanged);
     } else if (event instanceof NetworkEvent.PartitionRestored) {
       timers.run(connections::watchAll);
       for (SwitchSession session : sessions.values()) {
         session.reconsiderRole();
-        session.programmer.onEvent(event);
+        notifyProgrammer(session.channel.dpid(), event);
       }
     }
   }
 
   private void notifyProgrammer(DatapathId dpid, NetworkEvent event) {
-    session(dpid).ifPresent(session -> session.programmer.onEvent(event));
+    session(dpid).flatMap(session -> session.reconciler).ifPresent(own -> own.onEvent(event));
+  }
+
+  private static boolean mayBringNewLinks(NetworkEvent event) {
+    return (event instanceof NetworkEvent.SwitchChanged sw && sw.sw().connected())
+        || (event instanceof NetworkEvent.PortChanged port
+            && port.change() == NetworkEvent.Change.PUT
+            && port.port().up());
   }
 }

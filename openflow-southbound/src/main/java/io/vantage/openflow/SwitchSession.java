@@ -3,17 +3,20 @@ package io.vantage.openflow;
 import io.vantage.cluster.Leadership;
 import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
+import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.network.GatewayMode;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.flow.FlowProgrammer;
 import io.vantage.openflow.flow.FlowReconciler;
-import io.vantage.openflow.gateway.VirtualSwitch;
+import io.vantage.openflow.gateway.GatewaySwitch;
+import io.vantage.openflow.gateway.ReadOnlyChannel;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.role.DuplicateDpidCheck;
@@ -33,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,10 +53,16 @@ final class SwitchSession {
 
   final SwitchChannel channel;
   final RoleKeeper role;
-  final FlowProgrammer programmer;
-  final FlowReconciler reconciler;
+  final Optional<FlowReconciler> reconciler;
   final SwitchDiscovery discovery;
-  final VirtualSwitch virtualSwitch;
+
+  /** Is present if an external controller owns the switch. There is no reconciler then. */
+  final Optional<GatewaySwitch> gateway;
+
+  /** The channel that apps and the host tracker get. */
+  final SwitchChannel appChannel;
+
+  private final Optional<OpenFlowVersion> gatewayVersion;
 
   /** Completes when the switch's master, on any replica, has reported the switch. */
   final CompletableFuture<Void> setUp = new CompletableFuture<>();
@@ -77,20 +87,29 @@ final class SwitchSession {
       LinkDiscovery discovery,
       ProbeRequests probes,
       Predicate<DatapathId> hasMaster,
-      MemoryLimit ruleMemory) {}
+      MemoryLimit ruleMemory,
+      BooleanSupplier isViewCurrent) {}
 
   SwitchSession(Services services, SwitchContext context, SwitchInfo sw, List<Port> ports) {
     this.context = context;
     this.channel = context.channel();
     this.listener = services.listener();
-    this.baseRules = BaseRules.of(sw);
+    this.gatewayVersion = GatewayMode.version(context.network().view());
+    boolean isOwn = gatewayVersion.isEmpty();
+    this.appChannel = isOwn ? channel : new ReadOnlyChannel(channel);
+    this.baseRules = isOwn ? BaseRules.of(sw) : List.of();
     this.role =
         new RoleKeeper(
             context, services.mastership(), this::onMastershipStarted, this::onMastershipEnded);
     this.reporter = new SwitchReporter(context, sw, ports, baseRules);
-    this.programmer = new FlowProgrammer(context, role::reclaimMasterRole);
-    this.reconciler = new FlowReconciler(context, programmer, services.ruleMemory());
-    this.virtualSwitch = new VirtualSwitch(context, sw, programmer);
+    this.reconciler =
+        isOwn
+            ? Optional.of(
+                new FlowReconciler(
+                    context,
+                    new FlowProgrammer(context, role::reclaimMasterRole),
+                    services.ruleMemory()))
+            : Optional.empty();
     this.duplicateCheck =
         new DuplicateDpidCheck(
             context,
@@ -99,6 +118,15 @@ final class SwitchSession {
             () -> SwitchFingerprint.of(sw.description(), reporter.ports()));
     this.discovery =
         new SwitchDiscovery(context, services.discovery(), services.probes(), services.hasMaster());
+    this.gateway =
+        gatewayVersion.map(
+            version ->
+                new GatewaySwitch(
+                    context,
+                    discovery,
+                    reporter::ports,
+                    services.isViewCurrent(),
+                    role::reclaimMasterRole));
   }
 
   /**
@@ -125,8 +153,7 @@ final class SwitchSession {
    */
   Optional<CompletableFuture<DuplicateDpids.ServedSwitch>> describe() {
     return context.isMaster()
-        ? Optional.of(
-            duplicateCheck.describeConnection(reconciler.lastListedRules().map(Counters::items)))
+        ? Optional.of(duplicateCheck.describeConnection(lastListedRules().map(Counters::items)))
         : Optional.empty();
   }
 
@@ -142,8 +169,10 @@ final class SwitchSession {
         () -> {
           role.reconsider();
           reporter.check();
-          reconciler.adjustInterval(rules);
-          reconciler.tick(hasMasterNow, allHaveMasters);
+          reconciler.ifPresent(own -> own.adjustInterval(rules));
+          reconciler.ifPresent(own -> own.tick(hasMasterNow, allHaveMasters));
+          gateway.ifPresent(each -> each.tick(hasMasterNow));
+          reconnectIfOwnerChanged();
         });
   }
 
@@ -168,7 +197,23 @@ final class SwitchSession {
     context.run(duplicateCheck::start);
   }
 
+  /** Returns the rules that were last read from the switch. Thread-safe. */
+  Optional<Counters<FlowCounters>> lastListedRules() {
+    return reconciler.flatMap(FlowReconciler::lastListedRules);
+  }
+
+  /**
+   * Closes the connection if the {@link GatewayMode} has changed, because the new owner may need
+   * another version. Thread-safe.
+   */
+  void reconnectIfOwnerChanged() {
+    if (!GatewayMode.version(context.network().view()).equals(gatewayVersion)) {
+      channel.close("an external controller takes or releases it");
+    }
+  }
+
   void end() {
+    gateway.ifPresent(GatewaySwitch::end);
     role.end();
     duplicateCheck.end();
     context.end();
@@ -199,11 +244,11 @@ final class SwitchSession {
 
   private void onMastershipStarted(Leadership confirmed) {
     context.setMaster(true);
-    clearEphemeralRules();
+    gateway.ifPresentOrElse(GatewaySwitch::start, this::clearEphemeralRules);
     reporter.start();
-    reconciler.start();
+    reconciler.ifPresent(FlowReconciler::start);
     discovery.start(reporter.ports());
-    listener.mastered(channel, confirmed);
+    listener.mastered(appChannel, confirmed);
   }
 
   /**
@@ -226,8 +271,9 @@ final class SwitchSession {
 
   private void onMastershipEnded() {
     context.setMaster(false);
-    listener.unmastered(channel);
-    reconciler.stop();
+    listener.unmastered(appChannel);
+    reconciler.ifPresent(FlowReconciler::stop);
+    gateway.ifPresent(GatewaySwitch::stop);
     discovery.stop();
     afterMastership.forEach(Runnable::run);
     afterMastership.clear();

@@ -119,7 +119,8 @@ public final class ReplicaServer implements AutoCloseable {
             new RulesOnSwitches(state, counters::rules),
             new PortCounterReader(state, counters::ports),
             reachability::isSilent,
-            switches::versionAlarms);
+            switches::versionAlarms,
+            southbound::gateway);
     RestServer.Services services =
         new RestServer.Services(
             state,

@@ -6,15 +6,11 @@ import io.vantage.apps.policy.FragmentRules;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.model.Action;
 import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
-import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Stage;
-import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
@@ -25,7 +21,6 @@ import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Makes flow rules that match TCP or UDP ports apply to IP fragments too, whichever app owns the
@@ -54,11 +49,9 @@ public final class Fragments implements App {
               if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
                 return DesiredRules.of(List.of());
               }
-              String external = externalController(sw, context.network()).orElse(NAME);
               List<FlowRule> others =
                   context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
                       .map(FlowEntry::rule)
-                      .filter(rule -> !rule.owner().equals(external))
                       .filter(rule -> rule.cookie() != PacketKind.REQUEST_COOKIE)
                       .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isPolicyRule(rule))
                       .toList();
@@ -67,19 +60,6 @@ public final class Fragments implements App {
             });
     FragmentTracker datagrams = new FragmentTracker(context::nanoTime);
     context.intercept((packet, from) -> labelAndSendBack(packet, from, datagrams));
-  }
-
-  /**
-   * Returns the owner of an external controller's rules, which must see fragments as any switch
-   * shows them.
-   */
-  private static Optional<String> externalController(SwitchInfo sw, NetworkView view) {
-    return view.flow(
-            new FlowKey(
-                sw.id(), sw.table(Stage.FORWARDING), TableLayout.GATEWAY_PRIORITY, Match.ANY))
-        .map(FlowEntry::rule)
-        .filter(rule -> rule.gotoTable().isPresent())
-        .map(FlowRule::owner);
   }
 
   /**

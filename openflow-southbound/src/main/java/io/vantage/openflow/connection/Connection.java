@@ -3,6 +3,7 @@ package io.vantage.openflow.connection;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.net.InetAddresses;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -92,6 +93,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** The back-off for other switches with the same datapath ID. Synchronize on it. */
   final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
+  private Optional<Consumer<byte[]>> eventReceiver = Optional.empty();
   private boolean listenerNotified;
   private boolean askedForBundles;
   private boolean hasBundles;
@@ -227,6 +229,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
       int type = MessageType.of(message);
       if (MessageType.isAnswer(type) && transactions.isProgress(message)) {
         liveness.answered();
+      }
+      if (eventReceiver.isPresent() && MessageType.isEvent(message)) {
+        eventReceiver.get().accept(ByteBufUtil.getBytes(message));
       }
       if (type == MessageType.PACKET_IN) {
         packetIn(Events.packetIn(message, dpid()));
@@ -416,7 +421,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   @Override
-  public CompletableFuture<List<byte[]>> exchange(List<byte[]> messages) {
+  public void copyEventsTo(Consumer<byte[]> receiver) {
+    eventReceiver = Optional.of(receiver);
+  }
+
+  @Override
+  public CompletableFuture<List<Answer>> exchange(List<byte[]> messages) {
     return transactions.exchange(version, messages);
   }
 

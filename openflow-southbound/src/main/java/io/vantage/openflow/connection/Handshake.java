@@ -184,7 +184,11 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
         connection.warn("{} sent an error before its hello: {}", error.text());
       }
     } else if (type == MessageType.HELLO) {
-      version = Hello.negotiate(message);
+      OpenFlowVersion preferred = connection.server.listener.preferredVersion();
+      version =
+          !hasSentHello && Hello.offers(message, preferred)
+              ? Optional.of(preferred)
+              : Hello.negotiate(message);
       if (hasSentHello && version.equals(Optional.of(OpenFlowVersion.OF_1_4))) {
         connection.reject("sent its hello too late for OpenFlow 1.4");
         return;

@@ -51,8 +51,8 @@ final class Transactions {
   static final int MAX_REPLY_ITEMS = 250_000;
   private static final int MAX_REPLY_BYTES = 48 << 20;
 
-  /** The answers to an external controller must fit into a message between replicas. */
-  private static final int MAX_EXCHANGE_BYTES = 16 << 20;
+  /** The answers to one exchange may list about half a million rules. */
+  private static final int MAX_EXCHANGE_BYTES = 64 << 20;
 
   /**
    * The timeout of barriers and statistics requests, as a multiple of the normal timeout. It is
@@ -140,10 +140,10 @@ final class Transactions {
    * Messages of an external controller, whose answers are kept as bytes. They end with a barrier,
    * like a {@link Batch}.
    */
-  private static final class Exchange extends Pending<List<byte[]>> {
+  private static final class Exchange extends Pending<List<SwitchChannel.Answer>> {
     private final int firstXid;
     private final List<byte[]> requests;
-    private final List<byte[]> answers = new ArrayList<>();
+    private final List<SwitchChannel.Answer> answers = new ArrayList<>();
     private int bytes;
 
     Exchange(int firstXid, List<byte[]> requests) {
@@ -163,7 +163,7 @@ final class Transactions {
       int xid =
           MessageType.xid(Unpooled.wrappedBuffer(requests.get(MessageType.xid(answer) - firstXid)));
       MessageType.setXid(copy, xid);
-      answers.add(copy.array());
+      answers.add(new SwitchChannel.Answer(MessageType.xid(answer) - firstXid, copy.array()));
       bytes += copy.readableBytes();
     }
   }
@@ -383,7 +383,8 @@ final class Transactions {
   }
 
   /** Implements {@link SwitchChannel#exchange}. */
-  CompletableFuture<List<byte[]>> exchange(OpenFlowVersion version, List<byte[]> messages) {
+  CompletableFuture<List<SwitchChannel.Answer>> exchange(
+      OpenFlowVersion version, List<byte[]> messages) {
     int first = reserveXids(messages.size() + 1);
     return request(
         first + messages.size(),

@@ -3,6 +3,7 @@ package io.vantage.openflow.discovery;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
@@ -32,6 +33,12 @@ import java.util.function.Predicate;
  * between them.
  */
 public final class SwitchDiscovery {
+  /**
+   * The destination of all probes on the switch of an external controller, so that one narrow rule
+   * can catch them.
+   */
+  public static final MacAddress GUEST_ADDRESS = new MacAddress(0x5641_4e9d_c3f1L);
+
   private static final List<Duration> EXTRA_PROBE_DELAYS =
       List.of(Duration.ofMillis(200), Duration.ofMillis(500));
 
@@ -63,6 +70,14 @@ public final class SwitchDiscovery {
    * the outbound queue.
    */
   private final Queue<UpPort> portsToProbe = new ArrayDeque<>();
+
+  private Mode mode = Mode.OWNER;
+
+  private enum Mode {
+    OWNER,
+    GUEST,
+    PAUSED
+  }
 
   /**
    * A port that is up. Each time the port comes up, it gets a new object, so that old timers can
@@ -124,7 +139,13 @@ public final class SwitchDiscovery {
         discovery.settle(port.connectPoint());
       }
     }
-    topology().linksTo(context.dpid()).forEach(watch::watch);
+    watchLinks();
+  }
+
+  private void watchLinks() {
+    if (mode == Mode.OWNER) {
+      topology().linksTo(context.dpid()).forEach(watch::watch);
+    }
   }
 
   /** Called when this replica stops being the master. */
@@ -133,6 +154,19 @@ public final class SwitchDiscovery {
     ports.clear();
     meter.reset();
     watch.forget(link -> true);
+  }
+
+  /** Stops probing. The known links then stay until their ports go down. */
+  public void pause() {
+    mode = Mode.PAUSED;
+  }
+
+  /** Probes all ports again, on a switch that an external controller owns. */
+  public void resumeAsGuest(Collection<Port> currentPorts) {
+    mode = Mode.GUEST;
+    if (context.isMaster()) {
+      start(currentPorts);
+    }
   }
 
   public void portChanged(Port port) {
@@ -171,7 +205,7 @@ public final class SwitchDiscovery {
 
   /** Processes an LLDP or BDDP packet-in, which may come from another controller. */
   public void packetIn(PacketIn packet) {
-    if (context.isMaster()) {
+    if (context.isMaster() && mode != Mode.PAUSED) {
       long arrivalMicros = meter.nowMicros(); // Checking the signature must not count as latency.
       discovery
           .codec()
@@ -208,7 +242,9 @@ public final class SwitchDiscovery {
     } else {
       boolean damped = damping.isDamped(link);
       sightings.seen(link, probe.kind(), !damped);
-      watch.heard(link, age);
+      if (mode == Mode.OWNER) {
+        watch.heard(link, age);
+      }
       discovery.heard(to, probe.kind());
       meter.heard(link, probe, arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
@@ -275,8 +311,8 @@ public final class SwitchDiscovery {
    * links then stay as they are.
    */
   private void round() {
-    if (context.isMaster() && discovery.codec().isPresent()) {
-      topology().linksTo(context.dpid()).forEach(watch::watch);
+    if (context.isMaster() && mode != Mode.PAUSED && discovery.codec().isPresent()) {
+      watchLinks();
       sightings.round();
       damping.round();
       meter.round();
@@ -376,7 +412,8 @@ public final class SwitchDiscovery {
   /** Sends probes out of a port. Returns false if some could not be sent. */
   private boolean send(UpPort up, List<Probe.Kind> kinds) {
     List<SwitchMessage> probes = isStillUp(up) ? probes(up.port.number(), kinds) : List.of();
-    return !probes.isEmpty() && probes.stream().allMatch(context.channel()::send);
+    return mode == Mode.PAUSED
+        || (!probes.isEmpty() && probes.stream().allMatch(context.channel()::send));
   }
 
   /**
@@ -388,10 +425,17 @@ public final class SwitchDiscovery {
     Optional<ProbeCodec> codec =
         up == null || number == PortNumbers.LOCAL ? Optional.empty() : discovery.codec();
     List<SwitchMessage> probes = new ArrayList<>();
-    for (Probe.Kind kind : codec.isPresent() ? kinds : List.<Probe.Kind>of()) {
+    List<Probe.Kind> allowed =
+        switch (mode) {
+          case OWNER -> kinds;
+          case GUEST -> List.of(Probe.Kind.DIRECT);
+          case PAUSED -> List.of();
+        };
+    for (Probe.Kind kind : codec.isPresent() ? allowed : List.<Probe.Kind>of()) {
       Optional<Probe.Timing> timing = meter.timing(number).filter(it -> kind == timedKind(up));
       Probe probe = new Probe(up.port.connectPoint(), kind, context.clock().millis(), timing);
-      probes.add(codec.get().packetOut(probe, up.port.mac(), number));
+      probes.add(
+          codec.get().packetOut(probe, mode == Mode.GUEST ? GUEST_ADDRESS : up.port.mac(), number));
     }
     return probes;
   }

@@ -2,7 +2,6 @@ package io.vantage.openflow.flow;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
@@ -13,7 +12,6 @@ import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.network.Egress;
-import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
@@ -68,7 +66,6 @@ public final class FlowProgrammer {
   private final Runnable refusedAsSlave;
   private final ReportOutbox outbox;
   private final FlowWindow window;
-  private final GatewayWaiters confirmations = new GatewayWaiters();
   private final Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(2));
 
   /**
@@ -141,32 +138,6 @@ public final class FlowProgrammer {
     outbox.clear();
     changed.clear();
     ledger.clear();
-    confirmations.failAll();
-  }
-
-  /**
-   * Commits changes to the rules, groups or meters of this switch, and waits until the switch has
-   * answered them. This takes one commit less than waiting for the state {@link FlowState#ADDED}.
-   *
-   * @return the errors of the entries that the switch has refused. The future fails if a commit
-   *     fails, or if this replica is no longer the master.
-   */
-  public CompletableFuture<Map<DesiredKey, SwitchError>> commitAndConfirm(
-      List<? extends NetworkCommand> commands) {
-    GatewayWaiters.Waiter waiter = confirmations.add(commands);
-    context.whenDone(
-        Async.allOf(commands.stream().map(context::commit).toList()),
-        committed -> {
-          if (!context.isMaster()) {
-            confirmations.failAll();
-            return;
-          }
-          waiter.isCommitted = true;
-          waiter.keys.forEach(ledger::markPending); // Their events may not have arrived yet.
-          processChanges();
-        },
-        error -> confirmations.fail(waiter, error));
-    return waiter.future;
   }
 
   /** Handles a change of the replicated network state. Thread-safe. */
@@ -293,11 +264,6 @@ public final class FlowProgrammer {
 
   /** Sends as many pending changes as the window allows. */
   void sendPending() {
-    sendBatches();
-    confirmations.completeSettled(key -> ledger.isUnchangedSince(key, ledger.sequence()));
-  }
-
-  private void sendBatches() {
     while (context.isMaster() && !backingOff && !bundleInFlight && ledger.hasPending()) {
       if (context.channel().isCongested()) {
         pause();
@@ -374,9 +340,7 @@ public final class FlowProgrammer {
         ledger.notSent(change.key());
       } else if (ledger.answered(change, error)) {
         change.entry().ifPresent(entry -> report(change, entry, error));
-        if (!change.removes()) {
-          confirmations.answered(change.key(), error);
-        }
+
         added |= error.isEmpty() && change.mayUnblockRules();
       }
     }

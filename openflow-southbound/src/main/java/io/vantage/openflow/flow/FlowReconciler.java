@@ -17,6 +17,7 @@ import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
 import io.vantage.model.FlowState;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.openflow.session.SwitchContext;
@@ -208,6 +209,11 @@ public final class FlowReconciler {
   /** Returns the rules last read from the switch, if this replica is its master. Thread-safe. */
   public Optional<Counters<FlowCounters>> lastListedRules() {
     return lastListedRules;
+  }
+
+  /** Handles a change of the replicated network state. Thread-safe. */
+  public void onEvent(NetworkEvent event) {
+    programmer.onEvent(event);
   }
 
   /** Handles a flow-removed message. */

@@ -3,11 +3,11 @@
  * 54).
  *
  * <pre>{@code
- * controller <--OpenFlow--> vantage gateway <--WebSocket--> any replica <--> master <--> switch
- *                           (Python)                        Gateway          VirtualSwitch
+ * controller <--OpenFlow--> vantage gateway <--WebSocket--> master <--OpenFlow--> switch
+ *                           (Python)                        GatewaySwitch
  * }</pre>
  *
- * <p>The controller's rules, groups and meters become entries of the replicated state. Most other
- * requests go to the switch as they are.
+ * <p>Messages pass unchanged. The switch's tables are the truth, and the cluster keeps a copy of
+ * them for the case that the switch restarts.
  */
 package io.vantage.openflow.gateway;

@@ -60,4 +60,17 @@ public final class Bundles {
         .writeShort(ATOMIC_AND_ORDERED);
     return start;
   }
+
+  /**
+   * Returns the position of the message that this message adds to a bundle, or 0 if it adds none.
+   */
+  static int offsetOfAddedMessage(ByteBuf message) {
+    ByteBuf body = MessageType.body(message);
+    if (MessageType.of(message) == MessageType.EXPERIMENTER) {
+      return body.isReadable(Long.BYTES) && body.readInt() == ONF && body.readInt() == ADD_MESSAGE
+          ? 24
+          : 0;
+    }
+    return MessageType.of(message) == MessageType.BUNDLE_CONTROL + 1 ? 16 : 0;
+  }
 }

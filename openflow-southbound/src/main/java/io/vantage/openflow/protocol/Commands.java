@@ -33,7 +33,9 @@ public final class Commands {
   private static final int ADD = 0;
   private static final int DELETE = 3;
   private static final int DELETE_STRICT = 4;
+  private static final int SEND_FLOW_REMOVED = 1;
   private static final int ALL_TABLES = 0xff;
+  private static final int ANY_GROUP = -1;
   private static final int NO_PORT = 0xffff;
   private static final FlowRule ANY_RULE = FlowRule.on(new DatapathId(0)).priority(0).build();
 
@@ -102,7 +104,7 @@ public final class Commands {
     boolean v10 = MessageType.isVersion10(message);
     int type = MessageType.of(message);
     if (type == MessageType.FLOW_MOD) {
-      return toMessage(FlowCommand.read(message, dpid));
+      return readFlowMod(in, v10, dpid);
     } else if (type == MessageType.PACKET_OUT) {
       return readPacketOut(in, v10);
     } else if (type == MessageType.GROUP_MOD && !v10) {
@@ -162,19 +164,32 @@ public final class Commands {
     }
   }
 
-  private static SwitchMessage toMessage(FlowCommand read) {
-    FlowSelector selector = read.selector();
-    if (read.kind() == FlowCommand.Kind.DELETE && selector.match().equals(Match.ANY)) {
-      return new ClearCookies(selector.cookie() & selector.cookieMask(), selector.cookieMask());
+  private static SwitchMessage readFlowMod(ByteBuf in, boolean v10, DatapathId dpid) {
+    Match match = v10 ? Match10.read(in.readSlice(Match10.BYTES)) : Match.ANY;
+    long cookie = in.readLong();
+    long cookieMask = v10 ? 0 : in.readLong();
+    int table = v10 ? 0 : in.readUnsignedByte();
+    int command = v10 ? in.readUnsignedShort() : in.readUnsignedByte();
+    FlowRule.Builder rule = FlowRule.on(dpid).cookie(cookie).owner("");
+    rule.idleTimeoutSeconds(in.readUnsignedShort())
+        .hardTimeoutSeconds(in.readUnsignedShort())
+        .priority(in.readUnsignedShort());
+    in.skipBytes(v10 ? 6 : 12); // the buffer, and the port and group that a deletion can name
+    boolean reportsRemoval = (in.readUnsignedShort() & SEND_FLOW_REMOVED) != 0;
+    if (!v10) {
+      match = Oxm.readMatch(in.skipBytes(2));
     }
-    FlowMod.Command command =
-        switch (read.kind()) {
-          case ADD -> FlowMod.Command.ADD;
-          case DELETE_STRICT -> FlowMod.Command.DELETE;
-          default ->
-              throw new UnsupportedFeatureException("flow-mod command " + read.kind().ordinal());
-        };
-    return new FlowMod(command, read.rule().withoutOwner(), read.rule().reportsRemoval());
+    if (command == DELETE && match.equals(Match.ANY)) {
+      return new ClearCookies(cookie & cookieMask, cookieMask);
+    } else if (command == ADD) {
+      Actions.readInstructions(in, v10, match, rule, STRICT);
+    } else if (command != DELETE_STRICT) {
+      throw new UnsupportedFeatureException("flow-mod command " + command);
+    }
+    return new FlowMod(
+        command == ADD ? FlowMod.Command.ADD : FlowMod.Command.DELETE,
+        rule.table(table).match(match).build(),
+        reportsRemoval);
   }
 
   // ---- packet-out (OpenFlow 1.3, section A.3.7; 1.0, section 5.3.6)
@@ -232,7 +247,7 @@ public final class Commands {
       int watchPort = bucket.readInt();
       // Ryu's REST API puts 0 here in all groups, although only a fast-failover group watches
       // anything.
-      if (bucket.readInt() != FlowSelector.ANY_GROUP
+      if (bucket.readInt() != ANY_GROUP
           && type == Group.Type.FAST_FAILOVER
           && watchPort == PortNumbers.ANY) {
         throw new UnsupportedFeatureException("a bucket that watches a group");

@@ -31,6 +31,17 @@ public final class Hello {
     return PREFERENCE.stream().filter(version -> (offered & bit(version)) != 0).findFirst();
   }
 
+  /**
+   * Returns whether a peer offers a version. Without a bitmap, it offers all up to the one in its
+   * header.
+   */
+  public static boolean offers(ByteBuf message, OpenFlowVersion version) {
+    int bitmap = bitmap(message);
+    return bitmap == 0
+        ? MessageType.version(message) >= version.wire()
+        : (bitmap & bit(version)) != 0;
+  }
+
   /** Returns the versions that a peer offers, as text such as {@code 1.1 and 1.5}. */
   public static String offered(ByteBuf message) {
     int bitmap = bitmap(message);
@@ -65,14 +76,15 @@ public final class Hello {
   }
 
   /**
-   * Appends OFPT_HELLO. Both sides take the newest version that they share. So it offers 1.0 and
-   * 1.3, but 1.4 only if that is the {@code chosen} version.
+   * Appends OFPT_HELLO. Both sides take the newest version that they share, so it offers none above
+   * the chosen one.
    */
   public static void write(OpenFlowVersion chosen, int xid, ByteBuf out) {
-    OpenFlowVersion newest = chosen == OpenFlowVersion.OF_1_4 ? chosen : OpenFlowVersion.OF_1_3;
-    int start = MessageType.begin(newest, MessageType.HELLO, xid, out);
-    out.writeShort(BITMAP).writeShort(8);
-    out.writeInt(bit(OpenFlowVersion.OF_1_0) | bit(OpenFlowVersion.OF_1_3) | bit(newest));
+    int start = MessageType.begin(chosen, MessageType.HELLO, xid, out);
+    if (chosen != OpenFlowVersion.OF_1_0) {
+      out.writeShort(BITMAP).writeShort(8);
+      out.writeInt(bit(OpenFlowVersion.OF_1_0) | bit(OpenFlowVersion.OF_1_3) | bit(chosen));
+    }
     MessageType.finish(start, out);
   }
 }

@@ -1,6 +1,8 @@
 package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.vantage.model.OpenFlowVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,11 +42,13 @@ public final class MessageType {
   public static final int MULTIPART_REPLY = 19;
   public static final int BARRIER_REQUEST = 20;
   public static final int BARRIER_REPLY = 21;
-  public static final int QUEUE_GET_CONFIG_REQUEST = 22;
   public static final int ROLE_REQUEST = 24;
   public static final int ROLE_REPLY = 25;
   public static final int SET_ASYNC = 28;
   public static final int METER_MOD = 29;
+
+  /** Exists from OpenFlow 1.4 on. In 1.3, bundles are experimenter messages. */
+  public static final int BUNDLE_CONTROL = 33;
 
   /** Length in bytes of the header that every message starts with. */
   public static final int HEADER_BYTES = 8;
@@ -60,6 +64,15 @@ public final class MessageType {
   /** Returns whether a switch sends this type only as a reply or in the handshake. */
   public static boolean isAnswer(int type) {
     return type != ECHO_REQUEST && type != PACKET_IN && type != FLOW_REMOVED && type != PORT_STATUS;
+  }
+
+  /**
+   * Returns whether a switch has sent a message by itself. For an extension, the transaction ID 0
+   * shows that.
+   */
+  public static boolean isEvent(ByteBuf message) {
+    int type = of(message);
+    return type == EXPERIMENTER ? xid(message) == 0 : type >= PACKET_IN && type <= PORT_STATUS;
   }
 
   /** Returns the version number of a message. */
@@ -88,14 +101,16 @@ public final class MessageType {
   }
 
   /**
-   * Changes the transaction ID of a message. In an error, it also changes that of the quoted
-   * message.
+   * Changes the transaction ID of a message. It also changes that of the message that an error
+   * quotes, or that is added to a bundle.
    */
   public static void setXid(ByteBuf message, int xid) {
-    message.setInt(message.readerIndex() + 4, xid);
-    if (of(message) == ERROR && message.readableBytes() >= Errors.QUOTE_OFFSET + HEADER_BYTES) {
-      message.setInt(message.readerIndex() + Errors.QUOTE_OFFSET + 4, xid);
+    int inner = of(message) == ERROR ? Errors.QUOTE_OFFSET : Bundles.offsetOfAddedMessage(message);
+    int innerXidAt = message.readerIndex() + inner + 4;
+    if (message.isReadable(inner + HEADER_BYTES) && message.getInt(innerXidAt) == xid(message)) {
+      message.setInt(innerXidAt, xid);
     }
+    message.setInt(message.readerIndex() + 4, xid);
   }
 
   /**
@@ -103,15 +118,16 @@ public final class MessageType {
    *
    * @throws MalformedMessageException if a length is wrong
    */
-  public static List<ByteBuf> split(ByteBuf all) {
-    List<ByteBuf> messages = new ArrayList<>();
+  public static List<byte[]> split(byte[] bytes) {
+    ByteBuf all = Unpooled.wrappedBuffer(bytes);
+    List<byte[]> messages = new ArrayList<>();
     while (all.isReadable()) {
       int length = all.isReadable(HEADER_BYTES) ? all.getUnsignedShort(all.readerIndex() + 2) : 0;
       if (length < HEADER_BYTES || !all.isReadable(length)) {
         throw new MalformedMessageException(
             "a message of " + length + " bytes, of which " + all.readableBytes() + " are there");
       }
-      messages.add(all.readSlice(length));
+      messages.add(ByteBufUtil.getBytes(all.readSlice(length)));
     }
     return messages;
   }

@@ -39,10 +39,6 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   public static final MultipartType<FlowCounters> FLOWS =
       new MultipartType<>(1, 0, itemByItem(MultipartType::flow), MultipartType::write);
 
-  /** The sum of the counters of some rules. Vantage writes such replies, but never reads one. */
-  public static final MultipartType<List<FlowCounters>> AGGREGATE =
-      new MultipartType<>(2, 0, (message, dpid) -> List.of(), MultipartType::writeSum);
-
   public static final MultipartType<TableCounters> TABLES =
       new MultipartType<>(3, 0, itemByItem(MultipartType::table), MultipartType::write);
   public static final MultipartType<PortCounters> PORT_COUNTERS =
@@ -222,7 +218,7 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     writeDuration(flow.durationMillis(), out);
     out.writeShort(rule.priority());
     out.writeShort(rule.idleTimeoutSeconds()).writeShort(rule.hardTimeoutSeconds());
-    out.writeShort(!v10 && rule.reportsRemoval() ? 1 : 0).writeZero(4);
+    out.writeZero(6);
     out.writeLong(rule.cookie()).writeLong(flow.packets()).writeLong(flow.bytes());
     if (!v10) {
       Oxm.write(rule.match(), out);
@@ -252,12 +248,6 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
     match = v10 ? match : Oxm.readMatch(in, collectReasonsIn(fields));
     Actions.readInstructions(in, v10, match, rule.match(match), collectReasonsIn(actions));
     return new FlowCounters(rule.build(), packets, bytes, durationMillis, fields, actions);
-  }
-
-  private static void writeSum(List<FlowCounters> flows, OpenFlowVersion version, ByteBuf out) {
-    out.writeLong(flows.stream().mapToLong(FlowCounters::packets).sum());
-    out.writeLong(flows.stream().mapToLong(FlowCounters::bytes).sum());
-    out.writeInt(flows.size()).writeInt(0);
   }
 
   /** Appends a duration as seconds and nanoseconds. */

@@ -16,6 +16,7 @@ import io.vantage.model.Stage;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.Confirmations;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
@@ -59,17 +60,21 @@ public record FlowRules(
   /**
    * Returns the selected rules of some switches, with their counters.
    *
-   * @param unmanaged whether to include rules that are only on the switches
+   * @param withUnmanaged whether to include rules that are only on the switches. Under an external
+   *     controller, only those are listed.
    * @param fresh whether to read the counters from the switches now
    */
   public List<FlowResponse> list(
       List<DatapathId> switches,
       BiPredicate<FlowState, FlowRule> selected,
-      boolean unmanaged,
+      boolean withUnmanaged,
       boolean fresh) {
     NetworkView view = state.view();
+    boolean isOwner = !GatewayMode.isOn(view);
+    boolean unmanaged = withUnmanaged || !isOwner;
     List<FlowEntry> entries =
         switches.stream()
+            .filter(dpid -> isOwner)
             .flatMap(
                 dpid ->
                     view.flows(dpid, entry -> selected.test(entry.state(), entry.rule())).stream())
@@ -96,7 +101,9 @@ public record FlowRules(
     Stream<FlowResponse> others =
         switches.stream()
             .flatMap(found::on)
-            .filter(flow -> !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
+            .filter(
+                flow ->
+                    !isOwner || !flow.isFullyDecoded() || view.flow(flow.rule().key()).isEmpty())
             .filter(flow -> selected.test(FlowState.ADDED, apps.remote.withOwner(flow.rule())))
             .map(
                 flow ->
@@ -109,6 +116,9 @@ public record FlowRules(
 
   /** Commits rules. With a timeout, it also waits until the switches have confirmed them. */
   public Added add(List<FlowRule> rules, Optional<Duration> confirmationTimeout) {
+    if (GatewayMode.isOn(state.view())) {
+      throw ApiException.conflict(GatewayMode.EXPLANATION);
+    }
     requireLasting(rules);
     List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
     List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));

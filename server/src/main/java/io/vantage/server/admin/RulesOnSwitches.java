@@ -6,6 +6,7 @@ import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowKey;
+import io.vantage.network.GatewayMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +61,9 @@ public record RulesOnSwitches(ReplicatedState state, Reader reader) {
     }
   }
 
-  Listing read(Set<DatapathId> switches, boolean fresh) {
+  Listing read(Set<DatapathId> switches, boolean wantsFresh) {
+    // The masters keep no listing of an external controller's rules.
+    boolean fresh = wantsFresh || GatewayMode.isOn(state.view());
     List<DatapathId> asked = new ArrayList<>();
     int remoteRules = 0;
     for (DatapathId dpid : new TreeSet<>(switches)) {

@@ -8,6 +8,7 @@ import io.vantage.apps.segments.Segments;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRule;
+import io.vantage.network.GatewayMode;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
@@ -55,7 +56,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
 
   /** Returns the remote apps that receive packets. A trace cannot follow what they do. */
   public List<String> remoteForwarders() {
-    return apps.remote.takingPackets();
+    return GatewayMode.isOn(state.view()) ? List.of("gateway") : apps.remote.takingPackets();
   }
 
   /**

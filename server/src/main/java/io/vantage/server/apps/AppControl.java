@@ -12,6 +12,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.ForgetState;
@@ -154,6 +155,9 @@ public final class AppControl implements AutoCloseable {
     DesiredApp app = reconciler.desired().get(name);
     if (app == null) {
       throw new CommandRejectedException("there is no app " + name);
+    }
+    if (run && BuiltInApps.names().contains(name) && GatewayMode.isOn(network.view())) {
+      throw new CommandRejectedException(GatewayMode.EXPLANATION);
     }
     Set<String> others = new HashSet<>(Maps.filterValues(list(), DesiredApp::run).keySet());
     boolean wasValid = BuiltInApps.conflict(others).isEmpty();

@@ -1,7 +1,13 @@
 package io.vantage.server.rest;
 
+import com.google.common.collect.Maps;
+import io.vantage.apps.fragments.Fragments;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.StateKey;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.Apps;
+import io.vantage.runtime.PacketRequests;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SeerControl;
@@ -11,16 +17,22 @@ import io.vantage.server.api.ConfigurationApi;
 import io.vantage.server.api.ETag;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Tagged;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.DesiredApp;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Serves the shared configuration.
  *
  * @param isInternal selects the keys that clients can neither see nor change
  */
-record ConfigurationResource(ReplicatedState state, SeerControl seer, Predicate<String> isInternal)
+record ConfigurationResource(
+    ReplicatedState state, SeerControl seer, AppControl apps, Predicate<String> isInternal)
     implements ConfigurationApi {
 
   @Override
@@ -44,6 +56,8 @@ record ConfigurationResource(ReplicatedState state, SeerControl seer, Predicate<
     requireWritable(key.name());
     if (key.name().equals(SeerSettings.STRATEGY_KEY)) {
       seer.requireStrategy("value", request.value());
+    } else if (key.name().equals(GatewayMode.KEY)) {
+      requireFreeSwitches(request.value());
     }
     return version.isPresent()
         ? replace(key.name(), version.get(), Optional.of(request.value()))
@@ -76,5 +90,31 @@ record ConfigurationResource(ReplicatedState state, SeerControl seer, Predicate<
       throw ApiException.preconditionFailed(key + " has another value on this replica");
     }
     return state.commit(new NetworkCommand.ReplaceConfiguration(key, current, value));
+  }
+
+  /** An external controller would silently end the work of apps and rules, such as a firewall. */
+  private void requireFreeSwitches(String version) {
+    if (GatewayMode.parse(version).isEmpty()) {
+      throw ApiException.badRequest("value", "must be 1.0, 1.3 or 1.4");
+    }
+    if (GatewayMode.isOn(state.view())) {
+      return;
+    }
+    Set<String> owners = new TreeSet<>(Maps.filterValues(apps.list(), DesiredApp::run).keySet());
+    state
+        .topology()
+        .connected()
+        .forEach(
+            dpid ->
+                DesiredRules.rulesOn(state.view(), dpid).forEach(rule -> owners.add(rule.owner())));
+    owners.removeAll(Set.of(StateKey.CORE, PacketRequests.OWNER, Fragments.NAME));
+    apps.strategies().forEach(owners::remove);
+    if (!owners.isEmpty()) {
+      throw ApiException.conflict(
+          "an external controller needs the switches for itself. First run: "
+              + owners.stream()
+                  .map(owner -> "vantage app stop " + owner + " --clear")
+                  .collect(Collectors.joining(" && ")));
+    }
   }
 }

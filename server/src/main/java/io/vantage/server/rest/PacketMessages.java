@@ -15,7 +15,6 @@ import io.vantage.model.PacketIn;
 import io.vantage.model.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.openflow.gateway.Gateway;
 import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.PortNumber;
@@ -60,7 +59,6 @@ final class PacketMessages {
       @Default("1000") @Bounds(min = 1, max = 60_000) int deadlineMs,
       @Default("true") boolean decode,
       @Default("false") boolean removals,
-      @Default("false") boolean openflow,
       Optional<Long> started,
       @Default("0") long attempt) {
     SubscribeMessage {
@@ -110,18 +108,6 @@ final class PacketMessages {
       return new SwitchCommand.SendPacket(
           new PacketIn(dpid, inPort.number(), PacketIn.NO_BUFFER, PacketIn.ACTION, 0, 0, frame),
           actions);
-    }
-  }
-
-  /** Messages of an external controller, as in {@link Gateway.Batch}. */
-  record OpenFlowMessage(
-      DatapathId dpid,
-      long session,
-      long number,
-      @Default("false") boolean retry,
-      @Bounds(max = 512 << 10) String data) {
-    Gateway.Batch batch(String app) {
-      return new Gateway.Batch(app, dpid, session, number, retry, Base64.getDecoder().decode(data));
     }
   }
 

@@ -16,8 +16,8 @@ import io.vantage.model.FlowRemoved;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.PacketIn;
 import io.vantage.model.Spelling;
+import io.vantage.network.GatewayMode;
 import io.vantage.northbound.Refusal;
-import io.vantage.openflow.gateway.Gateway;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.FlowApi;
@@ -39,14 +39,10 @@ import io.vantage.server.rest.PacketMessages.PacketOutMessage;
 import io.vantage.server.rest.PacketMessages.SubscribeMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -88,8 +84,6 @@ final class PacketSocket implements Subscriber.Outlet {
           handler(FlowRequest.class, PacketSocket::addFlow),
           "remove-flow",
           handler(FlowApi.FlowKeyRequest.class, PacketSocket::removeFlow),
-          "openflow",
-          handler(PacketMessages.OpenFlowMessage.class, PacketSocket::sendToSwitch),
           "failure",
           handler(
               FailureMessage.class,
@@ -104,12 +98,6 @@ final class PacketSocket implements Subscriber.Outlet {
   private final RemoteApps apps;
   private final Session session;
   private final AtomicInteger unsentBytes = new AtomicInteger();
-
-  /** The switches with a batch in flight. */
-  private final Set<DatapathId> busySwitches = ConcurrentHashMap.newKeySet();
-
-  /** Present if the app is an external controller, which speaks OpenFlow. */
-  private volatile Optional<Gateway> gateway = Optional.empty();
 
   private volatile Subscription subscription;
   private volatile boolean decode;
@@ -219,10 +207,9 @@ final class PacketSocket implements Subscriber.Outlet {
   private void subscribe(SubscribeMessage request) {
     subscription = request.subscription();
     decode = request.decode();
-    gateway =
-        request.openflow()
-            ? Optional.of(new Gateway(state.cluster(), state.view()))
-            : Optional.empty();
+    checkArgument(
+        subscription.filters().isEmpty() || !GatewayMode.isOn(state.view()),
+        GatewayMode.EXPLANATION);
     session.setMaxTextMessageSize(MAX_MESSAGE_BYTES);
     subscriber = Optional.of(apps.subscribe(subscription, this));
   }
@@ -244,50 +231,6 @@ final class PacketSocket implements Subscriber.Outlet {
     FlowKey key = request.toKey(dpid, state.target(dpid));
     checkArgument(state.view().flow(key).isEmpty(), "this rule is stored, and not ephemeral");
     command(new SwitchCommand.RemoveRule(key));
-  }
-
-  private void sendToSwitch(PacketMessages.OpenFlowMessage request) {
-    checkArgument(gateway.isPresent(), "needs a subscription with \"openflow\": true");
-    Gateway.Batch batch = request.batch(subscription.app());
-    Map<String, Object> response =
-        new HashMap<>(
-            Map.of("type", "openflow", "dpid", request.dpid(), "number", request.number()));
-    if (!state.view().topology().switches().containsKey(request.dpid())
-        || !busySwitches.add(request.dpid())) {
-      sendJson(response);
-      return;
-    }
-    var unused =
-        gateway
-            .get()
-            .send(batch)
-            .whenComplete(
-                (answer, failure) -> {
-                  busySwitches.remove(request.dpid());
-                  if (answer != null) {
-                    answer.progress().rival().ifPresent(rival -> response.put("rival", rival));
-                    response.putAll(
-                        Map.of(
-                            "done",
-                            answer.progress().done(),
-                            "problems",
-                            answer.progress().problems(),
-                            "data",
-                            Base64.getEncoder().encodeToString(answer.replies())));
-                  }
-                  sendJson(response);
-                });
-  }
-
-  private void sendEvent(DatapathId dpid, Optional<byte[]> message) {
-    message.ifPresent(
-        bytes ->
-            send(
-                "{\"type\":\"openflow-event\",\"dpid\":\""
-                    + dpid
-                    + "\",\"data\":\""
-                    + Base64.getEncoder().encodeToString(bytes)
-                    + "\"}"));
   }
 
   private static DatapathId requireSwitch(Optional<DatapathId> dpid) {
@@ -313,20 +256,12 @@ final class PacketSocket implements Subscriber.Outlet {
 
   @Override
   public boolean packet(long id, PacketIn packet) {
-    if (gateway.isEmpty()) {
-      return send(PacketMessages.packetIn(id, packet, subscription, decode));
-    }
-    sendEvent(packet.dpid(), gateway.get().encode(subscription.app(), packet));
-    // An OpenFlow controller cannot pass a packet on, so no other app gets it.
-    subscriber.ifPresent(each -> each.answer(id, Verdict.claim(List.of())));
-    return true;
+    return send(PacketMessages.packetIn(id, packet, subscription, decode));
   }
 
   @Override
   public void flowRemoved(FlowRemoved removed) {
-    gateway.ifPresentOrElse(
-        each -> sendEvent(removed.key().dpid(), each.encode(subscription.app(), removed)),
-        () -> sendJson(PacketMessages.FlowRemovedMessage.of(removed)));
+    sendJson(PacketMessages.FlowRemovedMessage.of(removed));
   }
 
   @Override

@@ -10,7 +10,9 @@ import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.DatapathId;
 import io.vantage.network.Confirmations;
+import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.seer.elector.Seer;
@@ -84,6 +86,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -123,7 +126,8 @@ public final class RestServer implements AutoCloseable {
       RulesOnSwitches rules,
       PortCounterReader counters,
       Predicate<ReplicaId> isUnreachable,
-      Supplier<List<String>> versionAlarms) {}
+      Supplier<List<String>> versionAlarms,
+      Function<DatapathId, Optional<GatewaySwitch>> gateway) {}
 
   private final ReplicaSettings settings;
   private final Services services;
@@ -175,6 +179,7 @@ public final class RestServer implements AutoCloseable {
     authenticator.register(routes);
     WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
     PacketSocket.register(routes, state, apps.remote);
+    GatewaySocket.register(routes, switches.gateway);
 
     SeerControl seer = new SeerControl(state, services.seer, apps::strategies);
     HostFinder hosts = new HostFinder(state, apps);
@@ -229,7 +234,7 @@ public final class RestServer implements AutoCloseable {
     router.add(
         "configuration",
         ConfigurationApi.class,
-        new ConfigurationResource(state, seer, services.isHiddenKey));
+        new ConfigurationResource(state, seer, apps, services.isHiddenKey));
     router.add("backup", BackupApi.class, new BackupResource(services.backups, seer));
     router.addPerRequest(
         "access",

@@ -164,7 +164,8 @@ class EventsClusterTest {
                     CompletableFuture.completedFuture(new Counters<>(Instant.EPOCH, List.of()))),
             new PortCounterReader(state, dpid -> CompletableFuture.completedFuture(List.of())),
             other -> false,
-            List::of);
+            List::of,
+            dpid -> Optional.empty());
     Paths paths = new Paths(view::topology);
     Dispatcher dispatcher =
         new Dispatcher(

@@ -248,7 +248,8 @@ public final class TestApi implements AutoCloseable {
                                 Instant.EPOCH, onSwitches.getOrDefault(dpid, List.of())))),
             new PortCounterReader(state, this::portCounters),
             deadReplicas::contains,
-            List::of);
+            List::of,
+            dpid -> Optional.empty());
     subscriptions = new Subscribers(events, cluster, eventLimits);
     Backups backups =
         new Backups(
