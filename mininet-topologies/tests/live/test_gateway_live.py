@@ -11,9 +11,8 @@ import sys
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from http.client import HTTPConnection
 from pathlib import Path
-from urllib.error import HTTPError
-from urllib.request import Request, urlopen
 
 import pytest
 from dummy_switches import dummy_switches
@@ -240,8 +239,9 @@ def test_should_leave_the_switch_to_a_dead_controller_until_it_is_released(clust
     with pytest.raises(VantageError, match="--release"):
         Client().add_flow(1, {"in_port": 1}, 2)
     upgrade = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Key": "A" * 22 + "=="}
-    with pytest.raises(HTTPError, match="401"):
-        urlopen(Request(f"http://127.0.0.1:8181/api/v1/openflow?dpid={1:016x}", headers=upgrade))
+    with contextlib.closing(HTTPConnection("127.0.0.1", 8181)) as stranger:
+        stranger.request("GET", f"/api/v1/openflow?dpid={1:016x}", headers={**upgrade, "Sec-WebSocket-Version": "13"})
+        assert stranger.getresponse().status == 401
 
     subprocess.run([LAUNCHER, "gateway", "--release"], check=True, timeout=DEADLINE_SECONDS)
 

@@ -7,6 +7,7 @@ import asyncio
 import collections
 import contextlib
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -110,7 +111,7 @@ class RyuGateway(Gateway):
                     task.cancel()
                 await asyncio.wait(tasks)
 
-    async def _start(self, *command: str, **options) -> asyncio.subprocess.Process:
+    async def _start(self, *command: str, stop_signal=signal.SIGTERM, **options) -> asyncio.subprocess.Process:
         # Ctrl-C reaches only this process, which stops the children in order. If it is killed, the kernel stops them.
         process = await asyncio.create_subprocess_exec(
             "setpriv", "--pdeathsig", "TERM", *command, start_new_session=True, **options
@@ -118,7 +119,7 @@ class RyuGateway(Gateway):
 
         async def stop() -> None:
             with contextlib.suppress(ProcessLookupError):
-                process.terminate()
+                process.send_signal(stop_signal)
                 try:
                     await asyncio.wait_for(process.wait(), STOP_SECONDS)
                 except asyncio.TimeoutError:
@@ -133,11 +134,13 @@ class RyuGateway(Gateway):
         environment = {**os.environ, "RYU_SOURCE": self._settings.ryu_source}
         if python != sys.executable:
             environment["VANTAGE_SKIPPED_PYTHON"] = sys.executable
-        return await self._start(python, "-B", "-m", "vantage_ryu.manager", *listen, *self._words, env=environment)
+        return await self._start(
+            python, "-B", "-m", "vantage_ryu.manager", *listen, *self._words, env=environment, stop_signal=signal.SIGINT
+        )
 
     @staticmethod
     async def _await_exit(apps: asyncio.subprocess.Process) -> None:
-        if code := await apps.wait():
+        if (code := await apps.wait()) not in (0, -signal.SIGTERM):
             raise Refused(f"the apps have ended with the exit code {code}")
 
     async def _attach(self) -> None:

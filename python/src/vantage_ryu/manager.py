@@ -65,10 +65,9 @@ def load(manager: AppManager, names: list[str]) -> None:
 
 
 def await_end(threads: list) -> None:
-    """Waits for a signal or the end of the threads. The handler must not raise: os-ken's threads catch all."""
+    """Waits for Ctrl-C or the end of the threads. The handler must not raise: os-ken's threads catch all."""
     signals = []
-    for number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(number, lambda received, _: signals.append(received))
+    signal.signal(signal.SIGINT, lambda received, _: signals.append(received))
     while not signals and not all(thread.dead for thread in threads):
         hub.sleep(0.1)
 

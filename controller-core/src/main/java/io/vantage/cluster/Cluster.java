@@ -20,7 +20,7 @@ public interface Cluster extends AutoCloseable {
    * The version of everything in a data directory, including the records of the state machines. A
    * replica refuses a directory of another version, and leaves it untouched.
    */
-  int DATA_FORMAT = 3;
+  int DATA_FORMAT = 4;
 
   ReplicaId local();
 

@@ -18,7 +18,7 @@ import java.util.List;
  * a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = 2;
+  public static final int VERSION = 3;
 
   /** The shared codec, which is thread-safe. */
   public static final RecordCodec CODEC = new RecordCodec(VERSION, types());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.Strategies;
@@ -93,13 +95,16 @@ class SeerApiTest {
 
   @Test
   void shouldAskTheElectorAndFallBackToItsOwnView() {
-    String explanation =
-        """
-        {"partitions": [{"id": "p2", "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}]}""";
+    ObjectNode fromR2 = status().deepCopy();
+    fromR2.putRawValue(
+        "partitions",
+        new RawValue(
+            """
+        [{"id": "p2", "decision": {"kind": "stay", "reason": "r2 says so"}, "candidates": [], "moves": []}]"""));
     api.cluster.answer(
         new ReplicaId("r2"),
         "admin/seer",
-        (from, request) -> CompletableFuture.completedFuture(explanation.getBytes(UTF_8)));
+        (from, request) -> CompletableFuture.completedFuture(fromR2.toString().getBytes(UTF_8)));
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
 
     PlacementSummary summary =

@@ -221,7 +221,7 @@ public final class ExperimentCommand extends LocalCommand {
     boolean isComplete;
     try (RunQueue queue = queue(progress)) {
       isComplete =
-          orUsageError(() -> new Batch(experiments, queue))
+          orUsageError(() -> new PendingResults(experiments, queue))
               .collect(
                   folder,
                   progress,

@@ -94,7 +94,7 @@ final class RandomCommand extends LocalCommand {
     }
     ProgressLine progress = new ProgressLine(err());
     try (RunQueue queue = RunQueue.simulated(Optional.of(directory), progress)) {
-      if (!new Batch(experiments, queue).collect(folder, progress, err(), result -> {})) {
+      if (!new PendingResults(experiments, queue).collect(folder, progress, err(), result -> {})) {
         return ExitCode.FAILED;
       }
     }

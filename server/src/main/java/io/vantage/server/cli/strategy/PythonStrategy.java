@@ -22,6 +22,8 @@ public final class PythonStrategy implements Closeable {
   /** The time in which a strategy can save its files at the end. */
   private static final long EXIT_SECONDS = 10;
 
+  private record Loaded(String fingerprint) {}
+
   private final Path file;
   private final Process process;
   private final String fingerprint;
@@ -59,7 +61,7 @@ public final class PythonStrategy implements Closeable {
       throw new StrategyFailedException(
           file + " needs Python 3.10 or newer as 'python3': " + e.getMessage());
     }
-    fingerprint = receive().path("fingerprint").asText();
+    fingerprint = receive(Loaded.class).fingerprint;
   }
 
   /**
@@ -83,10 +85,10 @@ public final class PythonStrategy implements Closeable {
     } catch (IOException e) {
       throw ended();
     }
-    return Json.MAPPER.convertValue(receive(), MovesRequest.class);
+    return receive(MovesRequest.class);
   }
 
-  private JsonNode receive() {
+  private <T> T receive(Class<T> type) {
     try {
       JsonNode answer =
           Json.MAPPER.readTree(
@@ -95,7 +97,7 @@ public final class PythonStrategy implements Closeable {
       if (answer.has("error")) {
         throw new StrategyFailedException(file + " has failed:\n" + answer.get("error").asText());
       }
-      return answer;
+      return Json.MAPPER.convertValue(answer, type);
     } catch (IOException e) {
       throw ended();
     }

@@ -17,11 +17,11 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /** The experiments of one command, while their runs are in a queue. */
-final class Batch {
+final class PendingResults {
   private final RunQueue queue;
   private final Deque<CompletableFuture<ExperimentResult>> results = new ArrayDeque<>();
 
-  Batch(List<Experiment> experiments, RunQueue queue) {
+  PendingResults(List<Experiment> experiments, RunQueue queue) {
     this.queue = queue;
     experiments.forEach(each -> results.add(queue.add(each)));
   }
