@@ -63,7 +63,6 @@ class PackagesTest(unittest.TestCase):
         self.check_python()
         self.type_page("## The service", "## Upgrade and remove")
         self.check_service()
-        self.check_support()
         self.check_java_app()
         self.check_upgrade()
 
@@ -112,14 +111,6 @@ class PackagesTest(unittest.TestCase):
         self.assertEqual(self.sh("ps -o user= -p $(systemctl show --value -p MainPID vantage)"), "vantage")
         for command in (f"{STUDENT} vantage run", f"{STUDENT} vantage cluster start", "mn --controller vantage,3"):
             self.assertIn("'sudo systemctl stop vantage'", self.sh(command, code=1))
-
-    def check_support(self) -> None:
-        """It finds the service's files by itself, or says why it cannot."""
-        self.assertIn("/var/log/vantage: no permission", self.sh(f"{STUDENT} vantage support --out /tmp/few.zip"))
-        self.sh("touch ~student/.vantage/logs/own.log; SUDO_USER=student vantage support --out /tmp/all.zip")
-        packed = self.sh(f"{STUDENT} python3 -m zipfile -l /tmp/all.zip")
-        for name in ("/etc/vantage/vantage.conf", "/var/log/vantage/r1.log", "/own.log", "/flows.json", "/journal.txt"):
-            self.assertIn(name, packed)
 
     def check_upgrade(self) -> None:
         """The service restarts, with its data and its edited configuration."""

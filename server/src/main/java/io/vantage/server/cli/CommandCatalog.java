@@ -17,7 +17,6 @@ import io.vantage.server.cli.cluster.ReplicaCommands;
 import io.vantage.server.cli.cluster.RunCommand;
 import io.vantage.server.cli.cluster.SeerCommands;
 import io.vantage.server.cli.diagnosis.DoctorCommand;
-import io.vantage.server.cli.diagnosis.SupportCommand;
 import io.vantage.server.cli.network.EventsCommand;
 import io.vantage.server.cli.network.FlowCommands;
 import io.vantage.server.cli.network.GroupCommands;
@@ -115,8 +114,7 @@ final class CommandCatalog {
               ExportCommand.class,
               ImportCommand.class,
               TokenCommands.class,
-              CertificateCommands.class,
-              SupportCommand.class);
+              CertificateCommands.class);
       case EXPERIMENTS -> List.of();
     };
   }

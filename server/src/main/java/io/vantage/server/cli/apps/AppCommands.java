@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "app",
     description = "Lists, creates, installs, starts, stops and configures apps.",
-    subcommands = {AppNewCommand.class, AppDevCommand.class})
+    subcommands = AppNewCommand.class)
 public final class AppCommands {
   private static final String APP = "Name of the app, as 'vantage app list' shows it.";
 

@@ -46,10 +46,6 @@ final class AppLogPrinter {
     this.app = app;
   }
 
-  String app() {
-    return app;
-  }
-
   /** Prints the messages since the last call. */
   void printNew() {
     for (int i = 0; i < MAX_REQUESTS; i++) {

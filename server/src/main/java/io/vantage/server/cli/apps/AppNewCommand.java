@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates a Maven project for a new app.",
       "It contains a learning switch to start from, and a test that runs on simulated switches. Build it with"
-          + " 'mvn -q verify', and install its jar with 'vantage app install'. 'vantage app dev' does both"
-          + " whenever you save a file."
+          + " 'mvn -q verify', and install its jar with 'vantage app install'."
     },
     footer = "  vantage app new my-app")
 final class AppNewCommand extends LocalCommand {
