@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import socket
+import tempfile
 import urllib.request
 from pathlib import Path
 
@@ -45,6 +46,9 @@ class RyuTest(LiveTest):
 
         eventually(lambda: "56:41:4e" not in net.do("ofctl", args=["dump-flows", "s2"])["out"], "probing has ended")
         self.assertEqual(len(cluster.request("127.0.0.1", "links")["links"]), 4)
+        net.do("ofctl", args=["del-flows", "s1", "in_port=1"])  # So the next packet of h1 goes to the app.
+        self.assertEqual(net.do("pingall")["received"], 6)
+        eventually(lambda: "00:00:00:00:00:01" in str(cluster.request("127.0.0.1", "hosts")), "the map shows h1")
         for header in {"Host": "evil.example"}, {"Origin": "http://evil.example"}:
             with self.assertRaisesRegex(OSError, "403"):
                 urllib.request.urlopen(urllib.request.Request("http://127.0.0.1:8090/links/2", headers=header))
@@ -83,6 +87,19 @@ class RyuTest(LiveTest):
 
         ryu.interrupt()
         self.assertEqual(ryu.wait(), 0, ryu.said)
+
+    def test_should_accept_the_options_that_a_checkout_adds(self) -> None:
+        checkout = Path(self.cleanup.enter_context(tempfile.TemporaryDirectory()))
+        (checkout / "ryu/app").mkdir(parents=True)
+        (checkout / "ryu/flags.py").write_text(
+            "from ryu import cfg\n"
+            "cfg.CONF.register_cli_opts([cfg.StrOpt('dir'), cfg.IntOpt('new')], group='test-switch')"
+        )
+        (checkout / "ryu/app/mine.py").write_text("from ryu import cfg\nexit(cfg.CONF['test-switch'].new)")
+
+        Program([LAUNCHER, "ryu", "--ryu-source", str(checkout), "--test-switch-new=7", "ryu.app.mine"]).expect(
+            "code 7"
+        )
 
     def test_should_say_what_is_missing(self) -> None:
         for app, hint in ("ryu.app.ofctl_rest", "--ryu-source"), ("absent.py", "there is no file or module absent.py"):

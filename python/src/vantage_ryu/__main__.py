@@ -98,10 +98,15 @@ class RyuGateway(Gateway):
         self._host = "127.0.0.1"
 
     async def serve(self) -> None:
+        interrupted = asyncio.Event()  # Unlike an exception, a second signal cannot break off the clean-up.
+        for number in (signal.SIGINT, signal.SIGTERM):
+            asyncio.get_running_loop().add_signal_handler(number, interrupted.set)
         async with contextlib.AsyncExitStack() as self._cleanup:
             apps = await self._start_apps()
             self._vantage_ended: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-            tasks = [asyncio.ensure_future(each) for each in (self._await_exit(apps), self._attach())]
+            tasks = [
+                asyncio.ensure_future(each) for each in (self._await_exit(apps), self._attach(), interrupted.wait())
+            ]
             tasks.append(self._vantage_ended)
             try:
                 done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)

@@ -51,10 +51,10 @@ def load(manager: AppManager, names: list[str]) -> None:
             sys.exit("this app needs tinyrpc. Run 'sudo apt-get install python3-tinyrpc' or 'pip install tinyrpc'")
         if any(missing and name.split(".")[0] == missing for name in names):
             sys.exit(f"there is no file or module {next(name for name in names if name.split('.')[0] == missing)}")
-        if python := os.environ.get("VANTAGE_SKIPPED_PYTHON"):
+        if isinstance(error, ModuleNotFoundError) and (python := os.environ.get("VANTAGE_SKIPPED_PYTHON")):
             sys.exit(
                 f"{error}. The apps run with {sys.executable}, because {python} lacks os-ken. To use its packages, "
-                f"run: {python} -m pip install os-ken routes webob"
+                f"run: {python} -m pip install os-ken routes webob tinyrpc"
             )
         raise
     seen = set(manager.contexts_cls.values())
@@ -62,6 +62,24 @@ def load(manager: AppManager, names: list[str]) -> None:
         if app in seen:
             del manager.applications_cls[name]
         seen.add(app)
+
+
+def load_flags() -> None:
+    """Registers the options that the user has added to ryu/flags.py. os-ken has registered the others."""
+
+    def register_new(options, group=None) -> None:
+        known = getattr(cfg.CONF, getattr(group, "name", group), ()) if group else cfg.CONF
+        for option in options:
+            if option.dest not in known:
+                cfg.CONF.register_cli_opt(option, group)
+
+    importlib.import_module("os_ken.flags")
+    cfg.CONF.register_cli_opts = register_new
+    try:
+        importlib.import_module("ryu.flags")
+    except ImportError as error:
+        print(f"ryu/flags.py is ignored, because it cannot be loaded: {error}", file=sys.stderr)
+    del cfg.CONF.register_cli_opts
 
 
 def await_end(threads: list) -> None:
@@ -74,11 +92,7 @@ def await_end(threads: list) -> None:
 
 def main() -> None:
     imports.install(os.environ.get("RYU_SOURCE", ""))
-    try:
-        importlib.import_module("ryu.flags")
-    except ImportError as error:
-        print(f"ryu/flags.py is ignored, because it cannot be loaded: {error}", file=sys.stderr)
-        importlib.import_module("os_ken.flags")
+    load_flags()
     importlib.import_module("ryu.topology.switches")  # It registers options too.
     ofproto_v1_0.OFPET_EXPERIMENTER = 0xFFFF  # Without it, os-ken drops an OpenFlow 1.0 switch at its first error.
     if "--user-flags" in sys.argv[:-1]:

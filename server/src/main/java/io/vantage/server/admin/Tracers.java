@@ -23,8 +23,14 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
   private static final Duration ROLLOUT_TIMEOUT = Duration.ofSeconds(8);
   private static final int MANY_RULES = 2_000;
 
+  /**
+   * Returns a tracer for the desired rules. Under an external controller, those are the rules on
+   * the switches.
+   */
   public PacketTracer ofDesiredRules() {
-    return PacketTracer.ofDesiredRules(state.view(), anAppForwards());
+    return GatewayMode.isOn(state.view())
+        ? ofRulesOnSwitches(/* fresh= */ true)
+        : PacketTracer.ofDesiredRules(state.view(), anAppForwards());
   }
 
   /**

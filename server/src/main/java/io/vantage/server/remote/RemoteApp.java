@@ -5,6 +5,7 @@ import io.vantage.model.Match;
 import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.network.GatewayMode;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PacketKind;
@@ -122,6 +123,11 @@ final class RemoteApp {
   }
 
   private boolean handle(PacketIn packet, Switch from) {
+    if (GatewayMode.isOn(context.network())) {
+      // The external controller has got this packet already, but the map needs its sender.
+      learnSender(packet);
+      return true;
+    }
     Subscription subscription = lease.subscription();
     if (!subscription.takes(packet.dpid(), new PacketFields(packet))) {
       return false;
@@ -132,10 +138,7 @@ final class RemoteApp {
     }
     offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(subscription.deadlineMillis()));
     // Learn the sender here, because no other app sees the packet if this app claims it.
-    if (PacketKind.of(packet) == PacketKind.ORDINARY && context.isEdge(packet.receivedAt())) {
-      EthernetFrame.parse(packet.data())
-          .ifPresent(frame -> neighbours.learnSender(frame, packet.receivedAt()));
-    }
+    learnSender(packet);
     return true;
   }
 
@@ -166,6 +169,13 @@ final class RemoteApp {
       remoteApps.commands.send(name(), new SwitchCommand.SendPacket(packet, verdict.actions()));
     } else {
       remoteApps.apps.passOn(name(), packet, verdict.outcome() == Verdict.Outcome.LATE);
+    }
+  }
+
+  private void learnSender(PacketIn packet) {
+    if (PacketKind.of(packet) == PacketKind.ORDINARY && context.isEdge(packet.receivedAt())) {
+      EthernetFrame.parse(packet.data())
+          .ifPresent(frame -> neighbours.learnSender(frame, packet.receivedAt()));
     }
   }
 }
