@@ -39,6 +39,7 @@ class Rig:
         self.masters, self.reader, self.writer = asyncio.Queue(), asyncio.StreamReader(), mock.Mock()
         self.writer.transport.get_write_buffer_size.return_value = 0
         self.writer.is_closing.return_value = False
+        self.writer.transport.is_reading.return_value = False  # So the session never pauses in real time.
 
     def new_socket(self, receive):
         self.masters.put_nowait(master := Master(receive=receive, closed=asyncio.Future()))

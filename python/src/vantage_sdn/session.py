@@ -6,6 +6,7 @@ import asyncio
 import struct
 import time
 from dataclasses import dataclass
+from typing import cast
 
 from . import openflow as of
 from .rest import log
@@ -20,6 +21,7 @@ _EVENTS = {of.PACKET_IN: (0, 14), of.PORT_STATUS: (2, 8), of.FLOW_REMOVED: (4, 1
 _BAD_LENGTH, _IS_SLAVE, _STALE_GENERATION, _BAD_ROLE = b"\0\1\0\6", b"\0\1\0\x0a", b"\0\x0b\0\0", b"\0\x0b\0\2"
 _GROUP_EXISTS, _METER_EXISTS = b"\0\6\0\0", b"\0\x0c\0\1"
 
+_SLOT_SECONDS, _MESSAGES_PER_SLOT = 0.005, 25
 _CONGESTED_BYTES = 256 << 10
 _MAX_UNREAD_BYTES = 256 << 20
 _LOG_INTERVAL_SECONDS = 10.0
@@ -57,6 +59,7 @@ class Session:
         self._reported_ports: set[bytes] = set()
         """The ports whose latest status may be newer than the list that was requested."""
         self._sends_events = False
+        self._slot_end, self._messages_in_slot = 0.0, 0
         self._next_warning_time = 0.0
 
     def _synchronize(self) -> None:
@@ -77,9 +80,22 @@ class Session:
         while data := await self._controller.reader.read(1 << 16):
             messages, rest = of.split(rest + data)
             self._stream.send([each for each in messages if self._is_for_switch(each)])
+            await self._coalesce(len(messages))
             await self._stream.has_room.wait()
         await self._stream.finished.wait()
         raise EOFError
+
+    async def _coalesce(self, count: int) -> None:
+        """Reads only once in each slot while messages pour in, because large batches are much cheaper."""
+        now = time.monotonic()
+        if now > self._slot_end:
+            self._slot_end, self._messages_in_slot = now + _SLOT_SECONDS, 0
+        self._messages_in_slot += count
+        transport = cast(asyncio.Transport, self._writer.transport)
+        if self._messages_in_slot > _MESSAGES_PER_SLOT and transport.is_reading():
+            transport.pause_reading()
+            await asyncio.sleep(self._slot_end - now)
+            transport.resume_reading()
 
     def _is_for_switch(self, message: bytes) -> bool:
         """Handles a message if it concerns only this connection."""
