@@ -15,6 +15,7 @@ import io.vantage.network.StateKey;
 import io.vantage.network.Topology;
 import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.SeerSettings;
+import io.vantage.seer.elector.Strategies;
 import io.vantage.server.admin.SeerMapper;
 import io.vantage.server.api.AppOnReplica;
 import io.vantage.server.api.SeerApi.MovesRequest;
@@ -290,12 +291,6 @@ public final class SimulatedTestbed implements Testbed {
                 throw new IllegalStateException(e);
               }
             });
-    await(
-        () ->
-            apps().allMatch(apps -> apps.strategies().contains(strategy))
-                || stateOfApp(strategy).stream()
-                    .anyMatch(app -> app.state() == AppOnReplica.State.FAILED),
-        "the strategy does not run on all replicas");
   }
 
   private Stream<AppControl> apps() {
@@ -445,6 +440,16 @@ public final class SimulatedTestbed implements Testbed {
 
   @Override
   public void setStrategy(String name) {
+    // Waiting here and not at the installation keeps the run in step with those of other
+    // strategies.
+    if (!Strategies.isReserved(name)) {
+      await(
+          () ->
+              apps().allMatch(apps -> apps.strategies().contains(name))
+                  || stateOfApp(name).stream()
+                      .anyMatch(app -> app.state() == AppOnReplica.State.FAILED),
+          "the strategy does not run on all replicas");
+    }
     await(
         submit(0, 0, new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, name))::isDone,
         "the strategy is not set");

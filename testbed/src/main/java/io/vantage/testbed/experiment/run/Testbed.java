@@ -45,7 +45,7 @@ interface Testbed {
 
   void setStrategy(String name);
 
-  /** Installs the jar of a strategy, and waits until it runs. */
+  /** Installs the jar of a strategy. */
   void install(String name, byte[] jar);
 
   /** Returns the state of an installed strategy on the replicas that are running. */
