@@ -91,7 +91,7 @@ class NetworkTypesTest {
   @Test
   void shouldKeepTheBytesThatAreInLogs() throws IOException {
     assertThat(commands().stream().map(NetworkTypesTest::line))
-        .containsExactlyElementsOf(resource("commands-v2.txt"));
+        .containsExactlyElementsOf(resource("commands-v3.txt"));
   }
 
   /** Likewise for the snapshots of a system and a data partition, and for a refusal. */
@@ -114,7 +114,7 @@ class NetworkTypesTest {
     byte[] rejected = CODEC.encode(new CommandResult.Rejected("no"));
     lines.add("Rejected " + HexFormat.of().formatHex(rejected));
 
-    assertThat(lines).containsExactlyElementsOf(resource("snapshots-v2.txt"));
+    assertThat(lines).containsExactlyElementsOf(resource("snapshots-v3.txt"));
   }
 
   /** Likewise in the middle of moves: one leaves, one comes, one has gone, one has come. */
@@ -143,7 +143,7 @@ class NetworkTypesTest {
             new NetworkCommand.ActivateSwitch(come, 8, 40));
 
     assertThat(List.of(snapshot(PartitionId.SYSTEM, system), snapshot(p1, data)))
-        .containsExactlyElementsOf(resource("snapshots-moves-v2.txt"));
+        .containsExactlyElementsOf(resource("snapshots-moves-v3.txt"));
   }
 
   /** Likewise with what apps keep. */
@@ -151,7 +151,7 @@ class NetworkTypesTest {
   void shouldKeepTheBytesThatAreInSnapshotsOfAppState() throws IOException {
     List<NetworkCommand> kept = SampleCommands.states().subList(0, 3);
     assertThat(List.of(snapshot(PartitionId.data(1), kept)))
-        .containsExactlyElementsOf(resource("snapshots-states-v2.txt"));
+        .containsExactlyElementsOf(resource("snapshots-states-v3.txt"));
   }
 
   /** The snapshot after some commands, which it must restore. */
@@ -215,7 +215,7 @@ class NetworkTypesTest {
     assertThatThrownBy(() -> CODEC.decode(bytes, NetworkCommand.class))
         .isInstanceOf(IncompatibleUpdateException.class)
         .hasMessageContaining("version 9")
-        .hasMessageContaining("only version 2");
+        .hasMessageContaining("only version 3");
   }
 
   @Test

@@ -352,7 +352,7 @@ class BackupCommandsTest {
   @Test
   void shouldReadTheFormatOfTheFirstRelease() throws IOException {
     BackupFile backup =
-        BackupFile.of(Resources.toByteArray(getClass().getResource("format-2.backup")));
+        BackupFile.of(Resources.toByteArray(getClass().getResource("format-3.backup")));
     succeed(api, "import", file(DOCUMENT));
 
     assertThat(backup.state().flows())

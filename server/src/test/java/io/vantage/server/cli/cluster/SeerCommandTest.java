@@ -24,7 +24,7 @@ class SeerCommandTest {
   @Test
   void shouldSayWhatItMeansIfRequestsTakeFarLongerThanPredicted() throws JsonProcessingException {
     String partition =
-        "'partitions':[{'id':'p1','decision':{'kind':'stay','reason':''},'measuredMs':%s,'predictedMs':5,'medianErrorPercent':%s}]";
+        "'partitions':[{'id':'p1','decision':{'kind':'stay','reason':''},'candidates':[],'moves':[],'measuredMs':%s,'predictedMs':5,'medianErrorPercent':%s}]";
 
     assertThat(print(partition.formatted(359, 98))).contains("busy machine");
     assertThat(print(partition.formatted(6, 17))).doesNotContain("busy machine");
