@@ -53,7 +53,7 @@ class MnTest(LiveTest):
             for topo, results in {
                 "linear,3": "0% dropped (6/6 received)",
                 "tree,depth=2,fanout=3": "0% dropped (72/72 received)",
-                f"zoo,{zoo}": "0% dropped (2/2 received)",
+                f"zoo,{zoo},delay=0ms": "0% dropped (2/2 received)",
             }.items():
                 with self.subTest(topo):
                     run = self.mn("--topo", topo, "--controller", "vantage,3", "--test", "pingall")
@@ -88,7 +88,7 @@ class MnTest(LiveTest):
 
     def test_should_reach_replicas_through_the_emulated_network_when_places_are_named(self) -> None:
         run = self.mn("--topo", "torus,3,3,1", "--controller", "vantage,2,at=s1x1+s2x3")
-        run.expect("told: wan run --topology torus,3,3 --replicas 2 --at s1x1,s2x3")
+        run.expect("told: wan run --topology torus,3,3,1 --replicas 2 --at s1x1,s2x3")
         run.expect("*** Starting CLI:")
         targets = subprocess.check_output(["ovs-vsctl", "get-controller", "s2x1"], text=True).split()
         dpid = int(
@@ -195,8 +195,8 @@ class MnTest(LiveTest):
         cases = {
             ("linear,2", "vantage,3,in=Chicago"): "unknown argument in=Chicago. Known: N",
             ("linear,2", "vantage,1,at=nowhere"): "--at nowhere: exit code 2",
-            ("ring,2", "vantage,3"): "ring: n must be",
-            ("zoo,/etc/passwd", "vantage,3"): "/etc/passwd: not XML",
+            ("ring,2", "vantage,3"): "'ring,2': n must be",
+            ("zoo,/etc/passwd", "vantage,3"): "/etc/passwd': it is not GraphML",
         }
         for (topo, controller), part in cases.items():
             with self.subTest(topo=topo, controller=controller):
