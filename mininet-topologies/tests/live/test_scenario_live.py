@@ -292,7 +292,7 @@ class CleanUpTest(LiveTest):
             subprocess.run(["ovs-vsctl", "del-br", "s1"], check=True)
 
     def test_should_say_what_is_wrong_in_one_line(self) -> None:
-        cases = {"ring,2": "'ring,2': n must be", "/etc/none.graphml": "/etc/none.graphml: cannot be read"}
+        cases = {"ring,2": "'ring,2': n must be", "/etc/none.graphml": "the file does not exist"}
         for topo, part in cases.items():
             refused = ScenarioProgram(topo)
             self.assertIn(part, refused.first["error"])
