@@ -1,13 +1,11 @@
 package io.vantage.cluster;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -122,33 +120,6 @@ public interface Cluster extends AutoCloseable {
    * This cannot be undone, and members that do not support the level stop.
    */
   CompletableFuture<Void> raiseLevel(FeatureLevel level);
-
-  /**
-   * Sends a request to all other members. Completes when a majority of the cluster, including this
-   * replica, has responded, or when no response is outstanding.
-   *
-   * @return a map from member to whether it responded. Members whose request is still pending are
-   *     missing
-   */
-  default CompletableFuture<Map<ReplicaId, Boolean>> askMajority(
-      String subject, byte[] payload, Duration timeout) {
-    CompletableFuture<Map<ReplicaId, Boolean>> done = new CompletableFuture<>();
-    Map<ReplicaId, Boolean> respondedByMember = new ConcurrentHashMap<>();
-    List<ReplicaId> others = others();
-    for (ReplicaId id : others) {
-      messaging()
-          .request(id, subject, payload, timeout)
-          .whenComplete(
-              (response, error) -> {
-                respondedByMember.put(id, error == null);
-                int responded = 1 + Collections.frequency(respondedByMember.values(), true);
-                if (2 * responded > members().size() || respondedByMember.size() == others.size()) {
-                  done.complete(Map.copyOf(respondedByMember));
-                }
-              });
-    }
-    return others.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : done;
-  }
 
   /**
    * Joins the cluster. Completes when this replica knows a leader of every partition and has

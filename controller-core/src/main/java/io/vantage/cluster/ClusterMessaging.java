@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /**
- * Sends requests between replicas, over the same connections that Raft uses. It is thread-safe and
- * never blocks.
+ * Carries the bytes of an {@link Rpc} between replicas. Use that class instead of these methods. It
+ * is thread-safe and never blocks.
  */
 public interface ClusterMessaging {
   /** Answers requests from other replicas. */

@@ -2,6 +2,8 @@ package io.vantage.cluster;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.cluster.codec.IncompatibleUpdateException;
+
 /**
  * The feature level of a cluster, which makes rolling upgrades possible. It defines which updates
  * exist, what applying them does, and how the state is stored.

@@ -19,8 +19,9 @@ public interface StateMachine {
    * @param update the update as proposed
    * @return the response for the proposer. Keep the response small, because it is stored to answer
    *     retries
-   * @throws IncompatibleUpdateException if this replica is too old to understand the update. The
-   *     partition then stops on this replica, so that its state cannot diverge
+   * @throws io.vantage.cluster.codec.IncompatibleUpdateException if this replica is too old to
+   *     understand the update. The partition then stops on this replica, so that its state cannot
+   *     diverge
    */
   byte[] apply(long index, long term, long timeMillis, byte[] update);
 

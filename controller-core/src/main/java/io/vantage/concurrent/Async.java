@@ -1,7 +1,11 @@
 package io.vantage.concurrent;
 
+import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -12,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Helper methods to create threads, submit tasks and wait for futures. */
 public final class Async {
@@ -66,9 +71,7 @@ public final class Async {
       return CompletableFuture.completedFuture(holds);
     }
     Duration pause = Duration.ofMillis(20);
-    return new CompletableFuture<Void>()
-        .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(later -> until(condition, limit.minus(pause)));
+    return after(pause).thenCompose(later -> until(condition, limit.minus(pause)));
   }
 
   /**
@@ -77,6 +80,25 @@ public final class Async {
    */
   public static CompletableFuture<Void> allOf(Collection<? extends CompletableFuture<?>> all) {
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  /** Starts a request for each key, and completes with the results of those that have succeeded. */
+  public static <K extends Comparable<K>, V> CompletableFuture<SortedMap<K, V>> gather(
+      Collection<K> keys, Function<K, CompletableFuture<V>> request) {
+    Map<K, CompletableFuture<V>> pending = Maps.toMap(keys, request::apply);
+    return allOf(pending.values())
+        .handle(
+            (all, anyError) ->
+                new TreeMap<>(
+                    Maps.transformValues(
+                        Maps.filterValues(pending, each -> !each.isCompletedExceptionally()),
+                        CompletableFuture::join)));
+  }
+
+  /** Returns a future that completes after a delay. What depends on it must not block. */
+  public static CompletableFuture<Void> after(Duration delay) {
+    return new CompletableFuture<Void>()
+        .completeOnTimeout(null, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns the cause of a failure that a future has wrapped. */

@@ -2,9 +2,9 @@ package io.vantage.network;
 
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.FeatureLevelTooLowException;
-import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.vantage.runtime;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowEntry;
@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * because no fixed delay is right for every machine. Thread-safe and non-blocking.
  */
 public final class Convergence {
-  private static final String SUBJECT = "convergence";
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Request.class, Response.class);
+  private static final Rpc<Request, Response> PENDING_WORK =
+      Rpc.of("convergence", Request.class, Response.class);
 
   /** The time that a replica's state, and then its apps, get to catch up. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(1);
@@ -61,14 +61,8 @@ public final class Convergence {
   }
 
   void start() {
-    cluster
-        .messaging()
-        .handle(
-            SUBJECT,
-            (from, message) ->
-                answer(CODEC.decode(message, Request.class))
-                    .thenApply(Response::new)
-                    .thenApply(CODEC::encode));
+    PENDING_WORK.serve(
+        cluster.messaging(), (from, request) -> answer(request).thenApply(Response::new));
   }
 
   /**
@@ -93,10 +87,9 @@ public final class Convergence {
   }
 
   private CompletableFuture<List<String>> ask(ReplicaId leader, Request request) {
-    return cluster
-        .messaging()
-        .request(leader, SUBJECT, CODEC.encode(request), REQUEST_TIMEOUT)
-        .thenApply(answer -> CODEC.decode(answer, Response.class).pendingWork())
+    return PENDING_WORK
+        .call(cluster.messaging(), leader, request, REQUEST_TIMEOUT)
+        .thenApply(Response::pendingWork)
         .exceptionally(error -> List.of("no answer in time"))
         .thenApply(work -> work.stream().map(each -> leader + ": " + each).toList());
   }
@@ -121,7 +114,7 @@ public final class Convergence {
 
   private Optional<String> workOnSwitches() {
     return view.topology().connected().stream()
-        .filter(dpid -> switches.otherLeader(dpid).isEmpty())
+        .filter(dpid -> switches.masters.remote(dpid).isEmpty())
         .flatMap(dpid -> workOn(dpid).stream())
         .findFirst()
         .or(

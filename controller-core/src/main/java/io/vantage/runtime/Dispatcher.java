@@ -18,6 +18,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.network.Confirmations;
 import io.vantage.network.DelayHistogram;
 import io.vantage.network.Egress;
+import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
@@ -100,7 +101,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.nanoTime = time.nanoTime();
     this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
     this.edges = new Edges(view::topology, paths, discovery);
-    this.switches = new MasteredSwitches(cluster, view);
+    this.switches = new MasteredSwitches(new Masters(cluster, view));
     this.floodTree = new FloodTree(paths::spanningTree, this::areAllPartitionsLed, nanoTime);
     ConflictDetection conflicts = new ConflictDetection(nanoTime);
     this.router = new PacketRouter(cluster, switches, edges, floodTree, conflicts, nanoTime);

@@ -1,18 +1,14 @@
 package io.vantage.runtime;
 
-import io.vantage.cluster.IncompatibleUpdateException;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PacketIn;
-import java.util.Optional;
 
-/**
- * A packet that is forwarded to the replica that leads its switch. This type also defines its wire
- * format.
- */
+/** A packet that is forwarded to the replica that leads its switch. */
 sealed interface ForwardedPacket {
-  RecordCodec CODEC = RecordCodec.forMessages(ForwardedPacket.class);
+  /** The response says whether the receiver has accepted the packet. */
+  Rpc<ForwardedPacket, Boolean> DELIVER = Rpc.of("dispatch", ForwardedPacket.class, Boolean.class);
 
   /** Returns the port on which the packet arrived, or by which it is to leave. */
   ConnectPoint port();
@@ -21,8 +17,12 @@ sealed interface ForwardedPacket {
     return port().dpid();
   }
 
-  default byte[] encode() {
-    return CODEC.encode(this);
+  /**
+   * Returns this packet without a reference to a buffer of the switch, which only one connection
+   * can use.
+   */
+  default ForwardedPacket withoutBuffer() {
+    return this;
   }
 
   /** A packet from a switch to the apps. */
@@ -33,8 +33,8 @@ sealed interface ForwardedPacket {
     }
 
     @Override
-    public byte[] encode() {
-      return CODEC.encode(new Arrival(packet.withoutBuffer()));
+    public ForwardedPacket withoutBuffer() {
+      return new Arrival(packet.withoutBuffer());
     }
   }
 
@@ -43,13 +43,4 @@ sealed interface ForwardedPacket {
 
   /** A frame for all edge ports except the given one. */
   record Broadcast(ConnectPoint port, byte[] frame) implements ForwardedPacket {}
-
-  /** Decodes the result of {@link #encode}. Returns empty for anything else. */
-  static Optional<ForwardedPacket> decode(byte[] bytes) {
-    try {
-      return Optional.of(CODEC.decode(bytes, ForwardedPacket.class));
-    } catch (IncompatibleUpdateException e) {
-      return Optional.empty();
-    }
-  }
 }

@@ -3,7 +3,7 @@ package io.vantage.runtime;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.ClusterMessaging;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
@@ -20,7 +20,6 @@ import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PortRateLimiter;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,14 +53,14 @@ final class HostProbes {
    */
   private static final Duration REMOTE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final String SUBJECT = "hosts";
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Host.class);
+  private static final Rpc<Host, Boolean> PROBE = Rpc.of("probe-host", Host.class, Boolean.class);
+
   private static final int MAX_PENDING = 4096;
   private static final int MAX_SEARCHES = 100;
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(30);
 
-  private static final byte[] YES = {1};
-  private static final byte[] NO = {0};
+  ;
+  ;
 
   private final ClusterMessaging messaging;
   private final MasteredSwitches switches;
@@ -121,16 +120,14 @@ final class HostProbes {
   }
 
   void start() {
-    messaging.handle(SUBJECT, (from, message) -> onRequest(message));
+    PROBE.serve(messaging, (from, target) -> onRequest(target));
   }
 
-  private CompletableFuture<byte[]> onRequest(byte[] message) {
-    Host target = CODEC.decode(message, Host.class);
+  private CompletableFuture<Boolean> onRequest(Host target) {
     return switches
         .active(target.location().dpid())
         .map(sw -> probe(target, Iterables.getOnlyElement(target.addresses()), sw))
-        .orElseGet(() -> CompletableFuture.completedFuture(false))
-        .thenApply(answered -> answered ? YES : NO);
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
   /**
@@ -150,10 +147,9 @@ final class HostProbes {
 
   private CompletableFuture<Boolean> askMaster(Host target) {
     return switches
-        .otherLeader(target.location().dpid())
-        .map(to -> messaging.request(to, SUBJECT, CODEC.encode(target), REMOTE_TIMEOUT))
-        .orElseGet(() -> CompletableFuture.completedFuture(NO))
-        .handle((answer, error) -> error == null && Arrays.equals(answer, YES));
+        .masters
+        .call(target.location().dpid(), PROBE, target, REMOTE_TIMEOUT)
+        .exceptionally(error -> false);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.vantage.runtime;
 
 import io.vantage.cluster.OverloadedException;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.network.StateKey;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,7 +27,8 @@ import java.util.function.Supplier;
 final class MapUpdates implements AutoCloseable {
   static final int MAX_WAITING = 1024;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final long MAX_BACKOFF_MILLIS = 16;
+  private static final Duration FIRST_BACKOFF = Duration.ofNanos(500_000);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(16);
 
   private final String app;
   private final LongSupplier nanoTime;
@@ -71,11 +73,11 @@ final class MapUpdates implements AutoCloseable {
     Queue<Update> queue = queues.computeIfAbsent(update.key, key -> new ArrayDeque<>());
     queue.add(update);
     if (queue.size() == 1) {
-      attempt(update, nanoTime.getAsLong(), 0);
+      attempt(update, nanoTime.getAsLong(), new Backoff(FIRST_BACKOFF, MAX_BACKOFF));
     }
   }
 
-  private void attempt(Update update, long sinceNanos, long backoffMillis) {
+  private void attempt(Update update, long sinceNanos, Backoff backoff) {
     CompletableFuture.completedFuture(update)
         .thenCompose(current -> current.attempt.get())
         .whenCompleteAsync(
@@ -85,9 +87,10 @@ final class MapUpdates implements AutoCloseable {
               } else if (nanoTime.getAsLong() - sinceNanos > TIMEOUT.toNanos()) {
                 finish(update, tooManyConflicts(update.key));
               } else {
-                long next = Math.min(2 * backoffMillis + 1, MAX_BACKOFF_MILLIS);
                 thread.schedule(
-                    () -> attempt(update, sinceNanos, next), backoffMillis, TimeUnit.MILLISECONDS);
+                    () -> attempt(update, sinceNanos, backoff),
+                    backoff.next().toMillis(),
+                    TimeUnit.MILLISECONDS);
               }
             },
             onThread);
@@ -111,7 +114,7 @@ final class MapUpdates implements AutoCloseable {
     if (queue.isEmpty()) {
       queues.remove(update.key);
     } else {
-      attempt(queue.element(), nanoTime.getAsLong(), 0);
+      attempt(queue.element(), nanoTime.getAsLong(), new Backoff(FIRST_BACKOFF, MAX_BACKOFF));
     }
   }
 

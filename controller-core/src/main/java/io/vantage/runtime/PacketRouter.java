@@ -15,7 +15,6 @@ import io.vantage.runtime.ForwardedPacket.Arrival;
 import io.vantage.runtime.ForwardedPacket.Broadcast;
 import io.vantage.runtime.ForwardedPacket.Departure;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +33,6 @@ import java.util.function.LongSupplier;
 final class PacketRouter {
   static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
-  private static final String SUBJECT = "dispatch";
-
   /** How long a frame may wait until it is known whether its port has a link. */
   private static final Duration MAX_WAIT_FOR_DISCOVERY = Duration.ofSeconds(2);
 
@@ -45,8 +42,8 @@ final class PacketRouter {
   private static final int MAX_BROADCASTS = 512;
 
   private static final TimeoutException OVERLOADED = new TimeoutException("too many messages");
-  private static final byte[] ACCEPTED = {1};
-  private static final byte[] REFUSED = {0};
+  ;
+  ;
 
   private final Cluster cluster;
   private final MasteredSwitches switches;
@@ -103,7 +100,9 @@ final class PacketRouter {
   }
 
   void start() {
-    cluster.messaging().handle(SUBJECT, this::onMessage);
+    ForwardedPacket.DELIVER.serve(
+        cluster.messaging(),
+        (from, packet) -> CompletableFuture.completedFuture(onMessage(packet)));
     cluster.onLeadership(leadership -> retry());
   }
 
@@ -171,7 +170,7 @@ final class PacketRouter {
       deliverLocally(forwarded, local.get());
       return;
     }
-    Optional<ReplicaId> leader = switches.otherLeader(forwarded.dpid());
+    Optional<ReplicaId> leader = switches.masters.remote(forwarded.dpid());
     if (leader.isEmpty()) {
       enqueue(waiting);
     } else if (waiting.otherLeaderAction() == OtherLeaderAction.FORWARD) {
@@ -192,10 +191,10 @@ final class PacketRouter {
   private void forward(Waiting waiting, ReplicaId leader) {
     Duration remaining =
         Duration.ofNanos(Math.max(1, waiting.deadlineNanos() - nanoTime.getAsLong()));
-    request(leader, waiting.forwarded().encode(), remaining)
+    request(leader, waiting.forwarded().withoutBuffer(), remaining)
         .whenComplete(
-            (answer, error) -> {
-              if (error == null ? !Arrays.equals(answer, ACCEPTED) : !mayHaveArrived(error)) {
+            (accepted, error) -> {
+              if (error == null ? !accepted : !mayHaveArrived(error)) {
                 enqueue(waiting);
               }
             });
@@ -212,15 +211,15 @@ final class PacketRouter {
   void broadcast(byte[] frame, ConnectPoint except) {
     Broadcast broadcast = new Broadcast(except, frame);
     sendOutOfEdgePorts(broadcast);
-    byte[] message = broadcast.encode();
-    cluster.others().forEach(other -> broadcast(other, message, except));
+    cluster.others().forEach(other -> broadcast(other, broadcast));
   }
 
   /**
    * Sends a broadcast to another replica, unless too many are unanswered. Without this limit, a
    * broadcast storm would delay all other messages between the replicas.
    */
-  private void broadcast(ReplicaId to, byte[] message, ConnectPoint from) {
+  private void broadcast(ReplicaId to, Broadcast message) {
+    ConnectPoint from = message.port();
     PortConcurrencyLimiter limiter =
         broadcastsTo.computeIfAbsent(to, id -> new PortConcurrencyLimiter(MAX_BROADCASTS));
     if (limiter.tryAcquire(from)) {
@@ -228,18 +227,13 @@ final class PacketRouter {
     }
   }
 
-  private CompletableFuture<byte[]> request(ReplicaId to, byte[] message, Duration timeout) {
+  private CompletableFuture<Boolean> request(
+      ReplicaId to, ForwardedPacket message, Duration timeout) {
     return inFlight.tryAcquire()
-        ? cluster
-            .messaging()
-            .request(to, SUBJECT, message, timeout)
+        ? ForwardedPacket.DELIVER
+            .call(cluster.messaging(), to, message, timeout)
             .whenComplete((answer, error) -> inFlight.release())
         : CompletableFuture.failedFuture(OVERLOADED);
-  }
-
-  private CompletableFuture<byte[]> onMessage(ReplicaId from, byte[] message) {
-    boolean accepted = ForwardedPacket.decode(message).filter(this::onMessage).isPresent();
-    return CompletableFuture.completedFuture(accepted ? ACCEPTED : REFUSED);
   }
 
   /**
@@ -251,7 +245,7 @@ final class PacketRouter {
       sendOutOfEdgePorts(broadcast);
       return true;
     }
-    Optional<PartitionLog> log = switches.logOf(forwarded.dpid());
+    Optional<PartitionLog> log = switches.masters.logOf(forwarded.dpid());
     boolean isLedLocally = log.isPresent() && log.get().leadership().isLedBy(cluster.local());
     if (isLedLocally) {
       route(forwarded, OtherLeaderAction.DROP);

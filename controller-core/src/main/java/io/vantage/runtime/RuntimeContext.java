@@ -283,7 +283,8 @@ final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public boolean leads(DatapathId dpid) {
-    return hasCaughtUp() && switches.logOf(dpid).filter(PartitionLog::isUpToDateLeader).isPresent();
+    return hasCaughtUp()
+        && switches.masters.logOf(dpid).filter(PartitionLog::isUpToDateLeader).isPresent();
   }
 
   @Override

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FailureCause;

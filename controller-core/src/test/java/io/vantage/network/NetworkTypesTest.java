@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;

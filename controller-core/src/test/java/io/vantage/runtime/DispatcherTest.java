@@ -120,7 +120,7 @@ class DispatcherTest {
     return new PacketIn(dpid, port, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, 0, -1, frame);
   }
 
-  private void answerAtR2(byte answer) {
+  private void answerAtR2(boolean accepts) {
     network
         .cluster()
         .answer(
@@ -128,7 +128,8 @@ class DispatcherTest {
             "dispatch",
             (from, message) -> {
               atR2.add(message);
-              return CompletableFuture.completedFuture(new byte[] {answer});
+              return CompletableFuture.completedFuture(
+                  ForwardedPacket.DELIVER.responseFormat().encode(accepts));
             });
   }
 
@@ -193,7 +194,7 @@ class DispatcherTest {
 
   @Test
   void shouldCarryPacketsOfAFormerMasterToTheLeaderOnce() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
@@ -203,14 +204,15 @@ class DispatcherTest {
     assertThat(recorder.seen).isEmpty();
     assertThat(atR2).hasSize(1);
     PacketIn carried =
-        ((ForwardedPacket.Arrival) ForwardedPacket.decode(atR2.get(0)).orElseThrow()).packet();
+        ((ForwardedPacket.Arrival) ForwardedPacket.DELIVER.requestFormat().decode(atR2.get(0)))
+            .packet();
     assertThat(carried.receivedAt()).isEqualTo(new ConnectPoint(dpid, 1));
     assertThat(carried.data()).isEqualTo(packet(1, 5).data());
   }
 
   @Test
   void shouldHandRefusedFramesToTheNewMaster() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
@@ -221,7 +223,7 @@ class DispatcherTest {
     refuse(1, PortNumbers.TABLE);
 
     assertThat(atR2)
-        .map(message -> ForwardedPacket.decode(message).orElseThrow())
+        .map(message -> ForwardedPacket.DELIVER.requestFormat().decode(message))
         .map(packet -> packet.getClass().getSimpleName() + " at " + packet.port().port())
         .containsExactly("Arrival at 1", "Departure at 3", "Departure at 4");
   }
@@ -272,7 +274,7 @@ class DispatcherTest {
 
   @Test
   void shouldCarryPacketsOfAFormerMasterOnlyForAWhile() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
@@ -305,7 +307,7 @@ class DispatcherTest {
 
   @Test
   void shouldLeavePacketsThatTheLeaderGetsItself() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     dispatcher.start(List.of(recorder));
     network.cluster().lead(P1, Optional.of(R2));
 
@@ -316,7 +318,7 @@ class DispatcherTest {
 
   @Test
   void shouldHandOnWhatWaitsAtAnUndecidedPortWhenAnotherReplicaTakesOver() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     undecided.add(new ConnectPoint(dpid, 1));
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
@@ -333,7 +335,7 @@ class DispatcherTest {
 
   @Test
   void shouldNeverActOnAnOpenFlow10SwitchThatOthersLead() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     RecordingChannel old = RecordingChannel.to(dpid, OpenFlowVersion.OF_1_0);
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(old.channel(), network.leadership(dpid));
@@ -374,7 +376,7 @@ class DispatcherTest {
 
   @Test
   void shouldTryAgainWhenTheLeaderHasMovedOn() {
-    answerAtR2((byte) 0);
+    answerAtR2(false);
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
     network.cluster().lead(P1, Optional.of(R2));
@@ -391,28 +393,25 @@ class DispatcherTest {
   void shouldRefuseWhatItDoesNotLeadAndTakeWhatItLeads() {
     dispatcher.start(List.of(recorder));
     dispatcher.mastered(channel.channel(), network.leadership(dpid));
-    byte[] message = new ForwardedPacket.Arrival(packet(3, 5)).encode();
+    ForwardedPacket message = new ForwardedPacket.Arrival(packet(3, 5));
 
-    assertThat(request(message)).containsExactly(1);
+    assertThat(request(message)).isTrue();
     assertThat(recorder.seen).hasSize(1);
 
     network.cluster().lead(P1, Optional.of(R2));
-    assertThat(request(message)).containsExactly(0);
-    assertThat(request(new byte[] {1, 2, 3})).containsExactly(0);
+    assertThat(request(message)).isFalse();
     assertThat(recorder.seen).hasSize(1);
   }
 
-  private byte[] request(byte[] message) {
-    return network
-        .cluster()
-        .messaging()
-        .request(R1, "dispatch", message, PacketRouter.MAX_WAIT)
+  private boolean request(ForwardedPacket message) {
+    return ForwardedPacket.DELIVER
+        .call(network.cluster().messaging(), R1, message, PacketRouter.MAX_WAIT)
         .join();
   }
 
   @Test
   void shouldBroadcastAtSettledEdgePortsOfAllReplicas() {
-    answerAtR2((byte) 1);
+    answerAtR2(true);
     network.cluster().addMember(R2);
     try (Dispatcher pair = dispatcher(network.cluster())) {
       pair.start(List.of(recorder));
@@ -431,7 +430,7 @@ class DispatcherTest {
       assertThat(((PacketOut) channel.sent().get(0)).actions())
           .containsExactly(new Action.Output(4));
       ForwardedPacket.Broadcast told =
-          (ForwardedPacket.Broadcast) ForwardedPacket.decode(atR2.get(0)).orElseThrow();
+          (ForwardedPacket.Broadcast) ForwardedPacket.DELIVER.requestFormat().decode(atR2.get(0));
       assertThat(told.port()).isEqualTo(new ConnectPoint(dpid, 3));
       assertThat(told.frame()).isEqualTo(frame);
     }

@@ -63,9 +63,9 @@ class HostLearningTest {
   }
 
   private CompletableFuture<byte[]> hear(byte[] message) {
-    ForwardedPacket forwarded = ForwardedPacket.decode(message).orElseThrow();
+    ForwardedPacket forwarded = ForwardedPacket.DELIVER.requestFormat().decode(message);
     told.add(((ForwardedPacket.Broadcast) forwarded).frame());
-    return CompletableFuture.completedFuture(new byte[] {1});
+    return CompletableFuture.completedFuture(ForwardedPacket.DELIVER.responseFormat().encode(true));
   }
 
   @AfterEach

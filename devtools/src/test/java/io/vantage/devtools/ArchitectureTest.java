@@ -19,14 +19,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.vantage.cluster.ClusterMessaging;
-import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.network.NetworkTypes;
+import io.vantage.cluster.Rpc;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -100,6 +101,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "io.vantage.apps..",
               "io.vantage.northbound..",
+              "io.vantage.concurrent",
               "io.vantage.model..",
               "io.vantage.network..",
               "io.vantage.path..",
@@ -189,6 +191,16 @@ class ArchitectureTest {
           .resideInAnyPackage("..server.rest..", "io.javalin..", "io.vantage.network..");
 
   @ArchTest
+  static final ArchRule SHOULD_TYPE_EVERY_CALL_BETWEEN_REPLICAS =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(Rpc.class)
+          .should()
+          .callMethodWhere(
+              target(name("request").or(name("handle")))
+                  .and(target(owner(assignableTo(ClusterMessaging.class)))));
+
+  @ArchTest
   static void shouldNotNameTwoClassesAlike(JavaClasses classes) {
     Collection<Set<String>> byName =
         classes.stream()
@@ -206,18 +218,25 @@ class ArchitectureTest {
     int version =
         (byte) read(Class.forName("io.vantage.cluster.transport.PeerFrame"), "VERSION", null);
     Set<String> layouts = new TreeSet<>();
+    List<String> subjects = new ArrayList<>();
     for (JavaClass each : classes) {
-      if (each.tryGetField("CODEC")
-              .filter(field -> field.getRawType().isEquivalentTo(RecordCodec.class))
-              .isPresent()
-          && read(each.reflect(), "CODEC", null) != NetworkTypes.CODEC) {
-        List<?> types =
-            (List<?>) read(RecordCodec.class, "types", read(each.reflect(), "CODEC", null));
-        List<String> names = new ArrayList<>();
-        types.forEach(type -> names.add(describe(((RecordCodec.Type) type).type(), layouts)));
-        layouts.add(each.getSimpleName() + " sends " + names);
+      for (JavaField field : each.getFields()) {
+        if (field.getRawType().isEquivalentTo(Rpc.class)
+            && field.getModifiers().contains(JavaModifier.STATIC)) {
+          Rpc<?, ?> rpc = (Rpc<?, ?>) read(each.reflect(), field.getName(), null);
+          subjects.add(rpc.subject());
+          if (!rpc.subject().startsWith("admin/")) { // These use JSON, which tolerates new fields.
+            layouts.add(
+                "call %s: %s -> %s"
+                    .formatted(
+                        rpc.subject(),
+                        describe(rpc.requestFormat().type(), layouts),
+                        describe(rpc.responseFormat().type(), layouts)));
+          }
+        }
       }
     }
+    assertThat(subjects).doesNotHaveDuplicates();
     Path actual = Files.write(Path.of("target/peer-protocol.txt"), layouts);
     Path pinned = Path.of("src/test/resources/peer-protocol-" + version + ".txt");
 
@@ -247,6 +266,14 @@ class ArchitectureTest {
       layouts.add(
           type.getSimpleName()
               + Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name()).toList());
+    } else if (type.isSealed() && type.isInterface()) {
+      List<Class<?>> kinds = List.of(type.getPermittedSubclasses());
+      if (layouts.add(
+          type.getSimpleName()
+              + " is one of "
+              + kinds.stream().map(Class::getSimpleName).sorted().toList())) {
+        kinds.forEach(kind -> describe(kind, layouts));
+      }
     } else if (type.isRecord()) {
       layouts.add(
           type.getSimpleName()

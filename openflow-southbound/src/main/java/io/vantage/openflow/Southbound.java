@@ -2,7 +2,6 @@ package io.vantage.openflow;
 
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Counters;
@@ -133,8 +132,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             sessions::size);
     this.mastership = new Mastership(cluster, view, settings.assignment(), reachability);
     ProbeRequests probes =
-        new ProbeRequests(
-            cluster.messaging(), this::leaderOf, id -> session(id).map(it -> it.discovery));
+        new ProbeRequests(mastership.masters(), id -> session(id).map(it -> it.discovery));
     this.duplicates =
         new DuplicateDpids(
             cluster,
@@ -180,17 +178,12 @@ public final class Southbound implements SwitchListener, AutoCloseable {
 
   /** Returns whether a switch has a master, according to this replica's view. */
   private boolean hasMaster(DatapathId dpid) {
-    return view.topology().connected().contains(dpid) && leaderOf(dpid).isPresent();
+    return view.topology().connected().contains(dpid) && mastership.masters().of(dpid).isPresent();
   }
 
   /** Sets the provider of relayed connections. Call it before any switch connects. */
   public void setRelays(SwitchRelays newRelays) {
     relays = newRelays;
-  }
-
-  /** Returns the leader of a switch's partition, according to this replica's view. */
-  public Optional<ReplicaId> leaderOf(DatapathId dpid) {
-    return mastership.leadership(dpid).flatMap(Leadership::leader);
   }
 
   /** Returns the connection to a switch, whether or not this replica is its master. */
@@ -298,7 +291,8 @@ public final class Southbound implements SwitchListener, AutoCloseable {
       return reachability.of(dpid).stream().findFirst().equals(Optional.of(local));
     }
     return session != null
-        && (!session.role.lacksSlaveRole() || leaderOf(dpid).orElse(local).equals(local));
+        && (!session.role.lacksSlaveRole()
+            || mastership.masters().of(dpid).orElse(local).equals(local));
   }
 
   @Override

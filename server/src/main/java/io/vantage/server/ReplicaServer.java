@@ -11,6 +11,7 @@ import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.network.Masters;
 import io.vantage.network.Topology;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.ConnectionRelays;
@@ -90,12 +91,13 @@ public final class ReplicaServer implements AutoCloseable {
     Cluster cluster = controller.cluster();
     Southbound southbound = controller.southbound();
     this.switches = new OpenFlowServer(openflowSettings, southbound);
+    Masters masters = new Masters(cluster, controller.network().view());
     southbound.setRelays(
         new ConnectionRelays(
             switches,
             cluster.local(),
             cluster.messaging(),
-            (replica, dpid) -> southbound.leaderOf(dpid).equals(Optional.of(replica)),
+            (replica, dpid) -> masters.of(dpid).equals(Optional.of(replica)),
             southbound.reachability()));
   }
 
@@ -105,12 +107,11 @@ public final class ReplicaServer implements AutoCloseable {
     Reachability reachability = southbound.reachability();
     ReplicatedState state = new ReplicatedState(cluster, controller.network());
     SwitchCounters counters =
-        new SwitchCounters(
-            cluster.messaging(), southbound::leaderOf, southbound::channel, southbound::rulesOn);
+        new SwitchCounters(state.masters(), southbound::channel, southbound::rulesOn);
     RestServer.Switches switchParts =
         new RestServer.Switches(
             new SwitchAccess(state, this::connectivity, settings.openflow()),
-            new SwitchRequests(cluster.messaging(), southbound::leaderOf, southbound::channel),
+            new SwitchRequests(state.masters(), southbound::channel),
             new Queues(
                 cluster.messaging(),
                 reachability::live,

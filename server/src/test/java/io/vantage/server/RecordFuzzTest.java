@@ -4,49 +4,70 @@ import static com.google.common.base.Verify.verifyNotNull;
 
 import io.github.classgraph.ClassGraph;
 import io.github.classgraph.ClassInfo;
+import io.github.classgraph.FieldInfo;
 import io.github.classgraph.ScanResult;
-import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.Rpc;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.codec.WireFormat;
 import io.vantage.fuzz.FuzzTarget;
+import io.vantage.network.NetworkTypes;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The commands, results, items of snapshots and messages of replicas. An input begins with the name
- * of a class that has a {@code CODEC}.
+ * of a message's class, or with NetworkTypes.
  */
 class RecordFuzzTest extends FuzzTarget {
-  private final Map<String, RecordCodec> codecs = new HashMap<>();
+  private final Map<String, WireFormat<?>> formats = new HashMap<>();
 
   RecordFuzzTest() throws IllegalAccessException {
     ClassGraph ours = new ClassGraph().acceptPackages("io.vantage").enableAllInfo();
     try (ScanResult scan =
         ours.filterClasspathElements(path -> !path.matches(".*test(s.jar|-classes)/?")).scan()) {
-      for (ClassInfo each : scan.getAllClasses().filter(type -> type.hasDeclaredField("CODEC"))) {
-        Field field = each.getDeclaredFieldInfo("CODEC").loadClassAndGetField();
-        field.setAccessible(true);
-        if (field.get(null) instanceof RecordCodec codec) {
-          codecs.put(each.getSimpleName(), codec);
+      for (ClassInfo each : scan.getAllClasses()) {
+        for (FieldInfo info : each.getDeclaredFieldInfo()) {
+          if (info.isStatic() && info.getTypeDescriptor().toString().equals(Rpc.class.getName())) {
+            Field field = info.loadClassAndGetField();
+            field.setAccessible(true);
+            add((Rpc<?, ?>) field.get(null));
+          }
         }
       }
+    }
+    RecordCodec stored = NetworkTypes.CODEC;
+    formats.put(
+        "NetworkTypes",
+        new WireFormat<>(
+            Object.class, stored::encode, bytes -> stored.decode(bytes, Object.class)));
+  }
+
+  private void add(Rpc<?, ?> rpc) {
+    if (!rpc.subject().startsWith("admin/")) { // Jackson decodes those.
+      Stream.of(rpc.requestFormat(), rpc.responseFormat())
+          .forEach(
+              format -> formats.put(format.type().getName().replaceFirst(".*[.]", ""), format));
     }
   }
 
   @Override
   protected boolean accepts(byte[] input) {
     Addressed message = Addressed.of(input);
-    RecordCodec codec = codecs.get(message.name());
-    if (codec == null) {
-      return false;
-    }
-    Object value;
+    return formats.containsKey(message.name())
+        && accepts(formats.get(message.name()), message.body());
+  }
+
+  private static <T> boolean accepts(WireFormat<T> format, byte[] bytes) {
+    T value;
     try {
-      value = codec.decode(message.body(), Object.class);
+      value = format.decode(bytes);
     } catch (IncompatibleUpdateException e) {
       return false;
     }
-    codec.decode(codec.encode(value), value.getClass()); // as when it enters a snapshot
+    format.decode(format.encode(value)); // as when it enters a snapshot
     verifyNotNull(value.toString());
     return true;
   }

@@ -4,6 +4,7 @@ import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.FlowKey;
 import io.vantage.network.Topology;
@@ -42,7 +43,7 @@ final class ManagedIntent {
 
   private State state = State.INSTALLING;
   private String reason = "";
-  private Duration backoff = FIRST_BACKOFF;
+  private final Backoff backoff = new Backoff(FIRST_BACKOFF, MAX_BACKOFF);
   private long retryAtNanos;
   private boolean waitingForRetry;
   private long doneAtNanos;
@@ -94,7 +95,7 @@ final class ManagedIntent {
   boolean setCompilation(Compilation next, Topology topology) {
     compilation = next;
     waitingForRetry = false;
-    backoff = FIRST_BACKOFF;
+    backoff.reset();
     if (next instanceof Failed failed) {
       state = State.FAILED;
       reason = failed.reason();
@@ -173,7 +174,7 @@ final class ManagedIntent {
   void markInstallationDone(long nowNanos) {
     doneAtNanos = nowNanos;
     rulesAreOfThisVersion = needsRules();
-    backoff = FIRST_BACKOFF;
+    backoff.reset();
     if (compilation instanceof Installed) {
       state = State.INSTALLED;
       reason = "";
@@ -183,9 +184,7 @@ final class ManagedIntent {
   /** Schedules a retry with exponential back-off. */
   void scheduleRetry(Installation.Progress.Stuck why, long nowNanos) {
     waitingForRetry = true;
-    retryAtNanos = nowNanos + backoff.toNanos();
-    Duration twice = backoff.multipliedBy(2);
-    backoff = twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
+    retryAtNanos = nowNanos + backoff.next().toNanos();
     if (compilation instanceof Installed) {
       state = why.refused() ? State.FAILED : State.INSTALLING;
       reason = why.reason();

@@ -5,12 +5,14 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import io.vantage.cluster.IncompatibleUpdateException;
+import java.lang.reflect.ParameterizedType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,7 +32,7 @@ public final class RecordCodec {
 
   private static final int FIRST_FREE_ID = 10;
 
-  /** The only type that has an ID but is not a record. */
+  /** Every codec knows integers, which are the keys of groups and meters. */
   private static final Type INTEGER = new Type(0, Integer.class);
 
   /** The format stores each type ID plus this offset. */
@@ -62,25 +64,39 @@ public final class RecordCodec {
       boolean isFree = type.id >= FIRST_FREE_ID && !byId.containsKey(type.id);
       checkArgument(isFree, "type id %s of %s is taken", type.id, name(type.type));
       byClass.put(type.type, type);
-      byId.put(type.id, ofRecord(type.type));
+      byId.put(type.id, Encoding.of(type.type, this::nested));
     }
   }
 
   /**
-   * Returns a codec for messages between running replicas, which are never stored. Do not change
-   * such a record after a release, or replicas of two releases could not work together. Add a new
-   * record under a new subject instead.
-   *
-   * @param kinds records, or sealed interfaces of records. Their order determines the type IDs
+   * Returns a codec for a message between running replicas. It is never stored, so its type IDs are
+   * simply counted.
    */
-  public static RecordCodec forMessages(Class<?>... kinds) {
+  static RecordCodec forMessage(Class<?> message) {
+    Set<Class<?>> contained = new LinkedHashSet<>();
+    collectClasses(message, contained);
     List<Type> types = new ArrayList<>();
-    for (Class<?> kind : kinds) {
-      Stream.of(kind.isSealed() ? kind.getPermittedSubclasses() : new Class<?>[] {kind})
-          .sorted(Comparator.comparing(Class::getName)) // compilers differ in their order
-          .forEach(each -> types.add(new Type(FIRST_FREE_ID + types.size(), each)));
-    }
+    contained.stream()
+        .filter(each -> each.isRecord() || (each == message && !each.isInterface()))
+        .forEach(each -> types.add(new Type(FIRST_FREE_ID + types.size(), each)));
     return new RecordCodec(1, types);
+  }
+
+  /** Adds a type, and all that a value of it can contain. */
+  private static void collectClasses(java.lang.reflect.Type declared, Set<Class<?>> found) {
+    if (declared instanceof ParameterizedType generic) {
+      collectClasses(generic.getRawType(), found);
+      Stream.of(generic.getActualTypeArguments()).forEach(each -> collectClasses(each, found));
+    } else if (declared instanceof Class<?> type && found.add(type)) {
+      if (type.isRecord()) {
+        Stream.of(type.getRecordComponents())
+            .forEach(each -> collectClasses(each.getGenericType(), found));
+      } else if (type.isSealed()) {
+        Stream.of(type.getPermittedSubclasses())
+            .sorted(Comparator.comparing(RecordCodec::name)) // compilers differ in their order
+            .forEach(each -> collectClasses(each, found));
+      }
+    }
   }
 
   /** A record class and its type ID. */

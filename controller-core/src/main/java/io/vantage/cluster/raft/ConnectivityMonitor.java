@@ -5,7 +5,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.Connectivity.Cut;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +28,8 @@ final class ConnectivityMonitor {
   static final Duration ROUND = Duration.ofMillis(400);
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectivityMonitor.class);
-  private static final String SUBJECT = "connectivity";
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Reach.class);
+  private static final Rpc<Report, Report> PROBE =
+      Rpc.of("connectivity", Report.class, Report.class);
 
   /** How long a report counts, or a response from the time of its probe. */
   private static final Duration VALIDITY = Duration.ofMillis(1500);
@@ -46,9 +46,9 @@ final class ConnectivityMonitor {
   private static final int WARM_UP_ROUNDS = 10;
 
   /** For the sender and each of its neighbours, the replicas that respond to it. */
-  private record Reach(Map<ReplicaId, List<ReplicaId>> byReplica) {}
+  private record Report(Map<ReplicaId, List<ReplicaId>> byReplica) {}
 
-  private record Received(Reach reach, long nanos) {}
+  private record Received(Report report, long nanos) {}
 
   private final Cluster cluster;
   private final ReplicaMessaging messaging;
@@ -61,8 +61,8 @@ final class ConnectivityMonitor {
   ConnectivityMonitor(Cluster cluster, ReplicaMessaging messaging) {
     this.cluster = cluster;
     this.messaging = messaging;
-    messaging.handleInternal(
-        SUBJECT,
+    PROBE.serve(
+        messaging.raft,
         (from, probe) -> {
           receive(from, probe, OptionalLong.empty());
           return CompletableFuture.completedFuture(report());
@@ -71,26 +71,25 @@ final class ConnectivityMonitor {
 
   void runRound() {
     evaluate();
-    byte[] probe = report();
+    Report probe = report();
     OptionalLong sent = OptionalLong.of(System.nanoTime());
     for (ReplicaId other : cluster.others()) {
       var unused =
-          messaging
-              .requestInternal(other, SUBJECT, probe, VALIDITY)
+          PROBE
+              .call(messaging.raft, other, probe, VALIDITY)
               .thenAccept(response -> receive(other, response, sent));
     }
   }
 
-  private synchronized void receive(ReplicaId from, byte[] message, OptionalLong probeNanos) {
-    Reach reach = CODEC.decode(message, Reach.class);
-    if (reach.byReplica.containsKey(from)) {
-      received.put(from, new Received(reach, System.nanoTime()));
+  private synchronized void receive(ReplicaId from, Report report, OptionalLong probeNanos) {
+    if (report.byReplica.containsKey(from)) {
+      received.put(from, new Received(report, System.nanoTime()));
       probeNanos.ifPresent(nanos -> answeredProbeNanos.put(from, nanos));
     }
   }
 
-  private synchronized byte[] report() {
-    return CODEC.encode(new Reach(round < WARM_UP_ROUNDS ? Map.of() : firstHand()));
+  private synchronized Report report() {
+    return new Report(round < WARM_UP_ROUNDS ? Map.of() : firstHand());
   }
 
   /** Only this is passed on, so that no outdated report can circle. */
@@ -100,7 +99,7 @@ final class ConnectivityMonitor {
     received.values().removeIf(latest -> latest.nanos - oldest < 0);
     Map<ReplicaId, List<ReplicaId>> reached = new TreeMap<>();
     reached.put(cluster.local(), List.copyOf(answeredProbeNanos.keySet()));
-    received.forEach((id, latest) -> reached.put(id, latest.reach.byReplica.get(id)));
+    received.forEach((id, latest) -> reached.put(id, latest.report.byReplica.get(id)));
     return reached;
   }
 
@@ -111,7 +110,7 @@ final class ConnectivityMonitor {
       return;
     }
     Map<ReplicaId, List<ReplicaId>> reached = firstHand();
-    received.values().forEach(latest -> latest.reach.byReplica.forEach(reached::putIfAbsent));
+    received.values().forEach(latest -> latest.report.byReplica.forEach(reached::putIfAbsent));
     List<ReplicaId> running =
         cluster.ids().stream()
             .filter(

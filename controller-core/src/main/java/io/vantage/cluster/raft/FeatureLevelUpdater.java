@@ -3,6 +3,7 @@ package io.vantage.cluster.raft;
 import io.vantage.cluster.FeatureLevel;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Collections;
@@ -18,7 +19,8 @@ import java.util.function.Supplier;
  * follow the system partition. Thread-safe.
  */
 final class FeatureLevelUpdater {
-  private static final String SUBJECT = "level";
+  private static final Rpc<Rpc.Empty, FeatureLevel> SUPPORTED_LEVEL =
+      Rpc.of("level", Rpc.Empty.class, FeatureLevel.class);
   private static final Duration STARTUP_INTERVAL = Duration.ofMillis(20);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -27,9 +29,9 @@ final class FeatureLevelUpdater {
 
   FeatureLevelUpdater(AtomixCluster cluster) {
     this.cluster = cluster;
-    byte[] supported = {(byte) FeatureLevel.SUPPORTED.number()};
-    cluster.messaging.handleInternal(
-        SUBJECT, (from, request) -> CompletableFuture.completedFuture(supported));
+    SUPPORTED_LEVEL.serve(
+        cluster.messaging.raft,
+        (from, empty) -> CompletableFuture.completedFuture(FeatureLevel.SUPPORTED));
   }
 
   /**
@@ -82,17 +84,12 @@ final class FeatureLevelUpdater {
    * Returns the highest supported level of this replica and of every other replica that responds.
    */
   CompletableFuture<Map<ReplicaId, FeatureLevel>> supported() {
-    Map<ReplicaId, FeatureLevel> levels = new ConcurrentHashMap<>();
-    levels.put(cluster.local(), FeatureLevel.SUPPORTED);
-    return Async.allOf(cluster.others().stream().map(id -> requestLevel(id, levels)).toList())
-        .thenApply(all -> Map.copyOf(levels));
+    return Async.gather(cluster.ids(), this::supportedBy).thenApply(Map::copyOf);
   }
 
-  private CompletableFuture<?> requestLevel(ReplicaId other, Map<ReplicaId, FeatureLevel> levels) {
-    return cluster
-        .messaging
-        .requestInternal(other, SUBJECT, new byte[0], INTERVAL)
-        .thenAccept(response -> levels.put(other, new FeatureLevel(response[0])))
-        .exceptionally(error -> null);
+  private CompletableFuture<FeatureLevel> supportedBy(ReplicaId replica) {
+    return replica.equals(cluster.local())
+        ? CompletableFuture.completedFuture(FeatureLevel.SUPPORTED)
+        : SUPPORTED_LEVEL.call(cluster.messaging.raft, replica, Rpc.EMPTY, INTERVAL);
   }
 }

@@ -9,12 +9,12 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.TransferOutcome;
 import io.vantage.cluster.TransferOutcome.Aborted;
 import io.vantage.cluster.TransferOutcome.AlreadyThere;
 import io.vantage.cluster.TransferOutcome.Moved;
 import io.vantage.cluster.TransferOutcome.Reason;
-import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.raft.engine.EngineMembers;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.ReplicaMessaging;
@@ -35,19 +35,18 @@ final class LeadershipTransfer {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final long MAX_LAG = 5000;
 
-  private static final RecordCodec CODEC =
-      RecordCodec.forMessages(
-          Request.class, TransferOutcome.class, ElectionRequest.class, ElectionResponse.class);
+  private static final Rpc<Request, TransferOutcome> TRANSFER =
+      Rpc.of("transfer", Request.class, TransferOutcome.class);
+  static final Rpc<ElectionRequest, Candidacy> ELECT =
+      Rpc.of("elect", ElectionRequest.class, Candidacy.class);
 
   /** A transfer request that a follower forwards to the leader. */
   private record Request(ReplicaId target, long limitMillis) {}
 
   /** Asks the target to start an election, if it has the leader's log up to this index. */
-  private record ElectionRequest(long term, long lastIndex) {}
+  record ElectionRequest(long term, long lastIndex) {}
 
-  private record ElectionResponse(Candidacy candidacy) {}
-
-  private enum Candidacy {
+  enum Candidacy {
     STARTED,
     ENTRIES_MISSING,
     REFUSED
@@ -65,16 +64,13 @@ final class LeadershipTransfer {
     this.messaging = replica.messaging;
     this.id = replica.partition;
     this.local = settings.local();
-    messaging.handleInternal("transfer/" + id, (from, payload) -> handleForwarded(payload));
-    messaging.handleInternal(
-        "elect/" + id,
-        (from, payload) ->
-            CompletableFuture.supplyAsync(
-                () ->
-                    CODEC.encode(
-                        new ElectionResponse(
-                            startElection(CODEC.decode(payload, ElectionRequest.class)))),
-                replica.getThreadContext()));
+    TRANSFER
+        .in(id)
+        .serve(
+            messaging.raft,
+            (from, request) ->
+                transferAsLeader(request.target, Duration.ofMillis(request.limitMillis)));
+    replica.serve(ELECT, (from, request) -> startElection(request));
   }
 
   /** Starts a transfer from any replica. Thread-safe. */
@@ -129,10 +125,6 @@ final class LeadershipTransfer {
             TimeUnit.MILLISECONDS);
   }
 
-  static byte[] electionRequest(long term, long lastIndex) {
-    return CODEC.encode(new ElectionRequest(term, lastIndex));
-  }
-
   /**
    * Starts an election at once if the caller's term is still the latest. Runs on the target's Raft
    * thread.
@@ -154,18 +146,10 @@ final class LeadershipTransfer {
 
   private CompletableFuture<TransferOutcome> forwardToLeader(
       ReplicaId leader, ReplicaId target, Duration limit) {
-    byte[] payload = CODEC.encode(new Request(target, limit.toMillis()));
     Duration timeout = limit.multipliedBy(2).plus(settings.timing().command());
-    return messaging
-        .requestInternal(leader, "transfer/" + id, payload, timeout)
-        .thenApply(response -> CODEC.decode(response, TransferOutcome.class));
-  }
-
-  /** Performs a transfer that another replica requested. Runs on the leader. */
-  private CompletableFuture<byte[]> handleForwarded(byte[] payload) {
-    Request request = CODEC.decode(payload, Request.class);
-    return transferAsLeader(request.target, Duration.ofMillis(request.limitMillis))
-        .thenApply(CODEC::encode);
+    return TRANSFER
+        .in(id)
+        .call(messaging.raft, leader, new Request(target, limit.toMillis()), timeout);
   }
 
   /**
@@ -301,13 +285,10 @@ final class LeadershipTransfer {
     private void requestElection() {
       electionRequested = true;
       Duration timeout = settings.timing().command();
-      messaging
-          .requestInternal(
-              target,
-              "elect/" + id,
-              electionRequest(term, replica.getLogWriter().getLastIndex()),
-              timeout)
-          .thenApply(response -> CODEC.decode(response, ElectionResponse.class).candidacy)
+      ElectionRequest request = new ElectionRequest(term, replica.getLogWriter().getLastIndex());
+      ELECT
+          .in(id)
+          .call(messaging.raft, target, request, timeout)
           .whenCompleteAsync(
               (candidacy, error) -> {
                 if (outcome.isDone() || replica.getTerm() > term) {

@@ -9,9 +9,10 @@ import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.engine.RaftReplica;
 import io.vantage.cluster.raft.engine.Reconfiguration;
+import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,8 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 final class MemberRequests {
-  private static final String SUBJECT = "change-members";
+  private static final Rpc<Request, Response> RECONFIGURE =
+      Rpc.of("change-members", Request.class, Response.class);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   /**
@@ -33,12 +35,16 @@ final class MemberRequests {
    */
   private static final Duration REFUSAL_RETRY_TIME = Duration.ofSeconds(1);
 
+  private sealed interface Request {}
+
+  private record ChangeMembers(MemberChange change) implements Request {}
+
+  private record AddPartition(PartitionId partition) implements Request {}
+
   /** The leader's response. If the request was neither accepted nor refused, it must be retried. */
   private record Response(boolean accepted, Optional<String> refusal) {}
 
   private static final Response RETRY = new Response(false, Optional.empty());
-  private static final RecordCodec CODEC =
-      RecordCodec.forMessages(MemberChange.class, Response.class, PartitionId.class);
 
   private final RaftReplica system;
   private final Reconfiguration reconfiguration;
@@ -46,10 +52,7 @@ final class MemberRequests {
   MemberRequests(RaftReplica system, Reconfiguration reconfiguration) {
     this.system = system;
     this.reconfiguration = reconfiguration;
-    system.messaging.handleInternal(
-        SUBJECT,
-        (from, change) ->
-            handleOnLeader(CODEC.decode(change, Object.class)).thenApply(CODEC::encode));
+    RECONFIGURE.serve(system.messaging.raft, (from, request) -> handleOnLeader(request));
   }
 
   /**
@@ -68,12 +71,13 @@ final class MemberRequests {
                 membership.find(added.id()).isEmpty() && !membership.removed().contains(added.id()))
         .map(added -> retry(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
-        .thenCompose(reachable -> retry(() -> sendToLeader(change), System.nanoTime()));
+        .thenCompose(
+            reachable -> retry(() -> sendToLeader(new ChangeMembers(change)), System.nanoTime()));
   }
 
   /** Requests a new partition, and completes when a majority knows of it. */
   CompletableFuture<Void> addPartition(PartitionId partition) {
-    return retry(() -> sendToLeader(partition), System.nanoTime());
+    return retry(() -> sendToLeader(new AddPartition(partition)), System.nanoTime());
   }
 
   private CompletableFuture<Response> probe(Replica added) {
@@ -104,13 +108,11 @@ final class MemberRequests {
               } else if (elapsed.compareTo(system.settings.timing().proposal()) > 0) {
                 return failedFuture(new TimeoutException("no majority has confirmed the change"));
               }
-              return new CompletableFuture<Void>()
-                  .completeOnTimeout(null, RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenCompose(later -> retry(attempt, startNanos));
+              return Async.after(RETRY_DELAY).thenCompose(later -> retry(attempt, startNanos));
             });
   }
 
-  private CompletableFuture<Response> sendToLeader(Object change) {
+  private CompletableFuture<Response> sendToLeader(Request request) {
     Duration timeout = system.settings.timing().command();
     return system
         .leadership()
@@ -118,27 +120,20 @@ final class MemberRequests {
         .map(
             leader ->
                 leader.equals(system.settings.local())
-                    ? handleOnLeader(change).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    : system
-                        .messaging
-                        .requestInternal(leader, SUBJECT, CODEC.encode(change), timeout)
-                        .thenApply(response -> CODEC.decode(response, Response.class)))
+                    ? handleOnLeader(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    : RECONFIGURE.call(system.messaging.raft, leader, request, timeout))
         .orElse(completedFuture(RETRY))
         .exceptionally(error -> RETRY);
   }
 
-  /**
-   * Handles a request on the leader. The request is a {@link MemberChange}, or the ID of a
-   * partition to add.
-   */
-  private CompletableFuture<Response> handleOnLeader(Object change) {
+  private CompletableFuture<Response> handleOnLeader(Request request) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
             return new Response(
-                change instanceof PartitionId id
-                    ? reconfiguration.addPartition(id)
-                    : reconfiguration.begin((MemberChange) change),
+                request instanceof AddPartition add
+                    ? reconfiguration.addPartition(add.partition)
+                    : reconfiguration.begin(((ChangeMembers) request).change),
                 Optional.empty());
           } catch (MemberChangeException e) {
             return refusal(e.getMessage());

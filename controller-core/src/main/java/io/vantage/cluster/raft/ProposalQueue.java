@@ -13,6 +13,7 @@ import io.vantage.cluster.UpdateFailedException;
 import io.vantage.cluster.raft.Proposals.Proposal;
 import io.vantage.cluster.raft.engine.Batch;
 import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.concurrent.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,8 +50,6 @@ final class ProposalQueue {
   /** More would fill a slow link, and delay the heartbeats of other partitions. */
   private static final int MAX_BYTES_IN_FLIGHT = 128 << 10;
 
-  private static final long MIN_BACKOFF_NANOS = 5_000_000;
-  private static final long MAX_BACKOFF_NANOS = 100_000_000;
   private static final Duration RESEND_CHECK_INTERVAL = Duration.ofMillis(20);
 
   /**
@@ -100,8 +99,9 @@ final class ProposalQueue {
   private int window;
 
   private long resendAtNanos;
-  private long timeoutNanos;
-  private long backoffNanos;
+  private final Backoff responseTimeout;
+  private final Backoff pauseAfterFailure =
+      new Backoff(Duration.ofMillis(5), Duration.ofMillis(100));
   private boolean willCheckForResend;
 
   /**
@@ -112,6 +112,7 @@ final class ProposalQueue {
   ProposalQueue(RaftReplica replica, ThreadContext partitionThread, long incarnation) {
     this.replica = replica;
     this.timing = replica.settings.timing();
+    this.responseTimeout = new Backoff(timing.command(), timing.maxResponseWait());
     this.raftThread = replica.getThreadContext();
     this.partitionThread = partitionThread;
     this.incarnation = incarnation;
@@ -152,8 +153,8 @@ final class ProposalQueue {
       resetTimeouts();
     } else if (System.nanoTime() - resendAtNanos >= 0) {
       // Back off, to avoid overloading a leader that responds slowly.
-      timeoutNanos = Math.min(2 * timeoutNanos, timing.maxResponseWait().toNanos());
-      backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+      responseTimeout.next();
+      pauseAfterFailure.next();
       startOver(1);
     }
     while (hasRoom() && waiting.isAnyDue()) {
@@ -186,9 +187,9 @@ final class ProposalQueue {
   }
 
   private void resetTimeouts() {
-    timeoutNanos = timing.command().toNanos();
-    backoffNanos = MIN_BACKOFF_NANOS;
-    resendAtNanos = System.nanoTime() + timeoutNanos;
+    responseTimeout.reset();
+    pauseAfterFailure.reset();
+    resendAtNanos = System.nanoTime() + responseTimeout.peek().toNanos();
     hasFailed = false;
   }
 
@@ -196,7 +197,7 @@ final class ProposalQueue {
     attempt++;
     hasFailed = false;
     window = newWindow;
-    resendAtNanos = System.nanoTime() + timeoutNanos;
+    resendAtNanos = System.nanoTime() + responseTimeout.peek().toNanos();
     inFlight.forEach(batch -> batch.isSent = false);
   }
 
@@ -288,7 +289,7 @@ final class ProposalQueue {
       renumber(stale.incarnation());
     } else if (sentInAttempt == attempt && !hasFailed) {
       hasFailed = true;
-      resendAtNanos = System.nanoTime() + backoffNanos;
+      resendAtNanos = System.nanoTime() + pauseAfterFailure.peek().toNanos();
     }
   }
 

@@ -20,6 +20,7 @@ import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.concurrent.Backoff;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -55,8 +56,6 @@ final class TcpPeer {
   private static final int MAX_PENDING_REQUESTS = 10_000;
   private static final int CONNECT_MILLIS = 1000;
   private static final int MAX_FRAMES_PER_FLUSH = 256;
-  private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private record PendingRequest(PeerFrame.Request frame, CompletableFuture<byte[]> response) {}
@@ -89,7 +88,7 @@ final class TcpPeer {
   /** The last TLS failure that was logged. */
   private String lastTlsError = "";
 
-  private long backoffNanos = MIN_BACKOFF_NANOS;
+  private final Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
   private long nextConnectNanos = System.nanoTime();
   private long lastReadNanos = System.nanoTime();
 
@@ -229,8 +228,7 @@ final class TcpPeer {
   private void connected(Channel newChannel, Throwable error) {
     connecting = false;
     if (error != null || closed) {
-      nextConnectNanos = System.nanoTime() + backoffNanos;
-      backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
+      nextConnectNanos = System.nanoTime() + backoff.next().toNanos();
       if (newChannel != null) {
         newChannel.close();
       }
@@ -240,7 +238,7 @@ final class TcpPeer {
       }
       connectionLost &= isReset(error);
       if (connectionLost && !closed) {
-        loop.schedule(this::reconnect, backoffNanos, TimeUnit.NANOSECONDS);
+        loop.schedule(this::reconnect, backoff.peek().toNanos(), TimeUnit.NANOSECONDS);
       }
       return;
     }
@@ -327,7 +325,7 @@ final class TcpPeer {
       }
 
       lastReadNanos = System.nanoTime();
-      backoffNanos = MIN_BACKOFF_NANOS;
+      backoff.reset();
       PeerFrame frame = PeerFrame.decode(bytes);
       if (frame instanceof PeerFrame.Response response) {
         take(response.id()).complete(response.payload());
@@ -345,15 +343,14 @@ final class TcpPeer {
       if (channel == context.channel()) {
         channel = null;
 
-        long pause = backoffNanos;
+        long pause = backoff.next().toNanos();
         nextConnectNanos = System.nanoTime() + pause;
-        backoffNanos = Math.min(2 * pause, MAX_BACKOFF_NANOS);
         failAll(new ConnectException("connection to " + remote.id() + " was lost"));
         if (closed) {
           return;
         }
         connectionLost = true;
-        if (pause == MIN_BACKOFF_NANOS) {
+        if (backoff.failures() == 1) {
           connect();
         } else {
           // The other end keeps closing without a response, as a proxy does.

@@ -3,7 +3,6 @@ package io.vantage.cluster.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -197,8 +196,8 @@ class RecordCodecTest {
     assertThatThrownBy(
             () -> new RecordCodec(1, List.of(new Type(10, Point.class), new Type(10, Empty.class))))
         .hasMessageContaining("type id 10 of Empty is taken");
-    assertThatThrownBy(() -> new RecordCodec(1, List.of(new Type(10, String.class))))
-        .hasMessageContaining("not a record");
+    assertThatThrownBy(() -> new RecordCodec(1, List.of(new Type(10, Thread.class))))
+        .hasMessageContaining("unsupported type");
     assertThatThrownBy(() -> new RecordCodec(1, List.of(new Type(10, NoWay.class))))
         .hasMessageContaining("unsupported type java.lang.Thread");
     assertThatThrownBy(() -> new RecordCodec(256, List.of())).hasMessageContaining("256");

@@ -1,8 +1,8 @@
 package io.vantage.cluster.contract;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.cluster.IncompatibleUpdateException;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -79,7 +79,12 @@ final class LocalCluster extends TestCluster {
     long term = log(leader, partition).leadership().term();
     at(candidate)
         .messaging
-        .receive(leader, "elect/" + partition, LeadershipTransfer.electionRequest(term, 0))
+        .receive(
+            leader,
+            "elect/" + partition,
+            LeadershipTransfer.ELECT
+                .requestFormat()
+                .encode(new LeadershipTransfer.ElectionRequest(term, 0)))
         .orTimeout(5, TimeUnit.SECONDS)
         .join();
   }

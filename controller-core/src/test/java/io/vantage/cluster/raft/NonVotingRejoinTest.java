@@ -66,7 +66,7 @@ class NonVotingRejoinTest extends RejoinContract {
               answers.incrementAndGet();
             }
             // A leader whose back-off is reset tries the snapshot again, instead of an append.
-            boolean resets = subject.equals("past/p1") && answers.get() == 0;
+            boolean resets = subject.equals("log-status/p1") && answers.get() == 0;
             return !resets && !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
           });
       network.heal();

@@ -2,13 +2,12 @@ package io.vantage.openflow.connection;
 
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,10 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectionRelays implements SwitchRelays {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionRelays.class);
-
-  private static final String OPEN = "switch-relay-open";
-  private static final String TO_SWITCH = "switch-to";
-  private static final String FROM_SWITCH = "switch-from";
 
   private final OpenFlowServer server;
   private final ReplicaId local;
@@ -66,9 +61,9 @@ public final class ConnectionRelays implements SwitchRelays {
     this.messaging = messaging;
     this.leads = leads;
     this.reachability = reachability;
-    messaging.handle(OPEN, this::startRelaying);
-    messaging.handle(TO_SWITCH, this::toSwitch);
-    messaging.handle(FROM_SWITCH, this::fromSwitch);
+    Relay.OPEN.serve(messaging, this::startRelaying);
+    Relay.TO_SWITCH.serve(messaging, this::toSwitch);
+    Relay.FROM_SWITCH.serve(messaging, this::fromSwitch);
   }
 
   @Override
@@ -87,7 +82,9 @@ public final class ConnectionRelays implements SwitchRelays {
       Optional.ofNullable(outgoing.get(dpid)).ifPresent(RelayHandler::endSoon);
       return CompletableFuture.completedFuture(null);
     }
-    Relay relay = new Relay(messaging, TO_SWITCH, via, dpid, lastNumber.incrementAndGet());
+    Relay relay =
+        new Relay(
+            messaging, Relay.TO_SWITCH, via, new Relay.Id(dpid, lastNumber.incrementAndGet()));
     RelayedChannel channel = new RelayedChannel(relay);
     incoming.put(relay, channel);
     CompletableFuture<Void> finished = new CompletableFuture<>();
@@ -98,9 +95,9 @@ public final class ConnectionRelays implements SwitchRelays {
               incoming.remove(relay);
               finished.complete(null);
             });
-    relay
-        .request(OPEN, new byte[0], OPEN_TIMEOUT)
-        .thenAccept(answer -> server.serveRelayed(channel, version(answer)))
+    Relay.OPEN
+        .call(messaging, via, relay.id(), OPEN_TIMEOUT)
+        .thenAccept(version -> server.serveRelayed(channel, version))
         .whenComplete(
             (done, error) -> {
               if (error != null) {
@@ -117,17 +114,8 @@ public final class ConnectionRelays implements SwitchRelays {
     return Optional.ofNullable(outgoing.get(dpid)).map(relay -> Connection.address(relay.channel));
   }
 
-  private static OpenFlowVersion version(byte[] answer) {
-    return Arrays.stream(OpenFlowVersion.values())
-        .filter(version -> answer.length == 1 && version.wire() == answer[0])
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException("the relayed switch has an unknown OpenFlow version"));
-  }
-
-  private CompletableFuture<byte[]> startRelaying(ReplicaId to, byte[] message) {
-    Relay relay = relay(FROM_SWITCH, to, message);
+  private CompletableFuture<OpenFlowVersion> startRelaying(ReplicaId to, Relay.Id id) {
+    Relay relay = new Relay(messaging, Relay.FROM_SWITCH, to, id);
     DatapathId dpid = relay.dpid();
     if (!leads.test(to, dpid)) {
       return refused(to + " does not lead the partition of switch " + dpid);
@@ -145,12 +133,12 @@ public final class ConnectionRelays implements SwitchRelays {
   }
 
   /**
-   * Starts to relay a connection, and returns the switch's encoded OpenFlow version.
+   * Starts to relay a connection, and returns the switch's OpenFlow version.
    *
    * @throws CompletionException if the connection is busy. This type is used because a future would
    *     wrap any other exception, and so add its class name to the message.
    */
-  private byte[] startRelaying(Connection connection, Relay relay) {
+  private OpenFlowVersion startRelaying(Connection connection, Relay relay) {
     DatapathId dpid = relay.dpid();
     RelayHandler handler =
         new RelayHandler(
@@ -168,7 +156,7 @@ public final class ConnectionRelays implements SwitchRelays {
     }
     LOG.info("Relaying switch {} to {}, which leads its partition", dpid, relay.peer());
     outgoing.put(dpid, handler);
-    return handler.encodedVersion();
+    return handler.version;
   }
 
   private void ended(RelayHandler handler, boolean connected) {
@@ -184,28 +172,19 @@ public final class ConnectionRelays implements SwitchRelays {
     }
   }
 
-  private CompletableFuture<byte[]> toSwitch(ReplicaId from, byte[] message) {
-    Relay relay = relay(FROM_SWITCH, from, message);
+  private CompletableFuture<Rpc.Empty> toSwitch(ReplicaId from, Relay.Chunk chunk) {
+    Relay relay = new Relay(messaging, Relay.FROM_SWITCH, from, chunk.relay());
     RelayHandler handler = outgoing.get(relay.dpid());
-    return handler == null ? refused("the relay has ended") : handler.write(relay, bytes(message));
+    return handler == null ? refused("the relay has ended") : handler.write(relay, chunk.bytes());
   }
 
-  private CompletableFuture<byte[]> fromSwitch(ReplicaId from, byte[] message) {
-    RelayedChannel channel = incoming.get(relay(TO_SWITCH, from, message));
-    return channel == null ? refused("the relay has ended") : channel.receive(bytes(message));
+  private CompletableFuture<Rpc.Empty> fromSwitch(ReplicaId from, Relay.Chunk chunk) {
+    RelayedChannel channel =
+        incoming.get(new Relay(messaging, Relay.TO_SWITCH, from, chunk.relay()));
+    return channel == null ? refused("the relay has ended") : channel.receive(chunk.bytes());
   }
 
-  /** Returns the relay that a message from the other end refers to. */
-  private Relay relay(String subject, ReplicaId peer, byte[] message) {
-    ByteBuffer in = ByteBuffer.wrap(message);
-    return new Relay(messaging, subject, peer, new DatapathId(in.getLong()), in.getLong());
-  }
-
-  private static byte[] bytes(byte[] message) {
-    return Arrays.copyOfRange(message, Relay.HEADER_BYTES, message.length);
-  }
-
-  private static CompletableFuture<byte[]> refused(String reason) {
+  private static <T> CompletableFuture<T> refused(String reason) {
     return CompletableFuture.failedFuture(new IOException(reason));
   }
 }

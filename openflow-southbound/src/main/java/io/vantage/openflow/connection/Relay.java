@@ -2,21 +2,24 @@ package io.vantage.openflow.connection;
 
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.DatapathId;
-import java.nio.ByteBuffer;
+import io.vantage.model.OpenFlowVersion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Identifies one relay of a switch's connection, and sends messages to the other end. Thread-safe.
  *
- * @param subject the subject of the messages to the other end
+ * @param direction {@link #TO_SWITCH} at the leader, and {@link #FROM_SWITCH} at the relaying
+ *     replica
  * @param peer the replica at the other end
- * @param number the relay's ID, which the leader chooses and never reuses
  */
-record Relay(
-    ClusterMessaging messaging, String subject, ReplicaId peer, DatapathId dpid, long number) {
-  static final int HEADER_BYTES = 2 * Long.BYTES;
+record Relay(ClusterMessaging messaging, Rpc<Chunk, Rpc.Empty> direction, ReplicaId peer, Id id) {
+  static final Rpc<Id, OpenFlowVersion> OPEN =
+      Rpc.of("switch-relay-open", Id.class, OpenFlowVersion.class);
+  static final Rpc<Chunk, Rpc.Empty> TO_SWITCH = Rpc.of("switch-to", Chunk.class);
+  static final Rpc<Chunk, Rpc.Empty> FROM_SWITCH = Rpc.of("switch-from", Chunk.class);
 
   /**
    * The timeout for sending data. It is long, because data waits while the switch reads slowly. A
@@ -24,26 +27,26 @@ record Relay(
    */
   private static final Duration SEND_TIMEOUT = Duration.ofMinutes(1);
 
+  /** The switch, and a number that the leader chooses and never reuses. */
+  record Id(DatapathId dpid, long number) {}
+
+  /** A part of the stream of OpenFlow messages. An empty one ends the relay. */
+  record Chunk(Id relay, byte[] bytes) {}
+
+  DatapathId dpid() {
+    return id.dpid;
+  }
+
   /**
    * Sends bytes to the other end. Call it again only after the previous bytes have been accepted.
    * The future fails if the other end has ended the relay, or does not accept the bytes in time.
    */
-  CompletableFuture<byte[]> send(byte[] bytes) {
-    return request(subject, bytes, SEND_TIMEOUT);
+  CompletableFuture<Rpc.Empty> send(byte[] bytes) {
+    return direction.call(messaging, peer, new Chunk(id, bytes), SEND_TIMEOUT);
   }
 
   /** Notifies the other end that the relay has ended. */
   void end() {
     send(new byte[0]);
-  }
-
-  CompletableFuture<byte[]> request(String requestSubject, byte[] bytes, Duration timeout) {
-    byte[] message =
-        ByteBuffer.allocate(HEADER_BYTES + bytes.length)
-            .putLong(dpid.value())
-            .putLong(number)
-            .put(bytes)
-            .array();
-    return messaging.request(peer, requestSubject, message, timeout);
   }
 }

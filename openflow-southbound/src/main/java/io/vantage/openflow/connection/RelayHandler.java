@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.protocol.MessageType;
 import java.io.ByteArrayOutputStream;
@@ -52,7 +53,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   private final ByteArrayOutputStream buffered = new ByteArrayOutputStream();
 
   /** Completes when there is room for more data from the leader. */
-  private CompletableFuture<byte[]> roomForMore = new CompletableFuture<>();
+  private CompletableFuture<Rpc.Empty> roomForMore = new CompletableFuture<>();
 
   private Relay relay;
   private boolean sending;
@@ -87,10 +88,10 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Relays the connection to a different replica from now on. Returns the encoded OpenFlow version.
+   * Relays the connection to a different replica from now on. Returns the OpenFlow version.
    * Thread-safe.
    */
-  CompletableFuture<byte[]> redirectTo(Relay next) {
+  CompletableFuture<OpenFlowVersion> redirectTo(Relay next) {
     return CompletableFuture.supplyAsync(
         () -> {
           if (stopped) {
@@ -100,14 +101,9 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
           relay = next;
           sending = false;
           forward();
-          return encodedVersion();
+          return version;
         },
         channel.eventLoop());
-  }
-
-  /** Returns the switch's OpenFlow version, encoded for the leader. */
-  byte[] encodedVersion() {
-    return new byte[] {(byte) version.wire()};
   }
 
   /**
@@ -116,7 +112,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
    */
   private void endRelay() {
     relay.end();
-    roomForMore.complete(new byte[0]);
+    roomForMore.complete(Rpc.EMPTY);
   }
 
   /** Ends the relay. Thread-safe. */
@@ -217,8 +213,8 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
    * Writes bytes from the leader to the switch. The future completes when there is room for more.
    * Thread-safe.
    */
-  CompletableFuture<byte[]> write(Relay from, byte[] bytes) {
-    CompletableFuture<byte[]> response = new CompletableFuture<>();
+  CompletableFuture<Rpc.Empty> write(Relay from, byte[] bytes) {
+    CompletableFuture<Rpc.Empty> response = new CompletableFuture<>();
     channel
         .eventLoop()
         .execute(
@@ -228,14 +224,14 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
                 return;
               }
               if (bytes.length == 0) {
-                response.complete(bytes);
+                response.complete(Rpc.EMPTY);
                 stopRelaying();
                 return;
               }
               channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
               roomForMore = response;
               if (channel.isWritable()) {
-                roomForMore.complete(new byte[0]);
+                roomForMore.complete(Rpc.EMPTY);
               }
             });
     return response;
@@ -246,7 +242,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
     if (channel.isWritable()) {
       // The switch is still reading, so its echo reply will come.
       missedEchoes = Math.min(missedEchoes, 1);
-      roomForMore.complete(new byte[0]);
+      roomForMore.complete(Rpc.EMPTY);
     }
   }
 

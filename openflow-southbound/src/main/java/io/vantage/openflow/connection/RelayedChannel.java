@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
+import io.vantage.cluster.Rpc;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -30,7 +31,7 @@ final class RelayedChannel extends AbstractChannel {
   /** OpenFlow messages are combined into one cluster message up to this size. */
   private static final int MAX_BYTES = 256 * 1024;
 
-  private record Inbound(byte[] bytes, CompletableFuture<byte[]> accepted) {}
+  private record Inbound(byte[] bytes, CompletableFuture<Rpc.Empty> accepted) {}
 
   private final Relay relay;
   private final ChannelConfig config = new DefaultChannelConfig(this);
@@ -50,7 +51,7 @@ final class RelayedChannel extends AbstractChannel {
    * Receives bytes that the switch has sent. An empty array means that the relay has ended. The
    * future completes when there is room for more. Thread-safe.
    */
-  CompletableFuture<byte[]> receive(byte[] bytes) {
+  CompletableFuture<Rpc.Empty> receive(byte[] bytes) {
     Inbound inbound = new Inbound(bytes, new CompletableFuture<>());
     inbox.add(inbound);
     if (!open) {
@@ -72,13 +73,13 @@ final class RelayedChannel extends AbstractChannel {
   private void deliver() {
     Inbound inbound = reading ? inbox.poll() : null;
     if (inbound != null && inbound.bytes().length == 0) {
-      inbound.accepted().complete(inbound.bytes());
+      inbound.accepted().complete(Rpc.EMPTY);
       close();
     } else if (inbound != null) {
       reading = false;
       pipeline().fireChannelRead(Unpooled.wrappedBuffer(inbound.bytes()));
       pipeline().fireChannelReadComplete();
-      inbound.accepted().complete(new byte[0]);
+      inbound.accepted().complete(Rpc.EMPTY);
     }
   }
 

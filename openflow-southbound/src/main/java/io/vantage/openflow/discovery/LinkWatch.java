@@ -2,12 +2,12 @@ package io.vantage.openflow.discovery;
 
 import com.google.common.primitives.Longs;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortCounters;
 import io.vantage.model.PortNumbers;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
 import java.util.ArrayList;

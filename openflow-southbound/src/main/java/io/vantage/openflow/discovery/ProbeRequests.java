@@ -2,11 +2,10 @@ package io.vantage.openflow.discovery;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.vantage.cluster.ClusterMessaging;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.network.Masters;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,36 +19,25 @@ public final class ProbeRequests {
   /** The timeout of each step of a link investigation (see {@link LinkWatch}). */
   static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private static final String SUBJECT = "probe";
+  private static final Rpc<ConnectPoint, Boolean> PROBE =
+      Rpc.of("probe-port", ConnectPoint.class, Boolean.class);
 
-  private record ProbeRequest(ConnectPoint port) {
-    static final RecordCodec CODEC = RecordCodec.forMessages(ProbeRequest.class);
-  }
-
-  private final ClusterMessaging messaging;
-  private final Function<DatapathId, Optional<ReplicaId>> masters;
+  private final Masters masters;
 
   /**
    * Starts to answer requests from other replicas immediately.
    *
    * @param local returns the discovery of a switch that is connected to this replica
    */
-  public ProbeRequests(
-      ClusterMessaging messaging,
-      Function<DatapathId, Optional<ReplicaId>> masters,
-      Function<DatapathId, Optional<SwitchDiscovery>> local) {
-    this.messaging = messaging;
+  public ProbeRequests(Masters masters, Function<DatapathId, Optional<SwitchDiscovery>> local) {
     this.masters = masters;
-    messaging.handle(
-        SUBJECT,
-        (from, message) -> {
-          ConnectPoint port = ProbeRequest.CODEC.decode(message, ProbeRequest.class).port();
-          return local
-              .apply(port.dpid())
-              .map(discovery -> discovery.probeNow(port.port()))
-              .orElseGet(() -> CompletableFuture.completedFuture(false))
-              .thenApply(sent -> new byte[] {(byte) (sent ? 1 : 0)});
-        });
+    PROBE.serve(
+        masters.cluster().messaging(),
+        (from, port) ->
+            local
+                .apply(port.dpid())
+                .map(discovery -> discovery.probeNow(port.port()))
+                .orElseGet(() -> CompletableFuture.completedFuture(false)));
   }
 
   /**
@@ -57,11 +45,8 @@ public final class ProbeRequests {
    * them, and fails otherwise.
    */
   CompletableFuture<Void> send(ConnectPoint port) {
-    byte[] message = ProbeRequest.CODEC.encode(new ProbeRequest(port));
     return masters
-        .apply(port.dpid())
-        .map(master -> messaging.request(master, SUBJECT, message, TIMEOUT))
-        .orElseGet(() -> CompletableFuture.completedFuture(new byte[1]))
-        .thenAccept(sent -> checkState(sent[0] == 1, "port %s was not probed", port));
+        .call(port.dpid(), PROBE, port, TIMEOUT)
+        .thenAccept(sent -> checkState(sent, "port %s was not probed", port));
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.openflow.flow;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
 import io.vantage.model.DesiredEntry;
@@ -16,7 +17,6 @@ import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkView;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;

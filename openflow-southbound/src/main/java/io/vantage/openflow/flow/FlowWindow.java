@@ -22,7 +22,7 @@ final class FlowWindow {
   private static final int BATCHES = 4;
 
   /**
-   * GatewayWaiters this close together count as one burst. Some switches process everything that
+   * Confirmations this close together count as one burst. Some switches process everything that
    * they have read, and then confirm it all at once.
    */
   private static final int BURST_MILLIS = 10;

@@ -1,6 +1,7 @@
 package io.vantage.openflow.flow;
 
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DesiredKey;
 import io.vantage.model.FlowKey;
 import io.vantage.network.CommandRejectedException;
@@ -9,7 +10,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.UnknownSwitchException;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
 import java.util.ArrayList;

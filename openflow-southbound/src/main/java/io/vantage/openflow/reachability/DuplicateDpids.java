@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.WarningLimiter;
@@ -30,9 +30,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class DuplicateDpids {
   private static final Logger LOG = LoggerFactory.getLogger(DuplicateDpids.class);
-  private static final String DESCRIBE = "duplicate-dpid-describe";
-  private static final String ADDRESS = "duplicate-dpid-address";
-  private static final String ALARM = "duplicate-dpid-alarm";
+  private static final Rpc<DatapathId, ServedSwitch> DESCRIBE =
+      Rpc.of("duplicate-dpid-describe", DatapathId.class, ServedSwitch.class);
+  private static final Rpc<DatapathId, String> ADDRESS =
+      Rpc.of("duplicate-dpid-address", DatapathId.class, String.class);
+  private static final Rpc<AlarmNotice, Rpc.Empty> ALARM =
+      Rpc.of("duplicate-dpid-alarm", AlarmNotice.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(3);
 
@@ -48,12 +51,7 @@ public final class DuplicateDpids {
   public record ServedSwitch(
       String address, SwitchFingerprint fingerprint, Optional<Boolean> hasRules) {}
 
-  private record DpidMessage(DatapathId dpid, String text) {}
-
-  /** Holds the codec, so that it is created on first use and not at start-up. */
-  private static final class Messages {
-    static final RecordCodec CODEC = RecordCodec.forMessages(ServedSwitch.class, DpidMessage.class);
-  }
+  private record AlarmNotice(DatapathId dpid, String text) {}
 
   private static final class Alarm {
     final Backoff backoff = backoff();
@@ -88,18 +86,14 @@ public final class DuplicateDpids {
     this.reachability = reachability;
     this.clock = clock;
     this.relayedAddresses = relayedAddresses;
-    handle(DESCRIBE, request -> servedSwitch.apply(request.dpid()));
-    handle(
-        ADDRESS,
-        request ->
-            completedFuture(
-                new DpidMessage(
-                    request.dpid(), relayedAddresses.apply(request.dpid()).orElse(""))));
-    handle(
-        ALARM,
-        request -> {
-          store(request);
-          return completedFuture(request);
+    DESCRIBE.serve(cluster.messaging(), (from, dpid) -> servedSwitch.apply(dpid));
+    ADDRESS.serve(
+        cluster.messaging(), (from, dpid) -> completedFuture(relayedAddress(dpid).orElse("")));
+    ALARM.serve(
+        cluster.messaging(),
+        (from, alarm) -> {
+          store(alarm);
+          return Rpc.acknowledge();
         });
     timers.every(REPEAT_INTERVAL, this::repeat);
   }
@@ -109,28 +103,9 @@ public final class DuplicateDpids {
     return new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(1));
   }
 
-  private void handle(String subject, Function<DpidMessage, CompletableFuture<?>> handler) {
-    cluster
-        .messaging()
-        .handle(
-            subject,
-            (from, message) ->
-                handler
-                    .apply(Messages.CODEC.decode(message, DpidMessage.class))
-                    .thenApply(Messages.CODEC::encode));
-  }
-
-  private <T> CompletableFuture<T> send(
-      ReplicaId to, String subject, DpidMessage request, Class<T> type) {
-    return cluster
-        .messaging()
-        .request(to, subject, Messages.CODEC.encode(request), TIMEOUT)
-        .thenApply(response -> Messages.CODEC.decode(response, type));
-  }
-
   /** Asks the master of a switch to describe it. */
   public CompletableFuture<ServedSwitch> describe(DatapathId dpid, ReplicaId master) {
-    return send(master, DESCRIBE, new DpidMessage(dpid, ""), ServedSwitch.class);
+    return DESCRIBE.call(cluster.messaging(), master, dpid, TIMEOUT);
   }
 
   /** Returns the switch's address if this replica relays its connection to another replica. */
@@ -143,9 +118,11 @@ public final class DuplicateDpids {
     Optional<ReplicaId> relay = reachability.relay(channel.dpid());
     return !channel.isRelayed() || relay.isEmpty()
         ? completedFuture(channel.address())
-        : send(relay.get(), ADDRESS, new DpidMessage(channel.dpid(), ""), DpidMessage.class)
+        : ADDRESS
+            .call(cluster.messaging(), relay.get(), channel.dpid(), TIMEOUT)
             .handle(
-                (it, error) -> it == null || it.text().isEmpty() ? channel.address() : it.text());
+                (address, error) ->
+                    error != null || address.isEmpty() ? channel.address() : address);
   }
 
   /** Returns how long to keep the next refused switch with this datapath ID waiting. */
@@ -163,14 +140,14 @@ public final class DuplicateDpids {
         "two switches have this datapath ID: the one at %s is controlled, the one at %s is not"
             .formatted(servedSwitch, otherAddress);
     warnings.warn("Switch {}: {}", dpid, text);
-    Alarm alarm = store(new DpidMessage(dpid, text));
+    Alarm alarm = store(new AlarmNotice(dpid, text));
     if (alarm.openConnections.getAndIncrement() == 0) {
       broadcast(dpid, alarm);
     }
     var unused = gone.whenComplete((done, error) -> alarm.openConnections.decrementAndGet());
   }
 
-  private Alarm store(DpidMessage request) {
+  private Alarm store(AlarmNotice request) {
     Alarm alarm = renew(request.dpid());
     alarm.text = request.text();
     return alarm;
@@ -198,7 +175,7 @@ public final class DuplicateDpids {
 
   private void broadcast(DatapathId dpid, Alarm alarm) {
     for (ReplicaId id : cluster.others()) {
-      var unused = send(id, ALARM, new DpidMessage(dpid, alarm.text), DpidMessage.class);
+      var unused = ALARM.call(cluster.messaging(), id, new AlarmNotice(dpid, alarm.text), TIMEOUT);
     }
   }
 

@@ -1,8 +1,8 @@
 package io.vantage.openflow.reachability;
 
-import com.google.common.primitives.Longs;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel;
@@ -31,7 +31,7 @@ public final class IndirectEcho {
   private static final Duration GRACE_TIME = Duration.ofSeconds(1);
 
   private static final Duration TIMEOUT = Duration.ofMillis(800);
-  private static final String SUBJECT = "echo";
+  private static final Rpc<DatapathId, Rpc.Empty> ECHO = Rpc.of("echo", DatapathId.class);
 
   private final Cluster cluster;
   private final Reachability reachability;
@@ -47,18 +47,16 @@ public final class IndirectEcho {
       Function<DatapathId, Optional<SwitchChannel>> channels) {
     this.cluster = cluster;
     this.reachability = reachability;
-    cluster
-        .messaging()
-        .handle(
-            SUBJECT,
-            (from, dpid) ->
-                channels
-                    .apply(new DatapathId(Longs.fromByteArray(dpid)))
-                    .map(channel -> channel.echo().thenApply(roundTrip -> new byte[0]))
-                    .orElseGet(
-                        () ->
-                            CompletableFuture.failedFuture(
-                                new SwitchGoneException("not connected here"))));
+    ECHO.serve(
+        cluster.messaging(),
+        (from, dpid) ->
+            channels
+                .apply(dpid)
+                .map(channel -> channel.echo().thenApply(roundTrip -> Rpc.EMPTY))
+                .orElseGet(
+                    () ->
+                        CompletableFuture.failedFuture(
+                            new SwitchGoneException("not connected here"))));
   }
 
   /** Watches an echo request that has just been sent. */
@@ -93,9 +91,7 @@ public final class IndirectEcho {
           }
         };
     var unused =
-        cluster
-            .messaging()
-            .request(other, SUBJECT, Longs.toByteArray(sw.dpid().value()), TIMEOUT)
+        ECHO.call(cluster.messaging(), other, sw.dpid(), TIMEOUT)
             .thenRun(() -> sw.pacer().after(GRACE_TIME, sw, closeIfUnanswered));
   }
 }

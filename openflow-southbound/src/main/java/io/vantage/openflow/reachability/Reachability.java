@@ -6,12 +6,11 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.session.SwitchLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -46,10 +45,9 @@ public final class Reachability {
   /** The minimum time between two reports. */
   private static final Duration MIN_REPORT_INTERVAL = Duration.ofMillis(50);
 
-  private static final String SUBJECT = "reachability";
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Report.class);
-  private static final byte[] ACCEPTED = {1};
-  private static final byte[] SEND_ALL = {0};
+  /** The response is false if the receiver has missed a report, and needs all connections. */
+  private static final Rpc<Report, Boolean> REPORT =
+      Rpc.of("reachability", Report.class, Boolean.class);
 
   /**
    * Each periodic report repeats this many connections, so that their round-trip times stay
@@ -140,16 +138,13 @@ public final class Reachability {
     this.onChange = onChange;
     this.connectedElsewhere = connectedElsewhere;
     connectionsByReplica.put(cluster.local(), localConnections);
-    cluster
-        .messaging()
-        .handle(
-            SUBJECT,
-            (from, message) -> {
-              CompletableFuture<byte[]> response = new CompletableFuture<>();
-              Report report = CODEC.decode(message, Report.class);
-              timers.run(() -> response.complete(received(from, report) ? ACCEPTED : SEND_ALL));
-              return response;
-            });
+    REPORT.serve(
+        cluster.messaging(),
+        (from, report) -> {
+          CompletableFuture<Boolean> response = new CompletableFuture<>();
+          timers.run(() -> response.complete(received(from, report)));
+          return response;
+        });
   }
 
   /**
@@ -296,12 +291,12 @@ public final class Reachability {
       return;
     }
     recipient.inFlight = true;
-    byte[] message = CODEC.encode(nextReport(recipient, !lastNumberFrom.containsKey(to)));
+    Report report = nextReport(recipient, !lastNumberFrom.containsKey(to));
     timers.whenDone(
-        cluster.messaging().request(to, SUBJECT, message, INTERVAL),
-        response -> {
+        REPORT.call(cluster.messaging(), to, report, INTERVAL),
+        accepted -> {
           setAlive(to, true);
-          recipient.needsAll |= Arrays.equals(response, SEND_ALL);
+          recipient.needsAll |= !accepted;
           timers.after(MIN_REPORT_INTERVAL, () -> sendRemaining(to, recipient));
         },
         error -> {

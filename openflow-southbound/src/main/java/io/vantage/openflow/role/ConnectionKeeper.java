@@ -4,12 +4,12 @@ import static java.util.Comparator.comparing;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.reachability.SwitchRelays;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchLoop;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;

@@ -3,9 +3,11 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
+import io.vantage.network.Masters;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.reachability.Reachability;
 import java.util.LinkedHashMap;
@@ -21,7 +23,11 @@ public record Mastership(
     Cluster cluster, NetworkView view, Assignment assignment, Reachability reachability) {
   /** Returns the leadership of the switch's partition, or empty if the switch has no partition. */
   public Optional<Leadership> leadership(DatapathId dpid) {
-    return view.partitionOf(dpid).map(partition -> cluster.partition(partition).leadership());
+    return masters().logOf(dpid).map(PartitionLog::leadership);
+  }
+
+  public Masters masters() {
+    return new Masters(cluster, view);
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.vantage.openflow.role;
 
 import io.vantage.cluster.Leadership;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.network.NetworkCommand;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;

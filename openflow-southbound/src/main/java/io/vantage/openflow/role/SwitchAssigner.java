@@ -1,10 +1,10 @@
 package io.vantage.openflow.role;
 
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.reachability.Reachability;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
 import java.util.Collections;

@@ -2,6 +2,7 @@ package io.vantage.openflow.role;
 
 import com.google.common.collect.Lists;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Port;
@@ -11,7 +12,6 @@ import io.vantage.network.NetworkCommand.UpdatePorts;
 import io.vantage.network.NetworkCommands;
 import io.vantage.network.Topology;
 import io.vantage.openflow.flow.BaseRules;
-import io.vantage.openflow.session.Backoff;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;

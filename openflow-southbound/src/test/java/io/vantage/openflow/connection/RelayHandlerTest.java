@@ -33,7 +33,11 @@ class RelayHandlerTest {
             new RelayHandler(
                 channel,
                 OpenFlowVersion.OF_1_3,
-                new Relay(messages, "switch", new ReplicaId("r2"), new DatapathId(7), 1),
+                new Relay(
+                    messages,
+                    Relay.FROM_SWITCH,
+                    new ReplicaId("r2"),
+                    new Relay.Id(new DatapathId(7), 1)),
                 () -> replaced,
                 roundTrip -> {},
                 (handler, connected) -> {}));

@@ -4,6 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.seer.placement.Placement;
 import io.vantage.seer.placement.TrackRecord;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  * has crashed.
  */
 final class ElectorStateSync {
-  static final String SUBJECT = "seer/record";
+  static final Rpc<ElectorState, Rpc.Empty> SYNC = Rpc.of("seer/record", ElectorState.class);
   private static final double PERIOD_MILLIS = 2_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Received NOTHING =
@@ -31,7 +32,6 @@ final class ElectorStateSync {
 
   private final Cluster cluster;
   private final Placement placement;
-  private final Failures failures;
   private volatile Received newest = NOTHING;
 
   /** Latest term in which this replica was the elector. Elector thread only. */
@@ -51,24 +51,18 @@ final class ElectorStateSync {
 
   private record Received(ElectorState state, double atMillis) {}
 
-  ElectorStateSync(Cluster cluster, Placement placement, Failures failures) {
+  ElectorStateSync(Cluster cluster, Placement placement) {
     this.cluster = cluster;
     this.placement = placement;
-    this.failures = failures;
   }
 
   /** Receives the state of an elector. Thread-safe. */
-  synchronized CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
-    try {
-      ElectorState latest = Seer.CODEC.decode(message, ElectorState.class);
-      if (latest.term >= newest.state.term) {
-        newest = new Received(latest, Seer.nowMillis());
-        setPreferredSuccessors(latest.successors());
-      }
-    } catch (RuntimeException e) {
-      failures.caught("reading the elector state from " + from, e);
+  synchronized CompletableFuture<Rpc.Empty> received(ElectorState latest) {
+    if (latest.term >= newest.state.term) {
+      newest = new Received(latest, Seer.nowMillis());
+      setPreferredSuccessors(latest.successors());
     }
-    return CompletableFuture.completedFuture(new byte[0]);
+    return Rpc.acknowledge();
   }
 
   /**
@@ -107,7 +101,7 @@ final class ElectorStateSync {
         setPreferredSuccessors(successors);
       } else {
         ElectorState state = new ElectorState(term, record, successors);
-        cluster.messaging().request(replica.id(), SUBJECT, Seer.CODEC.encode(state), TIMEOUT);
+        SYNC.call(cluster.messaging(), replica.id(), state, TIMEOUT);
       }
     }
   }

@@ -7,8 +7,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.TransferOutcome;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Drain;
@@ -64,14 +63,6 @@ public final class Seer implements AutoCloseable {
    */
   private static final double WARM_UP_MILLIS = 1_000;
 
-  /** The format of SEER's messages. */
-  static final RecordCodec CODEC =
-      RecordCodec.forMessages(
-          Telemetry.class,
-          TransferRequest.class,
-          TransferOutcome.class,
-          ElectorStateSync.ElectorState.class);
-
   /**
    * Takes the measurements. It is public, so that callers can report the round-trip times between
    * this replica and its switches.
@@ -95,7 +86,6 @@ public final class Seer implements AutoCloseable {
   private final ElectorStateSync electorStateSync;
   private final ManualTransfers manualTransfers = new ManualTransfers();
 
-  private long unreadableTelemetry;
   private OptionalLong latestTerm = OptionalLong.empty();
   private double warmUpStartMillis;
   private String refusedStrategy = "";
@@ -126,7 +116,7 @@ public final class Seer implements AutoCloseable {
             name.equals(RemoteStrategy.NAME)
                 ? remote.restart(cluster.ids())
                 : strategies.apply(name);
-    this.transferHandler = new TransferRequestHandler(cluster, failures);
+    this.transferHandler = new TransferRequestHandler(cluster);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
@@ -137,16 +127,17 @@ public final class Seer implements AutoCloseable {
             settings,
             placement,
             task -> execute("completing a transfer", task));
-    this.electorStateSync = new ElectorStateSync(cluster, placement, failures);
+    this.electorStateSync = new ElectorStateSync(cluster, placement);
 
-    this.agent = new Agent(cluster, traffic, load, this::isOff, CODEC);
+    this.agent = new Agent(cluster, traffic, load, this::isOff);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
   public void start() {
-    cluster.messaging().handle(Agent.SUBJECT, this::received);
-    cluster.messaging().handle(TransferRequestHandler.SUBJECT, transferHandler::received);
-    cluster.messaging().handle(ElectorStateSync.SUBJECT, electorStateSync::received);
+    Agent.TELEMETRY.serve(cluster.messaging(), this::received);
+    TransferRequestHandler.TRANSFER.serve(cluster.messaging(), transferHandler::handle);
+    ElectorStateSync.SYNC.serve(
+        cluster.messaging(), (from, state) -> electorStateSync.received(state));
     cluster.onLeadership(
         leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
     switchMover.start();
@@ -176,10 +167,10 @@ public final class Seer implements AutoCloseable {
   // ---- telemetry
 
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
-  private CompletableFuture<byte[]> received(ReplicaId from, byte[] telemetry) {
+  private CompletableFuture<Rpc.Empty> received(ReplicaId from, Telemetry telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
     inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
-    return CompletableFuture.completedFuture(new byte[0]);
+    return Rpc.acknowledge();
   }
 
   /** Reads all new telemetry. Returns whether there was any. */
@@ -187,13 +178,12 @@ public final class Seer implements AutoCloseable {
     List<TelemetryMessage> messages = inbox.take();
     for (TelemetryMessage message : messages) {
       try {
-        Telemetry telemetry = CODEC.decode(message.telemetry(), Telemetry.class);
+        Telemetry telemetry = message.telemetry();
         placement.observe(inbox.arrived(message.from(), telemetry, message.atMillis()));
         inbox
             .reports(telemetry, message.atMillis())
             .forEach(report -> placement.report(message.from(), report));
       } catch (RuntimeException e) {
-        unreadableTelemetry++;
         failures.caught("reading telemetry from " + message.from(), e);
       }
     }
@@ -349,11 +339,7 @@ public final class Seer implements AutoCloseable {
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
         settings.vantageStrategy(),
         new Counters(
-            transferHandler.refused(),
-            inbox.lost(),
-            unreadableTelemetry,
-            failures.count(),
-            failures.latestFailure()));
+            transferHandler.refused(), inbox.lost(), failures.count(), failures.latestFailure()));
   }
 
   private void execute(String activity, Runnable task) {

@@ -43,14 +43,9 @@ public record SeerStatus(
    *
    * @param refusedRequests transfer requests that this replica refused
    * @param lostTelemetry messages that were dropped because they arrived faster than they were read
-   * @param unreadableTelemetry messages that were corrupt or of another version
    * @param failures failures caught inside SEER, including unreadable telemetry
    * @param newestFailure the latest failure, or an empty string
    */
   public record Counters(
-      long refusedRequests,
-      long lostTelemetry,
-      long unreadableTelemetry,
-      long failures,
-      String newestFailure) {}
+      long refusedRequests, long lostTelemetry, long failures, String newestFailure) {}
 }

@@ -5,6 +5,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.TransferOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,41 +19,27 @@ import java.util.concurrent.atomic.LongAdder;
  * leaders. Thread-safe, and never blocks.
  */
 final class TransferRequestHandler {
-  static final String SUBJECT = "seer/transfer";
+  static final Rpc<TransferRequest, TransferOutcome> TRANSFER =
+      Rpc.of("seer/transfer", TransferRequest.class, TransferOutcome.class);
   private static final long MAX_TIMEOUT_MILLIS = 60_000;
 
   private final Cluster cluster;
-  private final Failures failures;
   private final AtomicLong newestTerm = new AtomicLong();
   private final LongAdder refused = new LongAdder();
 
-  TransferRequestHandler(Cluster cluster, Failures failures) {
+  TransferRequestHandler(Cluster cluster) {
     this.cluster = cluster;
-    this.failures = failures;
   }
 
   /** Sends a request to a replica, this one or another. */
   CompletableFuture<TransferOutcome> send(ReplicaId to, TransferRequest request) {
 
     Duration timeout = Duration.ofMillis(2 * request.limitMillis() + 1_000);
-    return cluster
-        .messaging()
-        .request(to, SUBJECT, Seer.CODEC.encode(request), timeout)
-        .thenApply(answer -> Seer.CODEC.decode(answer, TransferOutcome.class));
+    return TRANSFER.call(cluster.messaging(), to, request, timeout);
   }
 
   /** Handles a request from the elector. */
-  CompletableFuture<byte[]> received(ReplicaId from, byte[] message) {
-    try {
-      return handle(from, Seer.CODEC.decode(message, TransferRequest.class))
-          .thenApply(Seer.CODEC::encode);
-    } catch (RuntimeException e) {
-      failures.caught("handling a transfer request from " + from, e);
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  private CompletableFuture<TransferOutcome> handle(ReplicaId from, TransferRequest request) {
+  CompletableFuture<TransferOutcome> handle(ReplicaId from, TransferRequest request) {
     Leadership system = cluster.partition(PartitionId.SYSTEM).leadership();
     long newest =
         newestTerm.accumulateAndGet(Math.max(system.term(), request.electorTerm()), Math::max);

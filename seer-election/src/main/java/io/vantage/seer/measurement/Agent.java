@@ -4,7 +4,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.Load;
@@ -30,8 +30,9 @@ import java.util.function.UnaryOperator;
  * load.
  */
 public final class Agent {
-  /** Subject of telemetry messages, which receivers answer at once. */
-  public static final String SUBJECT = "seer/telemetry";
+  /** Receivers answer at once, because the response measures the round-trip time. */
+  public static final Rpc<Telemetry, Rpc.Empty> TELEMETRY =
+      Rpc.of("seer/telemetry", Telemetry.class);
 
   /** The interval of telemetry while there are no requests. */
   private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
@@ -51,7 +52,6 @@ public final class Agent {
   private final Load.Probe load;
 
   private final BooleanSupplier isOff;
-  private final RecordCodec codec;
   private final Measurements measurements;
   private final ScheduledExecutorService thread;
 
@@ -76,20 +76,13 @@ public final class Agent {
    * Creates the agent.
    *
    * @param isOff returns whether SEER is turned off
-   * @param codec a codec that knows {@link Telemetry}
    */
-  public Agent(
-      Cluster cluster,
-      RequestCounters traffic,
-      Load.Probe load,
-      BooleanSupplier isOff,
-      RecordCodec codec) {
+  public Agent(Cluster cluster, RequestCounters traffic, Load.Probe load, BooleanSupplier isOff) {
     this.cluster = cluster;
     this.traffic = traffic;
     this.load = load;
 
     this.isOff = isOff;
-    this.codec = codec;
     this.measurements =
         new Measurements(
             traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
@@ -150,8 +143,8 @@ public final class Agent {
     measurements.retain(others);
     recordWaiting(now);
     resendSwitchesToNewElector();
-    byte[] telemetry = codec.encode(measurements.take(now / 1e6));
-    cluster.messaging().request(cluster.local(), SUBJECT, telemetry, DEADLINE);
+    Telemetry telemetry = measurements.take(now / 1e6);
+    TELEMETRY.call(cluster.messaging(), cluster.local(), telemetry, DEADLINE);
     peers.forEach(
         (id, peer) -> {
           if (peer.inFlight < MAX_IN_FLIGHT) {
@@ -173,15 +166,14 @@ public final class Agent {
         });
   }
 
-  private void send(ReplicaId id, Peer peer, byte[] telemetry) {
+  private void send(ReplicaId id, Peer peer, Telemetry telemetry) {
     long sentAtNanos = System.nanoTime();
     if (peer.unanswered.size() < MAX_IN_FLIGHT) {
       peer.unanswered.addLast(sentAtNanos);
     }
     peer.inFlight++;
-    cluster
-        .messaging()
-        .request(id, SUBJECT, telemetry, DEADLINE)
+    TELEMETRY
+        .call(cluster.messaging(), id, telemetry, DEADLINE)
         .whenComplete(
             (answer, failure) -> {
               long end = System.nanoTime();

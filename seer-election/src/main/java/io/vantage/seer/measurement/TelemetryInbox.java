@@ -54,7 +54,7 @@ public final class TelemetryInbox {
    *
    * @param atMillis arrival time
    */
-  public record TelemetryMessage(ReplicaId from, byte[] telemetry, double atMillis) {}
+  public record TelemetryMessage(ReplicaId from, Telemetry telemetry, double atMillis) {}
 
   /**
    * Adds a message.

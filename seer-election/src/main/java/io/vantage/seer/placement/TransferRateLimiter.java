@@ -4,6 +4,8 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Backoff;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -22,9 +24,9 @@ final class TransferRateLimiter {
    * The back-off after a failed transfer. The back-off doubles with each failed transfer to the
    * same replica.
    */
-  private static final double FIRST_BACKOFF_MILLIS = 2_000;
+  private static final Duration FIRST_BACKOFF = Duration.ofSeconds(2);
 
-  private static final double MAX_BACKOFF_MILLIS = 300_000;
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
   private final PlacementSettings settings;
 
@@ -34,9 +36,9 @@ final class TransferRateLimiter {
   private final double millisPerToken;
 
   private final Map<PartitionId, Double> leaderSinceMillis = new HashMap<>();
-  private final Table<PartitionId, ReplicaId, Backoff> backoffs = HashBasedTable.create();
+  private final Table<PartitionId, ReplicaId, Pause> pauses = HashBasedTable.create();
 
-  private record Backoff(double sinceMillis, double millis) {}
+  private record Pause(double sinceMillis, double millis, Backoff backoff) {}
 
   TransferRateLimiter(PlacementSettings settings) {
     this.settings = settings;
@@ -46,8 +48,8 @@ final class TransferRateLimiter {
   /** Returns whether a transfer may begin now. */
   boolean allows(PartitionId partition, double nowMillis) {
     boolean justFailed =
-        backoffs.row(partition).values().stream()
-            .anyMatch(backoff -> nowMillis < backoff.sinceMillis + FIRST_BACKOFF_MILLIS);
+        pauses.row(partition).values().stream()
+            .anyMatch(pause -> nowMillis < pause.sinceMillis + FIRST_BACKOFF.toMillis());
     double millisAsLeader =
         nowMillis - leaderSinceMillis.getOrDefault(partition, Double.NEGATIVE_INFINITY);
     return !justFailed
@@ -61,8 +63,8 @@ final class TransferRateLimiter {
    * meanwhile.
    */
   boolean isBackingOff(PartitionId partition, ReplicaId target, double nowMillis) {
-    Backoff backoff = backoffs.get(partition, target);
-    return backoff != null && nowMillis < backoff.sinceMillis + backoff.millis;
+    Pause pause = pauses.get(partition, target);
+    return pause != null && nowMillis < pause.sinceMillis + pause.millis;
   }
 
   /** Counts a transfer that begins now, whether or not it succeeds. */
@@ -77,15 +79,16 @@ final class TransferRateLimiter {
    * fails, so it must not be retried at once.
    */
   void failed(PartitionId partition, ReplicaId target, double nowMillis) {
-    Backoff old = backoffs.get(partition, target);
-    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_BACKOFF_MILLIS;
-    double millis = again ? Math.min(MAX_BACKOFF_MILLIS, 2 * old.millis) : FIRST_BACKOFF_MILLIS;
-    backoffs.put(partition, target, new Backoff(nowMillis, millis));
+    Pause old = pauses.get(partition, target);
+    boolean again = old != null && nowMillis - old.sinceMillis <= 2 * MAX_BACKOFF.toMillis();
+    Backoff backoff = again ? old.backoff : new Backoff(FIRST_BACKOFF, MAX_BACKOFF);
+    pauses.put(
+        partition, target, new Pause(nowMillis, (double) backoff.next().toMillis(), backoff));
   }
 
   /** Records that a replica has become the leader. */
   void succeeded(PartitionId partition, ReplicaId target, double nowMillis) {
     leaderSinceMillis.put(partition, nowMillis);
-    backoffs.remove(partition, target);
+    pauses.remove(partition, target);
   }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,31 +60,27 @@ class BadInputTest {
 
       Deque<CompletableFuture<?>> underWay = new ArrayDeque<>();
       for (int i = 0; i < 1_000; i++) {
-        underWay.add(
-            send(cluster, liar, elector, i % 5 == 0 ? garbage(random) : wrong(cluster, random)));
+        if (i % 5 == 0) {
+          assertThatThrownBy(send(cluster, liar, elector, garbage(random))::join)
+              .isInstanceOf(CompletionException.class);
+        } else {
+          underWay.add(send(cluster, liar, elector, wrong(cluster, random)));
+        }
         if (underWay.size() == AT_A_TIME) {
           underWay.remove().join();
         }
       }
       underWay.forEach(CompletableFuture::join);
 
-      await()
-          .atMost(PATIENCE)
-          .until(() -> cluster.status(elector).counters().unreadableTelemetry() > 0);
       awaitDecision(cluster, elector);
       assertThat(cluster.status(elector).counters().failures())
           .as(cluster.status(elector).counters().newestFailure())
-          .isEqualTo(unreadable(cluster, elector));
+          .isZero();
       await("operations go on").atMost(PATIENCE).until(() -> clients.samples() > 20);
       assertThat(clients.failures).isEmpty();
       long terms = cluster.at(elector).cluster().partition(P1).leadership().term() - termBefore;
       assertThat(terms).isLessThanOrEqualTo(DefaultSettings.LIMITS.transfersPerMinute());
     }
-  }
-
-  /** Every failure was a message that could not be read; none came from a strategy. */
-  private static long unreadable(SeerCluster cluster, ReplicaId elector) {
-    return cluster.status(elector).counters().unreadableTelemetry();
   }
 
   /** Gives the elector its office back first, should a stall have cost it that. */
@@ -115,19 +112,21 @@ class BadInputTest {
 
   private static byte[] wrong(SeerCluster cluster, Random random) {
     List<ReplicaId> ids = cluster.ids();
-    return Seer.CODEC.encode(
-        new Telemetry(
-            new Load(value(random), value(random), value(random)),
-            Map.of(ids.get(0), value(random), new ReplicaId("nobody"), value(random)),
-            Map.of(P1, value(random), new PartitionId("p99"), value(random)),
-            Map.of(P1, value(random)),
-            List.of(
-                new SwitchReading(new DatapathId(1), value(random), value(random)),
-                new SwitchReading(new DatapathId(random.nextInt(50)), value(random), 0)),
-            List.of(
-                new CommitReport(P1, ids.get(random.nextInt(3)), value(random), value(random)),
-                new CommitReport(P1, new ReplicaId("nobody"), 1, value(random)),
-                new CommitReport(new PartitionId("p99"), ids.get(0), 1, 5))));
+    return Agent.TELEMETRY
+        .requestFormat()
+        .encode(
+            new Telemetry(
+                new Load(value(random), value(random), value(random)),
+                Map.of(ids.get(0), value(random), new ReplicaId("nobody"), value(random)),
+                Map.of(P1, value(random), new PartitionId("p99"), value(random)),
+                Map.of(P1, value(random)),
+                List.of(
+                    new SwitchReading(new DatapathId(1), value(random), value(random)),
+                    new SwitchReading(new DatapathId(random.nextInt(50)), value(random), 0)),
+                List.of(
+                    new CommitReport(P1, ids.get(random.nextInt(3)), value(random), value(random)),
+                    new CommitReport(P1, new ReplicaId("nobody"), 1, value(random)),
+                    new CommitReport(new PartitionId("p99"), ids.get(0), 1, 5))));
   }
 
   private static double value(Random random) {
@@ -140,7 +139,7 @@ class BadInputTest {
         .at(from)
         .cluster()
         .messaging()
-        .request(to, Agent.SUBJECT, message, Duration.ofSeconds(10))
+        .request(to, Agent.TELEMETRY.subject(), message, Duration.ofSeconds(10))
         .orTimeout(10, TimeUnit.SECONDS);
   }
 
@@ -225,9 +224,8 @@ class BadInputTest {
 
   private static TransferOutcome request(
       ClusterMessaging messaging, ReplicaId leader, long term, ReplicaId to) {
-    byte[] message = Seer.CODEC.encode(new TransferRequest(term, P1, to, 2_000));
-    return Seer.CODEC.decode(
-        messaging.request(leader, "seer/transfer", message, Duration.ofSeconds(10)).join(),
-        TransferOutcome.class);
+    return TransferRequestHandler.TRANSFER
+        .call(messaging, leader, new TransferRequest(term, P1, to, 2_000), Duration.ofSeconds(10))
+        .join();
   }
 }

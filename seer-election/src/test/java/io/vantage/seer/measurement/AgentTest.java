@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.SingleReplicaCluster;
-import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.model.DatapathId;
 import io.vantage.network.LocalView;
 import io.vantage.seer.placement.Load;
@@ -13,7 +13,6 @@ import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 @InVirtualTime
 class AgentTest {
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Telemetry.class);
 
   private static final int SWITCHES = 40;
 
@@ -32,18 +30,16 @@ class AgentTest {
   private final List<Telemetry> told = new CopyOnWriteArrayList<>();
   private double cpu = 0.1;
   private final Agent agent =
-      new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false, CODEC);
+      new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false);
 
   @BeforeEach
   void listen() {
-    cluster
-        .messaging()
-        .handle(
-            Agent.SUBJECT,
-            (from, telemetry) -> {
-              told.add(CODEC.decode(telemetry, Telemetry.class));
-              return CompletableFuture.completedFuture(new byte[0]);
-            });
+    Agent.TELEMETRY.serve(
+        cluster.messaging(),
+        (from, telemetry) -> {
+          told.add(telemetry);
+          return Rpc.acknowledge();
+        });
   }
 
   @AfterEach

@@ -87,7 +87,12 @@ class TelemetryInboxTest {
   }
 
   private void add(String from, double atMillis, boolean all) {
-    inbox.add(new TelemetryMessage(new ReplicaId(from), new byte[0], atMillis), all);
+    inbox.add(
+        new TelemetryMessage(
+            new ReplicaId(from),
+            new Telemetry(new Load(0, 0, 0), Map.of(), Map.of(), Map.of(), List.of(), List.of()),
+            atMillis),
+        all);
   }
 
   private static Telemetry telling(SwitchReading... switches) {

@@ -7,9 +7,11 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.AppApi.AppLogResponse;
 import io.vantage.server.api.AppLogMessage;
+import io.vantage.server.api.Json;
 import io.vantage.server.apps.AppLog;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** Collects the log of an app from all replicas. Thread-safe. */
 public final class AppLogs {
+  private static final Rpc<LogQuery, LogPart> READ =
+      Json.rpc("app-log", LogQuery.class, LogPart.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Asks for the messages after a position, which differs for each replica. */
@@ -28,14 +32,11 @@ public final class AppLogs {
   private record LogPart(List<AppLogMessage> entries) {}
 
   private final Cluster cluster;
-  private final ReplicaQuery<LogQuery, LogPart> query;
 
   /** Creates the service, and registers the handler that answers log queries of other replicas. */
   public AppLogs(Cluster cluster) {
     this.cluster = cluster;
-    this.query =
-        new ReplicaQuery<>(
-            cluster, "admin/app-log", LogQuery.class, LogPart.class, this::readLocal);
+    READ.serve(cluster.messaging(), (from, query) -> readLocal(query));
   }
 
   private CompletableFuture<LogPart> readLocal(LogQuery request) {
@@ -46,7 +47,8 @@ public final class AppLogs {
   /** Returns the first messages, or those that follow an earlier response. */
   public AppLogResponse read(String app, Optional<String> after) {
     Map<String, Long> positions = after.map(AppLogs::parsePositions).orElseGet(TreeMap::new);
-    Map<ReplicaId, LogPart> parts = query.askAll(new LogQuery(app, positions), TIMEOUT);
+    Map<ReplicaId, LogPart> parts =
+        READ.callAll(cluster, new LogQuery(app, positions), TIMEOUT).join();
     Map<String, List<AppLogMessage>> entries = new TreeMap<>();
     for (ReplicaId id : cluster.ids()) {
       entries.put(id.name(), parts.getOrDefault(id, new LogPart(List.of())).entries);

@@ -5,6 +5,7 @@ import static java.util.function.Predicate.not;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.server.api.AccessApi.AuditEntry;
 import io.vantage.server.api.AccessApi.AuditResponse;
@@ -27,6 +28,8 @@ import java.util.function.Predicate;
  * directory. A read collects the entries of all replicas. Thread-safe.
  */
 public final class AuditLog {
+  private static final Rpc<AuditQuery, AuditPart> READ =
+      Json.rpc("audit", AuditQuery.class, AuditPart.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int FILE_BYTES = 8 << 20;
 
@@ -36,20 +39,15 @@ public final class AuditLog {
 
   private final Cluster cluster;
   private final AuditFile file;
-  private final ReplicaQuery<AuditQuery, AuditPart> query;
 
   /** Opens the log in a replica's data directory, and starts to answer the other replicas. */
   public AuditLog(Cluster cluster, Path dataDirectory) {
     this.cluster = cluster;
     this.file = new AuditFile(dataDirectory.resolve("audit.jsonl"), FILE_BYTES);
     Executor reader = Async.workers("audit", 1, 16);
-    this.query =
-        new ReplicaQuery<>(
-            cluster,
-            "admin/audit",
-            AuditQuery.class,
-            AuditPart.class,
-            request -> CompletableFuture.supplyAsync(() -> readLocal(request), reader));
+    READ.serve(
+        cluster.messaging(),
+        (from, request) -> CompletableFuture.supplyAsync(() -> readLocal(request), reader));
   }
 
   public void append(AuditEntry entry) {
@@ -58,7 +56,8 @@ public final class AuditLog {
 
   /** Returns the latest entries of all replicas, or only those of one user. */
   public AuditResponse latest(int limit, Optional<String> user) {
-    Map<ReplicaId, AuditPart> parts = query.askAll(new AuditQuery(limit, user), TIMEOUT);
+    Map<ReplicaId, AuditPart> parts =
+        READ.callAll(cluster, new AuditQuery(limit, user), TIMEOUT).join();
     List<AuditEntry> all =
         parts.values().stream()
             .flatMap(part -> part.entries.stream())

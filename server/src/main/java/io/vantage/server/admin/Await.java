@@ -1,9 +1,9 @@
 package io.vantage.server.admin;
 
-import com.google.common.collect.Maps;
 import io.vantage.cluster.FeatureLevelTooLowException;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.OverloadedException;
+import io.vantage.concurrent.Async;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.UnknownSwitchException;
@@ -13,10 +13,7 @@ import io.vantage.server.switches.RefusedException;
 import io.vantage.southbound.SwitchGoneException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -78,24 +75,16 @@ public final class Await {
   }
 
   /**
-   * Sends a request to several switches or replicas at once, and returns the responses that arrive
-   * in time. Failed and late ones are left out.
+   * Sends a request to several switches at once, and returns the responses that arrive in time.
+   * Failed and late ones are left out.
    */
   public static <K extends Comparable<K>, V> SortedMap<K, V> all(
       Collection<K> targets, Function<K, CompletableFuture<V>> request, Duration timeout) {
-    Map<K, CompletableFuture<Optional<V>>> pending =
-        Maps.toMap(
+    return Async.gather(
             targets,
             target ->
-                request
-                    .apply(target)
-                    .thenApply(Optional::of)
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(failure -> Optional.empty()));
-    SortedMap<K, V> responses = new TreeMap<>();
-    pending.forEach(
-        (target, response) -> response.join().ifPresent(value -> responses.put(target, value)));
-    return responses;
+                request.apply(target).copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS))
+        .join();
   }
 
   private static RuntimeException translate(Throwable cause) {

@@ -2,6 +2,7 @@ package io.vantage.server.admin;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.server.api.HealthApi.HealthResponse;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ReplicaApi.ReplicaHealth;
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 
 /** Reports the health of this replica, and asks the others for theirs. */
 public final class ClusterHealth {
-  private static final String SUBJECT = "admin/health";
+  private static final Rpc<Rpc.Empty, Report> HEALTH =
+      Json.rpc("health", Rpc.Empty.class, Report.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -32,7 +34,6 @@ public final class ClusterHealth {
   private final Supplier<Health> own;
   private final SwitchAccess switches;
   private final Predicate<ReplicaId> isUnreachable;
-  private final ReplicaQuery<String, Report> query;
 
   /**
    * Creates the service, and registers the handler that answers health queries of other replicas.
@@ -50,9 +51,7 @@ public final class ClusterHealth {
     this.cluster = cluster;
     this.own = own;
     this.switches = switches;
-    this.query =
-        new ReplicaQuery<>(
-            cluster, SUBJECT, String.class, Report.class, none -> url.thenApply(this::report));
+    HEALTH.serve(cluster.messaging(), (from, empty) -> url.thenApply(this::report));
   }
 
   private Report report(String url) {
@@ -81,7 +80,7 @@ public final class ClusterHealth {
 
   /** Asks all replicas for their health. */
   public List<ReplicaHealth> ofAll() {
-    Map<ReplicaId, Report> reports = query.askAll("", TIMEOUT);
+    Map<ReplicaId, Report> reports = HEALTH.callAll(cluster, Rpc.EMPTY, TIMEOUT).join();
     return cluster.ids().stream()
         .map(
             id ->
@@ -107,7 +106,7 @@ public final class ClusterHealth {
       return cluster.exclusionReason();
     }
     Map<ReplicaId, Boolean> responded =
-        cluster.askMajority(SUBJECT, Json.write(""), OUTAGE_TIMEOUT).join();
+        HEALTH.callMajority(cluster, Rpc.EMPTY, OUTAGE_TIMEOUT).join();
     List<ReplicaId> silent =
         cluster.others().stream().filter(id -> !responded.getOrDefault(id, true)).toList();
     return 2 * silent.size() < cluster.members().size()

@@ -8,6 +8,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.LinkMeasurement;
+import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
@@ -45,7 +46,11 @@ public record ReplicatedState(Cluster cluster, Network network) {
 
   /** Returns the leader of a switch's partition, which is the switch's master. */
   public Optional<ReplicaId> masterOf(DatapathId dpid) {
-    return view().partitionOf(dpid).flatMap(id -> cluster.partition(id).leadership().leader());
+    return masters().of(dpid);
+  }
+
+  public Masters masters() {
+    return new Masters(cluster, view());
   }
 
   /** Returns about how many rules, hosts and ports one switch has, or the whole network. */

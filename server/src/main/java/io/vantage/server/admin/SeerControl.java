@@ -1,7 +1,9 @@
 package io.vantage.server.admin;
 
+import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.Spelling;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
@@ -11,6 +13,7 @@ import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.Json;
 import io.vantage.server.api.SeerApi;
 import io.vantage.server.api.SeerApi.ExplanationResponse;
 import io.vantage.server.api.SeerApi.MovesRequest;
@@ -21,56 +24,51 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Asks SEER's elector for its measurements and decisions, and chooses the strategy. */
 public final class SeerControl {
+  private static final Rpc<Rpc.Empty, SeerResponse> STATUS =
+      Json.rpc("seer", Rpc.Empty.class, SeerResponse.class);
+  private static final Rpc<Long, RoundResponse> ROUND_AFTER =
+      Json.rpc("seer-round", Long.class, RoundResponse.class);
+  private static final Rpc<MovesRequest, Rpc.Empty> SUBMIT =
+      Json.rpc("seer-moves", MovesRequest.class, Rpc.Empty.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private final ReplicatedState state;
   private final Seer seer;
   private final Supplier<List<String>> installedStrategies;
-  private final ReplicaQuery<String, SeerResponse> statusQuery;
-  private final ReplicaQuery<Long, RoundResponse> roundQuery;
-  private final ReplicaQuery<MovesRequest, Boolean> movesQuery;
 
   /** Creates the service, and registers the handlers that answer queries of other replicas. */
   public SeerControl(ReplicatedState state, Seer seer, Supplier<List<String>> installedStrategies) {
     this.state = state;
     this.seer = seer;
     this.installedStrategies = installedStrategies;
-    this.statusQuery =
-        new ReplicaQuery<>(
-            state.cluster(), "admin/seer", String.class, SeerResponse.class, none -> localStatus());
-    this.roundQuery =
-        new ReplicaQuery<>(
-            state.cluster(),
-            "admin/seer-round",
-            Long.class,
-            RoundResponse.class,
-            after ->
-                seer.remote
-                    .roundAfter(after)
-                    .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .thenApply(round -> SeerMapper.round(round, after)));
-    this.movesQuery =
-        new ReplicaQuery<>(
-            state.cluster(),
-            "admin/seer-moves",
-            MovesRequest.class,
-            Boolean.class,
-            moves -> {
-              SeerMapper.submit(moves, seer.remote);
-              return CompletableFuture.completedFuture(true);
-            });
+    ClusterMessaging messaging = state.cluster().messaging();
+    STATUS.serve(messaging, (from, empty) -> localStatus());
+    ROUND_AFTER.serve(
+        messaging,
+        (from, after) ->
+            seer.remote
+                .roundAfter(after)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(round -> SeerMapper.round(round, after)));
+    SUBMIT.serve(
+        messaging,
+        (from, moves) -> {
+          SeerMapper.submit(moves, seer.remote);
+          return Rpc.acknowledge();
+        });
   }
 
   /** Returns the elector's status. Without an elector, it returns this replica's measurements. */
   public SeerResponse status() {
     try {
-      return askElector(statusQuery, "");
+      return askElector(STATUS, Rpc.EMPTY);
     } catch (ApiException unreachable) {
       return Await.result(localStatus(), TIMEOUT, "SEER does not answer on this replica");
     }
@@ -83,7 +81,7 @@ public final class SeerControl {
           "SEER does not place partition system: its leader decides about the others, and leaves it only"
               + " to a replica that reaches more of them");
     }
-    return askElector(statusQuery, "").partitions().stream()
+    return askElector(STATUS, Rpc.EMPTY).partitions().stream()
         .filter(each -> each.summary().id().equals(partition))
         .findFirst()
         .orElseThrow(
@@ -96,7 +94,7 @@ public final class SeerControl {
   /** Waits for a newer round than the one with the given time. */
   public RoundResponse round(long afterMillis) {
     requireRemoteStrategy();
-    return askElector(roundQuery, afterMillis);
+    return askElector(ROUND_AFTER, afterMillis);
   }
 
   /** Passes the moves of a strategy in another process to the elector. */
@@ -111,7 +109,7 @@ public final class SeerControl {
       requireKnown("switch", move.dpid(), view.assignments().keySet());
       requireKnown("partition", move.to(), view.dataPartitions());
     }
-    askElector(movesQuery, moves);
+    askElector(SUBMIT, moves);
   }
 
   private static <T> void requireKnown(String kind, T item, Collection<T> known) {
@@ -143,7 +141,7 @@ public final class SeerControl {
         .toList();
   }
 
-  private <Q, R> R askElector(ReplicaQuery<Q, R> query, Q request) {
+  private <Q, R> R askElector(Rpc<Q, R> rpc, Q request) {
     ReplicaId elector =
         state
             .cluster()
@@ -151,10 +149,11 @@ public final class SeerControl {
             .leadership()
             .leader()
             .orElseThrow(() -> ApiException.unavailable("partition system has no known leader"));
-    return Optional.ofNullable(
-            Await.all(List.of(elector), id -> query.ask(id, request, TIMEOUT), TIMEOUT)
-                .get(elector))
-        .orElseThrow(() -> ApiException.unavailable("the elector " + elector + " does not answer"));
+    try {
+      return rpc.call(state.cluster().messaging(), elector, request, TIMEOUT).join();
+    } catch (CompletionException e) {
+      throw ApiException.unavailable("the elector " + elector + " does not answer");
+    }
   }
 
   private CompletableFuture<SeerResponse> localStatus() {

@@ -13,6 +13,8 @@ import com.google.common.reflect.TypeToken;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
+import io.vantage.cluster.codec.WireFormat;
 import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -275,5 +277,17 @@ public final class Json {
         "must be a list of strings such as \"output:2\", got %s",
         Types.kind(action));
     return action.asText();
+  }
+
+  /**
+   * Declares a call between replicas whose messages are JSON. Use it for records of the API, so
+   * that a later release can add fields to them.
+   */
+  public static <Q, R> Rpc<Q, R> rpc(String subject, Class<Q> request, Class<R> response) {
+    return new Rpc<>("admin/" + subject, wireFormat(request), wireFormat(response));
+  }
+
+  private static <T> WireFormat<T> wireFormat(Class<T> type) {
+    return new WireFormat<>(type, Json::write, bytes -> read(bytes, type));
   }
 }

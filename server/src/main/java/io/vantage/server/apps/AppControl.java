@@ -6,8 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.Cluster;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowKey;
@@ -58,8 +57,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class AppControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AppControl.class);
-  private static final RecordCodec CODEC = RecordCodec.forMessages(AppsOnReplica.class);
-  private static final String STATUS_SUBJECT = "apps.status";
+
+  private static final Rpc<Rpc.Empty, AppsOnReplica> STATUS =
+      Rpc.of("apps.status", Rpc.Empty.class, AppsOnReplica.class);
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -111,7 +111,10 @@ public final class AppControl implements AutoCloseable {
    */
   public void start(CompletableFuture<?> caughtUp) {
     AppLog.attach();
-    cluster.messaging().handle(STATUS_SUBJECT, (from, message) -> encodeLocalStatus());
+    STATUS.serve(
+        cluster.messaging(),
+        (from, empty) ->
+            CompletableFuture.completedFuture(new AppsOnReplica(reconciler.status(), PENDING)));
     apps.onSuspended(this::stopEverywhere);
     cluster.joinOnlyIf(() -> reconciler.hasAllJars);
     reconciler.start(caughtUp);
@@ -231,10 +234,16 @@ public final class AppControl implements AutoCloseable {
 
   /** Returns the status of the apps on each replica, by the replica's name. */
   public CompletableFuture<Map<String, AppsOnReplica>> status() {
-    Map<String, CompletableFuture<AppsOnReplica>> answers = new TreeMap<>();
-    cluster.ids().forEach(id -> answers.put(id.name(), statusAt(id)));
-    return Async.allOf(answers.values())
-        .thenApply(done -> Maps.transformValues(answers, CompletableFuture::join));
+    return STATUS
+        .callAll(cluster, Rpc.EMPTY, STATUS_TIMEOUT)
+        .thenApply(
+            responses -> {
+              Map<String, AppsOnReplica> all = new TreeMap<>();
+              cluster
+                  .ids()
+                  .forEach(id -> all.put(id.name(), responses.getOrDefault(id, UNREACHABLE)));
+              return all;
+            });
   }
 
   /** Returns the status of an app on this replica, if it knows the app. */
@@ -245,19 +254,6 @@ public final class AppControl implements AutoCloseable {
   /** Returns the statistics of the apps on this replica, in the order in which they get packets. */
   public Map<String, AppStatistics> statistics() {
     return apps.statistics();
-  }
-
-  private CompletableFuture<AppsOnReplica> statusAt(ReplicaId id) {
-    return cluster
-        .messaging()
-        .request(id, STATUS_SUBJECT, new byte[0], STATUS_TIMEOUT)
-        .thenApply(answer -> CODEC.decode(answer, AppsOnReplica.class))
-        .exceptionally(error -> UNREACHABLE);
-  }
-
-  private CompletableFuture<byte[]> encodeLocalStatus() {
-    return CompletableFuture.completedFuture(
-        CODEC.encode(new AppsOnReplica(reconciler.status(), PENDING)));
   }
 
   /**

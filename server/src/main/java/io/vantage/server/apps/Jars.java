@@ -6,7 +6,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.io.MoreFiles;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.server.api.AppApi;
 import java.io.ByteArrayOutputStream;
@@ -42,14 +42,13 @@ public final class Jars implements AutoCloseable {
    */
   private static final Duration MIN_AGE = Duration.ofMinutes(10);
 
-  private static final String STORE_SUBJECT = "apps.keep";
-  private static final String CHUNK_SUBJECT = "apps.chunk";
+  private static final Rpc<Position, Rpc.Empty> STORE = Rpc.of("apps.keep", Position.class);
+  private static final Rpc<Position, byte[]> READ_CHUNK =
+      Rpc.of("apps.chunk", Position.class, byte[].class);
   private static final int CHUNK_BYTES = 256 << 10;
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration REPLICATE_TIMEOUT = Duration.ofSeconds(20);
-  private static final byte[] ACK = {1};
-
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Position.class);
+  ;
 
   /** A position in a jar: where a chunk begins, or where the jar ends. */
   private record Position(String sha256, int offset) {}
@@ -73,14 +72,8 @@ public final class Jars implements AutoCloseable {
 
   /** Starts to serve requests of other replicas. */
   void start() {
-    cluster
-        .messaging()
-        .handle(CHUNK_SUBJECT, (from, message) -> chunk(CODEC.decode(message, Position.class)));
-    cluster
-        .messaging()
-        .handle(
-            STORE_SUBJECT,
-            (from, message) -> storeFrom(from, CODEC.decode(message, Position.class)));
+    READ_CHUNK.serve(cluster.messaging(), (from, position) -> chunk(position));
+    STORE.serve(cluster.messaging(), this::storeFrom);
   }
 
   /** Returns the file of a jar, whether or not it exists. */
@@ -154,8 +147,8 @@ public final class Jars implements AutoCloseable {
         });
   }
 
-  private CompletableFuture<byte[]> storeFrom(ReplicaId from, Position end) {
-    return fetch(end.sha256, end.offset, List.of(from)).thenApply(done -> ACK);
+  private CompletableFuture<Rpc.Empty> storeFrom(ReplicaId from, Position end) {
+    return fetch(end.sha256, end.offset, List.of(from)).thenApply(done -> Rpc.EMPTY);
   }
 
   /**
@@ -163,11 +156,11 @@ public final class Jars implements AutoCloseable {
    * the deadline.
    */
   CompletableFuture<Void> replicate(String sha256, int size) {
-    byte[] request = CODEC.encode(new Position(sha256, size));
+    Position request = new Position(sha256, size);
     int members = cluster.members().size();
     int needed = members / 2 + 1;
-    return cluster
-        .askMajority(STORE_SUBJECT, request, REPLICATE_TIMEOUT)
+    return STORE
+        .callMajority(cluster, request, REPLICATE_TIMEOUT)
         .thenAccept(
             answers -> {
               int copies =
@@ -228,8 +221,8 @@ public final class Jars implements AutoCloseable {
   private byte[] download(String sha256, int size, ReplicaId from) {
     ByteArrayOutputStream jar = new ByteArrayOutputStream(size);
     while (jar.size() < size) {
-      byte[] request = CODEC.encode(new Position(sha256, jar.size()));
-      byte[] part = cluster.messaging().request(from, CHUNK_SUBJECT, request, CHUNK_TIMEOUT).join();
+      Position request = new Position(sha256, jar.size());
+      byte[] part = READ_CHUNK.call(cluster.messaging(), from, request, CHUNK_TIMEOUT).join();
       checkState(
           part.length > 0 && jar.size() + part.length <= size, "%s does not have the jar", from);
       jar.writeBytes(part);

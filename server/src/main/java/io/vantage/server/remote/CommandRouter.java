@@ -1,11 +1,10 @@
 package io.vantage.server.remote;
 
 import com.google.common.base.Throwables;
-import io.vantage.cluster.Cluster;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.network.NetworkView;
+import io.vantage.concurrent.Backoff;
+import io.vantage.network.Masters;
 import io.vantage.northbound.Switch;
-import io.vantage.server.remote.RemoteMessage.Command;
+import io.vantage.server.remote.RemoteCalls.Command;
 import io.vantage.server.remote.SwitchCommand.ClearRules;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 final class CommandRouter {
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(25);
   private static final Duration MAX_BACKOFF = Duration.ofMillis(1600);
+  private static final int MAX_RETRIES = 7;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /**
@@ -29,7 +29,7 @@ final class CommandRouter {
    */
   private static final int MAX_PENDING_BYTES = 8 << 20;
 
-  /** The outcome of a command. Replicas exchange it as its ordinal. */
+  /** The outcome of a command. */
   enum Outcome {
     SENT,
     LOST,
@@ -37,19 +37,17 @@ final class CommandRouter {
   }
 
   private final RemoteApps remoteApps;
-  private final Cluster cluster;
-  private final NetworkView view;
+  private final Masters masters;
   private final Semaphore capacity = new Semaphore(MAX_PENDING_BYTES);
 
-  CommandRouter(RemoteApps remoteApps, Cluster cluster, NetworkView view) {
+  CommandRouter(RemoteApps remoteApps, Masters masters) {
     this.remoteApps = remoteApps;
-    this.cluster = cluster;
-    this.view = view;
+    this.masters = masters;
   }
 
   /** Sends a command. The app gets a warning if the command may not have reached the switch. */
   void send(String app, SwitchCommand command) {
-    route(new Command(app, command), FIRST_BACKOFF);
+    route(new Command(app, command), new Backoff(FIRST_BACKOFF, MAX_BACKOFF));
   }
 
   /** Sends a command to its switch if this replica is the master. */
@@ -70,11 +68,11 @@ final class CommandRouter {
     }
   }
 
-  private void route(Command request, Duration backoff) {
+  private void route(Command request, Backoff backoff) {
     Outcome outcome = execute(request);
     int cost = cost(request.command());
     if (outcome != Outcome.TRY_AGAIN
-        || backoff.compareTo(MAX_BACKOFF) > 0
+        || backoff.failures() == MAX_RETRIES
         || !capacity.tryAcquire(cost)) {
       finish(request, outcome);
       return;
@@ -82,14 +80,14 @@ final class CommandRouter {
     Runnable retry =
         () -> {
           capacity.release(cost);
-          route(request, backoff.multipliedBy(2));
+          route(request, backoff);
         };
     var unused =
         forward(request)
             .thenAccept(
                 remoteOutcome -> {
                   if (remoteOutcome == Outcome.TRY_AGAIN) {
-                    remoteApps.schedule(backoff, retry);
+                    remoteApps.schedule(backoff.next(), retry);
                   } else {
                     capacity.release(cost);
                     finish(request, remoteOutcome);
@@ -113,16 +111,8 @@ final class CommandRouter {
   }
 
   private CompletableFuture<Outcome> forward(Command request) {
-    Optional<ReplicaId> leader =
-        view.partitionOf(request.command().dpid())
-            .flatMap(id -> cluster.partition(id).leadership().leader())
-            .filter(id -> !id.equals(cluster.local()));
-    if (leader.isEmpty()) {
-      return CompletableFuture.completedFuture(Outcome.TRY_AGAIN);
-    }
-    return remoteApps
-        .request(leader.get(), request, TIMEOUT)
-        .thenApply(answer -> Outcome.values()[answer[0]])
+    return masters
+        .call(request.command().dpid(), RemoteCalls.EXECUTE, request, TIMEOUT)
         .exceptionally(
             error ->
                 Throwables.getRootCause(error) instanceof TimeoutException

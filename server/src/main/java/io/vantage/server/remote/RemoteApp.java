@@ -10,8 +10,8 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
-import io.vantage.server.remote.RemoteMessage.Lease;
-import io.vantage.server.remote.RemoteMessage.Offer;
+import io.vantage.server.remote.RemoteCalls.Lease;
+import io.vantage.server.remote.RemoteCalls.Offer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,9 +76,9 @@ final class RemoteApp {
       Stream.of(PacketKind.values())
           .filter(kind -> kind != PacketKind.COPY)
           .forEach(kind -> context.onPacketIn(kind, app::handle));
-      context.onError(refusal -> app.sendHome(new RemoteMessage.SwitchRefusal(name(), refusal)));
+      context.onError(refusal -> app.sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));
       if (lease.subscription().removals()) {
-        context.onFlowRemoved(removed -> app.sendHome(new RemoteMessage.Removal(name(), removed)));
+        context.onFlowRemoved(removed -> app.sendHome(new RemoteCalls.Removal(name(), removed)));
       }
       context.onStop(app::stop);
       remoteApps.register(app);
@@ -97,8 +97,8 @@ final class RemoteApp {
     return lease.app();
   }
 
-  private void sendHome(RemoteMessage report) {
-    var unused = remoteApps.request(lease.home(), report, REPORT_TIMEOUT);
+  private void sendHome(RemoteCalls.Notification report) {
+    remoteApps.notifyHome(lease.home(), report, REPORT_TIMEOUT);
   }
 
   private void stop() {

@@ -1,21 +1,23 @@
 package io.vantage.server.remote;
 
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.FlowRule;
+import io.vantage.network.Masters;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.AppFailedException;
 import io.vantage.runtime.Apps;
-import io.vantage.server.remote.RemoteMessage.Announcement;
-import io.vantage.server.remote.RemoteMessage.Command;
-import io.vantage.server.remote.RemoteMessage.Lease;
-import io.vantage.server.remote.RemoteMessage.Loss;
-import io.vantage.server.remote.RemoteMessage.Offer;
+import io.vantage.server.remote.RemoteCalls.Announcement;
+import io.vantage.server.remote.RemoteCalls.Lease;
+import io.vantage.server.remote.RemoteCalls.Loss;
+import io.vantage.server.remote.RemoteCalls.Offer;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,7 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -47,7 +48,7 @@ import java.util.stream.Stream;
  * subscriptions.
  */
 public final class RemoteApps implements AutoCloseable {
-  private static final String SUBJECT = "remote-apps";
+
   private static final int MAX_APPS = 16;
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
@@ -65,7 +66,7 @@ public final class RemoteApps implements AutoCloseable {
 
   private static final String ISOLATED = "this replica cannot reach a majority of the cluster";
   private static final String REPLACED = "another app with the name %s has started";
-  private static final byte[] DONE = {};
+  ;
 
   private record Announced(List<Lease> leases, long nanos) {}
 
@@ -90,8 +91,18 @@ public final class RemoteApps implements AutoCloseable {
     this.cluster = cluster;
     this.apps = apps;
     this.isTaken = isTaken;
-    this.commands = new CommandRouter(this, cluster, view);
-    cluster.messaging().handle(SUBJECT, this::onMessage);
+    this.commands = new CommandRouter(this, new Masters(cluster, view));
+    ClusterMessaging messaging = cluster.messaging();
+    RemoteCalls.ANNOUNCE.serve(messaging, this::onAnnouncement);
+    RemoteCalls.OFFER.serve(messaging, (from, offer) -> offer(cluster.local(), offer));
+    RemoteCalls.EXECUTE.serve(
+        messaging, (from, command) -> CompletableFuture.completedFuture(commands.execute(command)));
+    RemoteCalls.NOTIFY.serve(
+        messaging,
+        (from, news) -> {
+          Optional.ofNullable(subscribers.get(news.app())).ifPresent(app -> notifyApp(app, news));
+          return Rpc.acknowledge();
+        });
   }
 
   /** Returns the names of the remote apps. */
@@ -189,11 +200,8 @@ public final class RemoteApps implements AutoCloseable {
    * Announces the local subscriptions, and completes with whether a majority has acknowledged them.
    */
   private CompletableFuture<Boolean> announce() {
-    return cluster
-        .askMajority(
-            SUBJECT,
-            RemoteMessage.CODEC.encode(new Announcement(localLeases())),
-            HEARTBEAT_INTERVAL)
+    return RemoteCalls.ANNOUNCE
+        .callMajority(cluster, new Announcement(localLeases()), HEARTBEAT_INTERVAL)
         .thenApply(
             answered -> {
               int acknowledged = 1 + Collections.frequency(answered.values(), true);
@@ -270,7 +278,7 @@ public final class RemoteApps implements AutoCloseable {
     for (RemoteApp app : running.values()) {
       long lost = app.lost.getAndSet(0);
       if (lost > 0) {
-        var unused = request(app.lease.home(), new Loss(app.name(), lost), HEARTBEAT_INTERVAL);
+        notifyHome(app.lease.home(), new Loss(app.name(), lost), HEARTBEAT_INTERVAL);
       }
     }
     if (!subscribers.isEmpty()) {
@@ -306,8 +314,8 @@ public final class RemoteApps implements AutoCloseable {
    */
   CompletableFuture<Verdict> offer(ReplicaId home, Offer offer) {
     if (!home.equals(cluster.local())) {
-      return request(home, offer, Duration.ofNanos(offer.timeoutNanos()))
-          .thenApply(answer -> RemoteMessage.CODEC.decode(answer, Verdict.class));
+      return RemoteCalls.OFFER.call(
+          cluster.messaging(), home, offer, Duration.ofNanos(offer.timeoutNanos()));
     }
     Subscriber subscriber = subscribers.get(offer.app());
     return subscriber == null
@@ -315,43 +323,32 @@ public final class RemoteApps implements AutoCloseable {
         : subscriber.offer(offer.packet(), offer.timeoutNanos());
   }
 
-  CompletableFuture<byte[]> request(ReplicaId to, RemoteMessage message, Duration timeout) {
-    return cluster.messaging().request(to, SUBJECT, RemoteMessage.CODEC.encode(message), timeout);
+  void notifyHome(ReplicaId home, RemoteCalls.Notification news, Duration timeout) {
+    var unused = RemoteCalls.NOTIFY.call(cluster.messaging(), home, news, timeout);
   }
 
-  private CompletableFuture<byte[]> onMessage(ReplicaId from, byte[] bytes) {
-    RemoteMessage message = RemoteMessage.CODEC.decode(bytes, RemoteMessage.class);
-    if (message instanceof Offer offer) {
-      return offer(cluster.local(), offer).thenApply(RemoteMessage.CODEC::encode);
-    } else if (message instanceof Command request) {
-      return CompletableFuture.completedFuture(
-          new byte[] {(byte) commands.execute(request).ordinal()});
-    } else if (message instanceof Loss loss) {
-      return notifyApp(loss.app(), app -> app.lost(loss.commands()));
-    } else if (message instanceof RemoteMessage.SwitchRefusal report) {
-      return notifyApp(report.app(), app -> app.outlet.refused(report.refusal()));
-    } else if (message instanceof RemoteMessage.Removal report) {
-      FlowCounters flow = report.removed().flow();
-      FlowRemoved owned =
-          new FlowRemoved(
-              new FlowCounters(
-                  withOwner(flow.rule()), flow.packets(), flow.bytes(), flow.durationMillis()),
-              report.removed().reason());
-      return notifyApp(report.app(), app -> app.outlet.flowRemoved(owned));
-    }
+  private CompletableFuture<Rpc.Empty> onAnnouncement(ReplicaId from, Announcement announcement) {
     return CompletableFuture.supplyAsync(
         () -> {
-          announcements.put(
-              from, new Announced(((Announcement) message).leases(), System.nanoTime()));
+          announcements.put(from, new Announced(announcement.leases(), System.nanoTime()));
           reconcile();
-          return DONE;
+          return Rpc.EMPTY;
         },
         worker);
   }
 
-  private CompletableFuture<byte[]> notifyApp(String app, Consumer<Subscriber> notification) {
-    Optional.ofNullable(subscribers.get(app)).ifPresent(notification);
-    return CompletableFuture.completedFuture(DONE);
+  private void notifyApp(Subscriber app, RemoteCalls.Notification news) {
+    if (news instanceof Loss loss) {
+      app.lost(loss.commands());
+    } else if (news instanceof RemoteCalls.SwitchRefusal report) {
+      app.outlet.refused(report.refusal());
+    } else if (news instanceof RemoteCalls.Removal report) {
+      FlowCounters flow = report.removed().flow();
+      FlowCounters owned =
+          new FlowCounters(
+              withOwner(flow.rule()), flow.packets(), flow.bytes(), flow.durationMillis());
+      app.outlet.flowRemoved(new FlowRemoved(owned, report.removed().reason()));
+    }
   }
 
   /**

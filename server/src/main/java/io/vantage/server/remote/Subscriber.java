@@ -3,7 +3,7 @@ package io.vantage.server.remote;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.northbound.Refusal;
-import io.vantage.server.remote.RemoteMessage.Lease;
+import io.vantage.server.remote.RemoteCalls.Lease;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,10 +3,10 @@ package io.vantage.server.switches;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.net.InetAddresses;
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import java.io.IOException;
@@ -21,11 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -37,12 +34,11 @@ import java.util.function.Function;
  * never blocks.
  */
 public final class Queues {
-  private static final String SUBJECT = "queue-request";
+  private static final Rpc<QueueRequest, QueueResponse> QUEUES =
+      Rpc.of("queue-request", QueueRequest.class, QueueResponse.class);
   private static final int OVSDB_PORT = 6640;
   private static final int MAX_WAITING = 48;
   private static final Duration TIMEOUT = Duration.ofSeconds(9);
-  private static final RecordCodec CODEC =
-      RecordCodec.forMessages(QueueRequest.class, QueueResponse.class);
 
   private sealed interface QueueRequest {
     Port port();
@@ -74,14 +70,7 @@ public final class Queues {
   private final Path socket;
 
   /** Runs the database sessions on a single thread, so that changes do not conflict. */
-  private final Executor sessions =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_WAITING),
-          new ThreadFactoryBuilder().setNameFormat("ovsdb").setDaemon(true).build());
+  private final Executor sessions = Async.workers("ovsdb", 1, MAX_WAITING);
 
   /**
    * Creates the service, which immediately starts to handle requests from other replicas.
@@ -99,11 +88,9 @@ public final class Queues {
     this.replicas = replicas;
     this.origins = origins;
     this.socket = socket;
-    messaging.handle(
-        SUBJECT,
-        (from, bytes) ->
-            CompletableFuture.supplyAsync(
-                () -> CODEC.encode(serve(CODEC.decode(bytes, QueueRequest.class))), sessions));
+    QUEUES.serve(
+        messaging,
+        (from, request) -> CompletableFuture.supplyAsync(() -> serve(request), sessions));
   }
 
   /** Returns the socket that the tools of Open vSwitch use by default. */
@@ -141,9 +128,7 @@ public final class Queues {
           response.thenCompose(
               last ->
                   last instanceof NoDatabase
-                      ? messaging
-                          .request(replica, SUBJECT, CODEC.encode(request), TIMEOUT)
-                          .thenApply(bytes -> CODEC.decode(bytes, QueueResponse.class))
+                      ? QUEUES.call(messaging, replica, request, TIMEOUT)
                       : completedFuture(last));
     }
     return response.thenApply(

@@ -2,13 +2,14 @@ package io.vantage.server.switches;
 
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.concurrent.Async;
-import io.vantage.model.Action;
 import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowCounters;
 import io.vantage.model.PortCounters;
+import io.vantage.network.Masters;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchGoneException;
 import java.time.Duration;
@@ -28,15 +29,15 @@ import java.util.function.Predicate;
  * master. This class is thread-safe and never blocks.
  */
 public final class SwitchCounters {
-  private static final String PORTS = "port-counters";
-  private static final String RULES = "listed-rules";
-
-  private static final String FRESH_RULES = "fresh-rules";
+  private static final Rpc<DatapathId, Ports> PORTS =
+      Rpc.of("port-counters", DatapathId.class, Ports.class);
+  private static final Rpc<DatapathId, Rules> RULES =
+      Rpc.of("listed-rules", DatapathId.class, Rules.class);
+  private static final Rpc<DatapathId, Rules> FRESH_RULES =
+      Rpc.of("fresh-rules", DatapathId.class, Rules.class);
   private static final long FRESH_TIMEOUT_MILLIS = 2000;
   private static final Counters<FlowCounters> NO_RULES = new Counters<>(Instant.EPOCH, List.of());
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final RecordCodec CODEC =
-      RecordCodec.forMessages(DatapathId.class, Ports.class, Action.class, Rules.class);
 
   private record Ports(List<PortCounters> all) {}
 
@@ -49,7 +50,7 @@ public final class SwitchCounters {
       int[] bytes = {0};
       Predicate<FlowCounters> fits =
           rule ->
-              (bytes[0] += CODEC.encode(new Rules(0, List.of(rule))).length)
+              (bytes[0] += RULES.responseFormat().encode(new Rules(0, List.of(rule))).length)
                   < RecordCodec.MAX_BYTES;
       return new Rules(read.time().toEpochMilli(), read.items().stream().takeWhile(fits).toList());
     }
@@ -59,8 +60,7 @@ public final class SwitchCounters {
     }
   }
 
-  private final ClusterMessaging messaging;
-  private final Function<DatapathId, Optional<ReplicaId>> leaders;
+  private final Masters masters;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
   private final Function<DatapathId, Optional<Counters<FlowCounters>>> localRules;
 
@@ -72,26 +72,24 @@ public final class SwitchCounters {
 
   /** Creates the service, which immediately starts to handle requests from other replicas. */
   public SwitchCounters(
-      ClusterMessaging messaging,
-      Function<DatapathId, Optional<ReplicaId>> leaders,
+      Masters masters,
       Function<DatapathId, Optional<SwitchChannel>> channels,
       Function<DatapathId, Optional<Counters<FlowCounters>>> localRules) {
-    this.messaging = messaging;
-    this.leaders = leaders;
+    this.masters = masters;
     this.channels = channels;
     this.localRules = localRules;
-    serve(PORTS, dpid -> readLocalPorts(dpid).thenApply(Ports::new).thenApply(CODEC::encode));
-    serve(RULES, dpid -> encodeLocalRules(dpid, /* fresh= */ false));
-    serve(FRESH_RULES, dpid -> encodeLocalRules(dpid, /* fresh= */ true));
+    ClusterMessaging messaging = masters.cluster().messaging();
+    PORTS.serve(messaging, (from, dpid) -> readLocalPorts(dpid).thenApply(Ports::new));
+    RULES.serve(messaging, (from, dpid) -> rulesResponse(dpid, /* fresh= */ false));
+    FRESH_RULES.serve(messaging, (from, dpid) -> rulesResponse(dpid, /* fresh= */ true));
   }
 
   /**
    * Encodes the rules on a worker thread, because the network threads also carry Raft messages and
    * must not be delayed.
    */
-  private CompletableFuture<byte[]> encodeLocalRules(DatapathId dpid, boolean fresh) {
-    return readLocalRules(dpid, fresh)
-        .thenApplyAsync(read -> CODEC.encode(Rules.limitedToOneMessage(read)), codecExecutor);
+  private CompletableFuture<Rules> rulesResponse(DatapathId dpid, boolean fresh) {
+    return readLocalRules(dpid, fresh).thenApplyAsync(Rules::limitedToOneMessage, codecExecutor);
   }
 
   private CompletableFuture<Counters<FlowCounters>> readLocalRules(DatapathId dpid, boolean fresh) {
@@ -109,21 +107,15 @@ public final class SwitchCounters {
         .completeOnTimeout(last, FRESH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void serve(String subject, Function<DatapathId, CompletableFuture<byte[]>> handler) {
-    messaging.handle(
-        subject, (from, message) -> handler.apply(CODEC.decode(message, DatapathId.class)));
-  }
-
   /**
    * Reads the port counters from a switch. It uses this replica's own connection if there is one,
    * even if this replica is not the master. Otherwise, it asks the leader.
    */
   public CompletableFuture<List<PortCounters>> ports(DatapathId dpid) {
-    Optional<ReplicaId> leader = leaders.apply(dpid);
+    Optional<ReplicaId> leader = masters.of(dpid);
     return channels.apply(dpid).isPresent() || leader.isEmpty()
         ? readLocalPorts(dpid)
-        : send(leader.get(), PORTS, dpid)
-            .thenApply(response -> CODEC.decode(response, Ports.class).all);
+        : send(leader.get(), PORTS, dpid).thenApply(Ports::all);
   }
 
   private CompletableFuture<List<PortCounters>> readLocalPorts(DatapathId dpid) {
@@ -140,21 +132,17 @@ public final class SwitchCounters {
    * @param fresh whether the master first tries to read them again, for up to two seconds
    */
   public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
-    Optional<ReplicaId> leader = leaders.apply(dpid);
+    Optional<ReplicaId> leader = masters.of(dpid);
     return localRules.apply(dpid).isPresent() || leader.isEmpty()
         ? readLocalRules(dpid, fresh)
-        : send(leader.get(), fresh ? FRESH_RULES : RULES, dpid)
-            .thenApplyAsync(
-                response -> CODEC.decode(response, Rules.class).toCounters(), codecExecutor);
+        : send(leader.get(), fresh ? FRESH_RULES : RULES, dpid).thenApply(Rules::toCounters);
   }
 
-  private CompletableFuture<byte[]> send(ReplicaId leader, String subject, DatapathId dpid) {
-
-    return messaging
-        .request(leader, subject, CODEC.encode(dpid), TIMEOUT)
+  private <R> CompletableFuture<R> send(ReplicaId leader, Rpc<DatapathId, R> rpc, DatapathId dpid) {
+    return rpc.call(masters.cluster().messaging(), leader, dpid, TIMEOUT, codecExecutor)
         .exceptionally(
             error -> {
-              throw unreachable(dpid, error.getMessage());
+              throw unreachable(dpid, Async.unwrap(error).getMessage());
             });
   }
 

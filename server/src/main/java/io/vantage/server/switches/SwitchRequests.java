@@ -4,15 +4,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.common.base.Throwables;
-import io.vantage.cluster.ClusterMessaging;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
+import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.model.EntryCounters;
 import io.vantage.model.FlowKey;
 import io.vantage.model.FlowRule;
 import io.vantage.model.Port;
 import io.vantage.model.TableCounters;
+import io.vantage.network.Masters;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
@@ -34,12 +34,11 @@ import java.util.function.Function;
  * {@link SwitchGoneException} if the request was not sent, or with a {@link TimeoutException}.
  */
 public final class SwitchRequests {
-  private static final String SUBJECT = "switch-request";
+  private static final Rpc<SwitchRequest, SwitchResponse> REQUEST =
+      Rpc.of("switch-request", SwitchRequest.class, SwitchResponse.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final long MIN_BACKOFF_MILLIS = 100;
-  private static final long MAX_BACKOFF_MILLIS = 400;
-  private static final RecordCodec CODEC =
-      RecordCodec.forMessages(SwitchRequest.class, SwitchResponse.class);
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final int MAX_RETRIES = 3;
 
   private sealed interface SwitchRequest {
     DatapathId dpid();
@@ -64,8 +63,7 @@ public final class SwitchRequests {
 
   private record NotServed(boolean refused, String reason) implements SwitchResponse {}
 
-  private final ClusterMessaging messaging;
-  private final Function<DatapathId, Optional<ReplicaId>> leaders;
+  private final Masters masters;
   private final Function<DatapathId, Optional<SwitchChannel>> channels;
 
   /**
@@ -73,27 +71,21 @@ public final class SwitchRequests {
    *
    * @param channels returns this replica's connection to a switch
    */
-  public SwitchRequests(
-      ClusterMessaging messaging,
-      Function<DatapathId, Optional<ReplicaId>> leaders,
-      Function<DatapathId, Optional<SwitchChannel>> channels) {
-    this.messaging = messaging;
-    this.leaders = leaders;
+  public SwitchRequests(Masters masters, Function<DatapathId, Optional<SwitchChannel>> channels) {
+    this.masters = masters;
     this.channels = channels;
-    messaging.handle(
-        SUBJECT,
-        (from, bytes) -> serve(CODEC.decode(bytes, SwitchRequest.class)).thenApply(CODEC::encode));
+    REQUEST.serve(masters.cluster().messaging(), (from, request) -> serve(request));
   }
 
   /** Enables or disables a port. The future completes when the switch has confirmed the change. */
   public CompletableFuture<?> enable(Port port, boolean enabled) {
     PortMod change = new PortMod(port.number(), port.mac(), enabled);
-    return sendWithRetries(new SetPort(port.dpid(), change), MIN_BACKOFF_MILLIS);
+    return sendWithRetries(new SetPort(port.dpid(), change), new Backoff(FIRST_BACKOFF, TIMEOUT));
   }
 
   /** Deletes rules that are not in the replicated state. */
   public CompletableFuture<?> delete(DatapathId dpid, List<FlowKey> keys) {
-    return sendWithRetries(new DeleteRules(dpid, keys), MIN_BACKOFF_MILLIS);
+    return sendWithRetries(new DeleteRules(dpid, keys), new Backoff(FIRST_BACKOFF, TIMEOUT));
   }
 
   public CompletableFuture<List<EntryCounters>> groupCounters(DatapathId dpid) {
@@ -113,26 +105,23 @@ public final class SwitchRequests {
    * long as a change of master.
    */
   private CompletableFuture<SwitchResponse> sendWithRetries(
-      SwitchRequest request, long backoffMillis) {
+      SwitchRequest request, Backoff backoff) {
     return sendToMaster(request)
-        .exceptionallyComposeAsync(
+        .exceptionallyCompose(
             error ->
                 Throwables.getRootCause(error) instanceof SwitchGoneException
-                        && backoffMillis <= MAX_BACKOFF_MILLIS
-                    ? sendWithRetries(request, 2 * backoffMillis)
-                    : failedFuture(error),
-            CompletableFuture.delayedExecutor(backoffMillis, TimeUnit.MILLISECONDS));
+                        && backoff.failures() < MAX_RETRIES
+                    ? Async.after(backoff.next())
+                        .thenCompose(later -> sendWithRetries(request, backoff))
+                    : failedFuture(error));
   }
 
   private CompletableFuture<SwitchResponse> sendToMaster(SwitchRequest request) {
     String name = "switch " + request.dpid();
-    return leaders
-        .apply(request.dpid())
-        .map(leader -> messaging.request(leader, SUBJECT, CODEC.encode(request), TIMEOUT))
-        .orElseGet(() -> failedFuture(new SwitchGoneException(name + " has no master")))
+    return masters
+        .call(request.dpid(), REQUEST, request, TIMEOUT)
         .thenApply(
-            bytes -> {
-              SwitchResponse response = CODEC.decode(bytes, SwitchResponse.class);
+            response -> {
               if (response instanceof NotServed failure) {
                 String message = name + " " + failure.reason;
                 throw failure.refused

@@ -64,7 +64,7 @@ class SeerMapperTest {
             new TreeMap<>(),
             Optional.of(record),
             new VantageSettings(1, 0, List.of(Set.of(R2, R1), Set.of(R3)), 2, 50),
-            new SeerStatus.Counters(0, 0, 0, 0, ""));
+            new SeerStatus.Counters(0, 0, 0, ""));
     return new JsonMapper()
         .readTree(Json.write(SeerMapper.status(status, Optional.empty(), List.of())));
   }

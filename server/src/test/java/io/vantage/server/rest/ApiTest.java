@@ -17,9 +17,11 @@ import io.vantage.model.Match;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
+import io.vantage.server.api.Json;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.southbound.Cookies;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -162,7 +164,9 @@ class ApiTest {
     api.cluster.answer(
         new ReplicaId("r2"),
         "admin/health",
-        (from, question) -> CompletableFuture.completedFuture(question));
+        (from, question) ->
+            CompletableFuture.completedFuture(
+                Json.write(Map.of("ready", true, "url", "", "reasons", List.of()))));
     api.cluster.answer(
         new ReplicaId("r3"), "admin/health", (from, question) -> new CompletableFuture<>());
     api.cluster.lead(new PartitionId("p1"), Optional.empty());

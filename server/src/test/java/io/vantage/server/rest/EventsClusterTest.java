@@ -154,8 +154,7 @@ class EventsClusterTest {
     RestServer.Switches switches =
         new RestServer.Switches(
             new SwitchAccess(state, dpid -> nowhere, served.openflow()),
-            new SwitchRequests(
-                cluster.messaging(), dpid -> Optional.empty(), dpid -> Optional.empty()),
+            new SwitchRequests(state.masters(), dpid -> Optional.empty()),
             new Queues(
                 cluster.messaging(), dpid -> List.of(), dpid -> Optional.empty(), Path.of("")),
             new RulesOnSwitches(

@@ -231,8 +231,7 @@ public final class TestApi implements AutoCloseable {
     RestServer.Switches switches =
         new RestServer.Switches(
             new SwitchAccess(state, dpid -> connectivity, settings.openflow()),
-            new SwitchRequests(
-                cluster.messaging(), dpid -> Optional.of(cluster.local()), this::channel),
+            new SwitchRequests(state.masters(), this::channel),
             new Queues(
                 cluster.messaging(),
                 dpid -> List.of(cluster.local()),

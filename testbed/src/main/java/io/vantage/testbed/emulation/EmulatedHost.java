@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
 import io.netty.channel.EventLoop;
 import io.vantage.apps.verification.TestTraffic;
+import io.vantage.concurrent.Backoff;
 import io.vantage.datapath.Frame;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
@@ -39,6 +40,7 @@ import java.util.function.Consumer;
  */
 public final class EmulatedHost {
   private static final Duration ARP_RETRY = Duration.ofMillis(250);
+  private static final Duration MAX_ARP_RETRY = Duration.ofSeconds(2);
   private static final int ICMP = 1;
   private static final int ECHO_REQUEST = 8;
   private static final int ECHO_REPLY = 0;
@@ -94,7 +96,7 @@ public final class EmulatedHost {
             resolve(
                 to,
                 answer,
-                0,
+                new Backoff(ARP_RETRY, MAX_ARP_RETRY),
                 resolvedMac -> {
                   sequence = sequence + 1 & 0xffff;
                   pings.put(sequence, answer);
@@ -140,7 +142,8 @@ public final class EmulatedHost {
           byte[] frame = traffic.frame(mac, resolvedMac, address, to.address);
           send(ByteBuffer.allocate(frame.length + Long.BYTES).put(frame).putLong(tag).array());
         };
-    loop.execute(() -> resolve(to.address, arrival, 0, sending));
+    loop.execute(
+        () -> resolve(to.address, arrival, new Backoff(ARP_RETRY, MAX_ARP_RETRY), sending));
     return arrival
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
         .whenComplete((done, timedOut) -> to.expected.remove(tag));
@@ -162,7 +165,7 @@ public final class EmulatedHost {
    * {@code operation}, which needs the address, has completed or timed out.
    */
   private void resolve(
-      InetAddress to, CompletableFuture<?> operation, int attempt, Consumer<MacAddress> then) {
+      InetAddress to, CompletableFuture<?> operation, Backoff backoff, Consumer<MacAddress> then) {
     if (operation.isDone()) {
       return;
     }
@@ -170,9 +173,8 @@ public final class EmulatedHost {
       then.accept(neighbours.get(to));
       return;
     }
-    requestArp(to, ARP_RETRY.multipliedBy(1L << Math.min(attempt, 3)))
-        .whenCompleteAsync(
-            (resolvedMac, timedOut) -> resolve(to, operation, attempt + 1, then), loop);
+    requestArp(to, backoff.next())
+        .whenCompleteAsync((resolvedMac, timedOut) -> resolve(to, operation, backoff, then), loop);
   }
 
   /** Returns a frame with an ICMP echo message (RFC 792). */

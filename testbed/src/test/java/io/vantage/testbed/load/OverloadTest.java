@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.codec.WireFormat;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.model.DatapathId;
 import io.vantage.model.FlowRule;
@@ -296,7 +296,7 @@ class OverloadTest {
         .setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"}); // fastest here
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.writeInt(12);
-    out.writeBytes("HVANT\11\2" + name + "\2r1");
+    out.writeBytes("HVANT\12\2" + name + "\2r1");
     out.flush();
     return out;
   }
@@ -338,7 +338,7 @@ class OverloadTest {
             .map(SwitchResponse::id)
             .findFirst()
             .orElse(new DatapathId(1));
-    byte[] question = RecordCodec.forMessages(DatapathId.class).encode(dpid);
+    byte[] question = WireFormat.binary(DatapathId.class).encode(dpid);
     DataOutputStream peer = peer();
     for (int id = 0; id < 6000; id++) {
       peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);

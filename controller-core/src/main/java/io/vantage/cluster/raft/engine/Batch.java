@@ -1,6 +1,6 @@
 package io.vantage.cluster.raft.engine;
 
-import io.vantage.cluster.IncompatibleUpdateException;
+import io.vantage.cluster.codec.IncompatibleUpdateException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -12,6 +12,8 @@ import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
+import io.vantage.cluster.codec.WireFormat;
 import io.vantage.cluster.raft.engine.Batch.Response;
 import io.vantage.cluster.raft.storage.EngineField;
 import io.vantage.cluster.raft.storage.LogEntries;
@@ -35,12 +37,24 @@ public final class BatchAppender {
   private static final Method REPLICATE = APPENDER.method("appendEntries", long.class);
 
   private final RaftReplica replica;
-  private final String subject;
+  private final Rpc<Batch, LeaderResponse> propose;
 
   /**
    * The batches that this leader has appended but not yet applied, by proposer and sequence number.
    */
   private final Map<String, NavigableMap<Long, Appended>> unapplied = new HashMap<>();
+
+  private record LeaderResponse(long term, Response response) {
+    byte[] encode() {
+      return Bytes.concat(Longs.toByteArray(term), Response.encode(response));
+    }
+
+    static LeaderResponse decode(byte[] bytes) {
+      return new LeaderResponse(
+          Longs.fromByteArray(bytes),
+          Response.decode(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length)));
+    }
+  }
 
   private record Appended(long incarnation, CompletableFuture<Response> response) {}
 
@@ -51,8 +65,13 @@ public final class BatchAppender {
 
   BatchAppender(RaftReplica replica) {
     this.replica = replica;
-    this.subject = "raft/" + replica.partition + "-batch";
-    replica.messaging.handleInternal(subject, (from, payload) -> receive(Batch.decode(payload)));
+    // A batch travels in the format that it has in the log.
+    this.propose =
+        new Rpc<>(
+            "raft/" + replica.partition + "-batch",
+            new WireFormat<>(Batch.class, Batch::encode, Batch::decode),
+            new WireFormat<>(LeaderResponse.class, LeaderResponse::encode, LeaderResponse::decode));
+    propose.serve(replica.messaging.raft, (from, batch) -> receive(batch));
   }
 
   /**
@@ -63,21 +82,18 @@ public final class BatchAppender {
     ReplicaId leader = replica.leadership().leader().orElse(replica.settings.local());
     return leader.equals(replica.settings.local())
         ? appendOnce(batch)
-        : replica
-            .messaging
-            .requestInternal(
-                leader, subject, batch.encode(), replica.settings.timing().maxResponseWait())
+        : propose
+            .call(
+                replica.messaging.raft, leader, batch, replica.settings.timing().maxResponseWait())
             .thenApply(this::onResponse);
   }
 
-  /** Reads the leader's term and its response. Runs on a network thread. */
-  private Response onResponse(byte[] bytes) {
-    long term = Longs.fromByteArray(bytes);
-    Response response = Response.decode(Arrays.copyOfRange(bytes, Long.BYTES, bytes.length));
-    if (response instanceof Response.Applied applied) {
-      replica.getThreadContext().execute(() -> followCommit(applied.index(), term));
+  /** Runs on a network thread. */
+  private Response onResponse(LeaderResponse leader) {
+    if (leader.response instanceof Response.Applied applied) {
+      replica.getThreadContext().execute(() -> followCommit(applied.index(), leader.term));
     }
-    return response;
+    return leader.response;
   }
 
   /**
@@ -100,7 +116,7 @@ public final class BatchAppender {
    * Appends the valid updates of another replica's batch, and reports the others as failed. Runs on
    * a network thread.
    */
-  private CompletableFuture<byte[]> receive(Batch batch) {
+  private CompletableFuture<LeaderResponse> receive(Batch batch) {
     // A leader that is not up to date may not know yet that the feature level has risen.
     boolean knowsLevel = replica.isUpToDateLeader();
     SortedMap<Integer, String> violations = new TreeMap<>();
@@ -117,12 +133,11 @@ public final class BatchAppender {
     return completedFuture(batch.withUpdates(valid))
         .thenComposeAsync(
             checked -> {
-              byte[] term = Longs.toByteArray(replica.getTerm());
+              long term = replica.getTerm();
               return appendOnce(checked)
                   .thenApply(
                       response ->
-                          Bytes.concat(
-                              term, Response.encode(withViolations(response, batch, violations))));
+                          new LeaderResponse(term, withViolations(response, batch, violations)));
             },
             replica.getThreadContext());
   }

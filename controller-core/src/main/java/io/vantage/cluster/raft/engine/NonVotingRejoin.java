@@ -9,7 +9,7 @@ import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.storage.VoteGuard;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,7 +54,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class NonVotingRejoin {
   private static final Logger LOG = LoggerFactory.getLogger(NonVotingRejoin.class);
-  private static final String SUBJECT = "past";
+  private static final Rpc<Rpc.Empty, LogStatus> LOG_STATUS =
+      Rpc.of("log-status", Rpc.Empty.class, LogStatus.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   /**
@@ -67,8 +68,6 @@ public final class NonVotingRejoin {
    */
   private record LogStatus(
       boolean admitted, long term, long lastIndex, long committed, long requesterCommitted) {}
-
-  private static final RecordCodec CODEC = RecordCodec.forMessages(LogStatus.class);
 
   private final RaftReplica replica;
   private final VoteGuard guard;
@@ -102,20 +101,19 @@ public final class NonVotingRejoin {
     if (peers.addresses().size() == 1) {
       allowVotingIfAlone();
     }
-    replica.handle(SUBJECT, (from, payload) -> reportStatus(from));
+    replica.serve(LOG_STATUS, (from, empty) -> reportStatus(from));
   }
 
-  private byte[] reportStatus(ReplicaId requester) {
+  private LogStatus reportStatus(ReplicaId requester) {
     checkState(!replica.isClosed(), "%s is closed", settings.local());
     replica.resetBackOff(requester);
     long last = lastIndex();
-    return CODEC.encode(
-        new LogStatus(
-            done.isDone(),
-            replica.getTerm(),
-            last,
-            Math.min(last, replica.getCommitIndex()),
-            knownCommitted.getOrDefault(requester, 0L)));
+    return new LogStatus(
+        done.isDone(),
+        replica.getTerm(),
+        last,
+        Math.min(last, replica.getCommitIndex()),
+        knownCommitted.getOrDefault(requester, 0L));
   }
 
   /**
@@ -202,10 +200,8 @@ public final class NonVotingRejoin {
       voters
           .exchange(other)
           .thenCombine(
-              replica.request(other, SUBJECT, new byte[0]), (exchanged, response) -> response)
-          .thenAcceptAsync(
-              response -> onStatus(other, CODEC.decode(response, LogStatus.class)),
-              replica.getThreadContext());
+              replica.call(other, LOG_STATUS, Rpc.EMPTY), (exchanged, response) -> response)
+          .thenAcceptAsync(response -> onStatus(other, response), replica.getThreadContext());
     }
   }
 

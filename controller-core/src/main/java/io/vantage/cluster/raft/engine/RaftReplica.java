@@ -22,6 +22,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.storage.DiskGuard;
 import io.vantage.cluster.raft.storage.EngineThread;
 import io.vantage.cluster.raft.storage.ReopeningLogReader;
@@ -167,17 +168,18 @@ public final class RaftReplica extends RaftContext {
   // ---- messages between the replicas of this partition, thread-safe
 
   /** Sends a request to the same partition on another replica. It fails after the peer timeout. */
-  CompletableFuture<byte[]> request(ReplicaId other, String subject, byte[] payload) {
-    return messaging.requestInternal(
-        other, subject + "/" + partition, payload, settings.timing().peer());
+  <Q, R> CompletableFuture<R> call(ReplicaId other, Rpc<Q, R> rpc, Q request) {
+    return rpc.in(partition).call(messaging.raft, other, request, settings.timing().peer());
   }
 
   /** Registers a handler of requests, which runs on the Raft thread. */
-  void handle(String subject, BiFunction<ReplicaId, byte[], byte[]> handler) {
-    messaging.handleInternal(
-        subject + "/" + partition,
-        (from, payload) ->
-            CompletableFuture.supplyAsync(() -> handler.apply(from, payload), getThreadContext()));
+  public <Q, R> void serve(Rpc<Q, R> rpc, BiFunction<ReplicaId, Q, R> handler) {
+    rpc.in(partition)
+        .serve(
+            messaging.raft,
+            (from, request) ->
+                CompletableFuture.supplyAsync(
+                    () -> handler.apply(from, request), getThreadContext()));
   }
 
   public boolean isOnApplyThread() {

@@ -5,7 +5,8 @@ import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.ReplicaId;
-import java.nio.ByteBuffer;
+import io.vantage.cluster.Rpc;
+import io.vantage.concurrent.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -31,14 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
-  private static final String SUBJECT = "state";
+
+  /** Asks the leader for a snapshot with at least the given index. */
+  private static final Rpc<Long, Rpc.Empty> SEND_SNAPSHOT = Rpc.of("state", Long.class);
+
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RECOVERY_CHECK_INTERVAL = Duration.ofMillis(100);
-
-  /** The first pause before asking the same leader again. It doubles up to {@link #MAX_BACKOFF}. */
-  private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
-
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   /**
    * The number of checks without progress after which the state counts as lost. Checks are counted
@@ -58,7 +57,10 @@ public final class Recovery {
   volatile boolean lost;
 
   private volatile String fault;
-  private Duration backoff = MIN_BACKOFF;
+
+  /** The pauses before asking the same leader again. */
+  private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(10));
+
   private long nextRequestNanos;
   private long requestTerm;
   private long lastApplied;
@@ -70,8 +72,7 @@ public final class Recovery {
 
   Recovery(RaftReplica replica) {
     this.replica = replica;
-    replica.handle(
-        SUBJECT, (from, payload) -> sendSnapshot(from, ByteBuffer.wrap(payload).getLong()));
+    replica.serve(SEND_SNAPSHOT, this::sendSnapshot);
   }
 
   /** Returns whether there is another voter that could send a snapshot. */
@@ -199,16 +200,13 @@ public final class Recovery {
     }
     Leadership current = replica.leadership();
     if (current.term() != requestTerm) {
-      backoff = MIN_BACKOFF;
+      backoff.reset();
       nextRequestNanos = System.nanoTime();
     }
     if (current.leader().isPresent() && System.nanoTime() - nextRequestNanos >= 0) {
       requestTerm = current.term();
-      nextRequestNanos = System.nanoTime() + backoff.toNanos();
-      Duration longer = backoff.multipliedBy(2);
-      backoff = longer.compareTo(MAX_BACKOFF) < 0 ? longer : MAX_BACKOFF;
-      byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(minSnapshotIndex).array();
-      replica.request(current.leader().get(), SUBJECT, payload);
+      nextRequestNanos = System.nanoTime() + backoff.next().toNanos();
+      replica.call(current.leader().get(), SEND_SNAPSHOT, minSnapshotIndex);
     }
   }
 
@@ -238,10 +236,10 @@ public final class Recovery {
    * Sends this leader's snapshot to a replica that asked for it. If the snapshot is too old, this
    * takes a new one first.
    */
-  private byte[] sendSnapshot(ReplicaId to, long minSnapshotIndex) {
+  private Rpc.Empty sendSnapshot(ReplicaId to, long minSnapshotIndex) {
     RaftMemberContext member = replica.getCluster().getMemberState(EngineMembers.idOf(to));
     if (!replica.isUpToDateLeader() || member == null) {
-      return new byte[0];
+      return Rpc.EMPTY;
     }
     long snapshot = replica.snapshotIndex();
     if (snapshot < minSnapshotIndex) {
@@ -255,6 +253,6 @@ public final class Recovery {
     }
     // The snapshot may have to be newer than every entry so far, and one entry must follow it.
     replica.appender.appendEmpty();
-    return new byte[0];
+    return Rpc.EMPTY;
   }
 }

@@ -38,6 +38,25 @@ public final class ReplicaMessaging
   private final ClusterSettings settings;
   public final Peers peers;
   public final Distances distances = new Distances();
+
+  /**
+   * Carries the Raft layer's own calls to other replicas. They use Raft's connections, so that
+   * other calls cannot delay them.
+   */
+  public final ClusterMessaging raft =
+      new ClusterMessaging() {
+        @Override
+        public CompletableFuture<byte[]> request(
+            ReplicaId to, String subject, byte[] payload, Duration timeout) {
+          return sendToPeer(to, subject, payload, timeout);
+        }
+
+        @Override
+        public void handle(String subject, Handler handler) {
+          handlers.put(subject, handler);
+        }
+      };
+
   private volatile Transport.Endpoint endpoint;
   private volatile Optional<PartitionId> partitionBeingOpened = Optional.empty();
 
@@ -85,7 +104,7 @@ public final class ReplicaMessaging
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
     // Non-members may ask for the voter list, because that is how a replica learns that it was
     // removed.
-    if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.SUBJECT + "/")) {
+    if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.EXCHANGE.subject() + "/")) {
       return CompletableFuture.failedFuture(
           new IllegalStateException(from + " is not in the cluster"));
     }
@@ -115,7 +134,7 @@ public final class ReplicaMessaging
       ReplicaId to, String subject, byte[] payload, Duration timeout) {
     return to.equals(settings.local())
         ? receive(to, USER + subject, payload).copy().orTimeout(timeout.toMillis(), MILLISECONDS)
-        : requestInternal(to, USER + subject, payload, timeout);
+        : sendToPeer(to, USER + subject, payload, timeout);
   }
 
   @Override
@@ -123,15 +142,7 @@ public final class ReplicaMessaging
     handlers.put(USER + subject, handler);
   }
 
-  /**
-   * Registers a handler for the Raft layer's own requests. Their subjects are separate from those
-   * of {@link #handle}.
-   */
-  public void handleInternal(String subject, Handler handler) {
-    handlers.put(subject, handler);
-  }
-
-  public CompletableFuture<byte[]> requestInternal(
+  private CompletableFuture<byte[]> sendToPeer(
       ReplicaId to, String subject, byte[] payload, Duration timeout) {
     Transport.Endpoint open = endpoint;
     if (open == null) {
@@ -152,7 +163,7 @@ public final class ReplicaMessaging
       Function<byte[], R> decoder,
       MemberId to,
       Duration timeout) {
-    return requestInternal(
+    return sendToPeer(
             EngineMembers.replicaOf(to),
             ENGINE + subject,
             encoder.apply(message),

@@ -41,7 +41,7 @@ public record ReplicaResources(
    */
   public void requireAllPartitions() {
     List<ReplicaId> voters =
-        new VoterFile(directory(PartitionId.SYSTEM).resolve(Voters.SUBJECT))
+        new VoterFile(directory(PartitionId.SYSTEM).resolve(VoterFile.NAME))
             .read()
             .map(VoterList::voters)
             .orElse(settings.ids());

@@ -1,16 +1,15 @@
 package io.vantage.cluster.raft.engine;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import com.google.common.hash.Funnels;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
-import com.google.common.primitives.Longs;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
 import io.vantage.cluster.StateHashes;
 import io.vantage.cluster.StateMachine;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateComparison {
   private static final Logger LOG = LoggerFactory.getLogger(StateComparison.class);
-  private static final String SUBJECT = "hash";
+  private static final Rpc<Long, String> HASH_AT_INDEX = Rpc.of("hash", Long.class, String.class);
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   /**
@@ -51,7 +50,9 @@ public final class StateComparison {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(6);
+
+  /** With back-off, this many requests for a hash take about 20 seconds. */
+  private static final int MAX_POLLS = 10;
 
   /**
    * The maximum number of hashes that are kept for other replicas, including those still being
@@ -72,7 +73,7 @@ public final class StateComparison {
 
   StateComparison(RaftReplica replica) {
     this.replica = replica;
-    replica.handle(SUBJECT, (from, index) -> hashAt(Longs.fromByteArray(index)).getBytes(US_ASCII));
+    replica.serve(HASH_AT_INDEX, (from, index) -> hashAt(index));
   }
 
   /** Schedules one comparison soon, and periodic ones while this replica leads. Thread-safe. */
@@ -105,7 +106,8 @@ public final class StateComparison {
     requests.put(requestId, result);
     replica
         .getThreadContext()
-        .execute(() -> submit(requestId, replica.settings.timing().command()));
+        .execute(
+            () -> submit(requestId, new Backoff(replica.settings.timing().command(), TIMEOUT)));
     return result
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .whenComplete((found, error) -> requests.remove(requestId));
@@ -115,10 +117,10 @@ public final class StateComparison {
    * Appends the marker repeatedly until this replica has applied one. One attempt is not enough,
    * because a marker that arrives inside a snapshot is never applied.
    */
-  private void submit(long requestId, Duration pause) {
+  private void submit(long requestId, Backoff backoff) {
     if (requests.containsKey(requestId) && !replica.isClosed()) {
       var unused = replica.appender.submit(Batch.marker(requestId));
-      replica.getThreadContext().schedule(pause, () -> submit(requestId, pause.multipliedBy(2)));
+      replica.getThreadContext().schedule(backoff.next(), () -> submit(requestId, backoff));
     }
   }
 
@@ -168,7 +170,10 @@ public final class StateComparison {
     return Async.allOf(
             members.stream()
                 .filter(id -> !found.containsKey(id))
-                .map(id -> pollHash(id, index, MIN_BACKOFF).thenAccept(hash -> found.put(id, hash)))
+                .map(
+                    id ->
+                        pollHash(id, index, new Backoff(MIN_BACKOFF, TIMEOUT))
+                            .thenAccept(hash -> found.put(id, hash)))
                 .toList())
         .thenApply(
             all -> {
@@ -185,15 +190,14 @@ public final class StateComparison {
    * Polls another replica for its hash. Returns an empty string if that takes too long or the
    * replica does not respond.
    */
-  private CompletableFuture<String> pollHash(ReplicaId other, long index, Duration pause) {
-    return new CompletableFuture<Void>()
-        .completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS)
-        .thenCompose(later -> replica.request(other, SUBJECT, Longs.toByteArray(index)))
+  private CompletableFuture<String> pollHash(ReplicaId other, long index, Backoff backoff) {
+    return Async.after(backoff.next())
+        .thenCompose(later -> replica.call(other, HASH_AT_INDEX, index))
         .thenCompose(
             hash ->
-                hash.length > 0 || pause.compareTo(MAX_BACKOFF) > 0
-                    ? CompletableFuture.completedFuture(new String(hash, US_ASCII))
-                    : pollHash(other, index, pause.multipliedBy(2)))
+                !hash.isEmpty() || backoff.failures() == MAX_POLLS
+                    ? CompletableFuture.completedFuture(hash)
+                    : pollHash(other, index, backoff))
         .exceptionally(error -> "");
   }
 

@@ -19,6 +19,8 @@ import java.util.Optional;
  * crash leaves either the old list or the new one.
  */
 record VoterFile(Path file) {
+  static final String NAME = "members";
+
   private static final RecordCodec CODEC =
       new RecordCodec(1, List.of(new RecordCodec.Type(10, VoterList.class)));
 

@@ -7,7 +7,7 @@ import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.Rpc;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,16 +28,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class Voters {
   private static final Logger LOG = LoggerFactory.getLogger(Voters.class);
-  static final String SUBJECT = "members";
+  static final Rpc<Exchange, Exchange> EXCHANGE = Rpc.of("members", Exchange.class, Exchange.class);
 
   /**
    * The message in which two replicas exchange their lists.
    *
    * @param ready whether the sender may vote and has caught up
    */
-  private record Exchange(VoterList voterList, boolean ready) {}
-
-  private static final RecordCodec CODEC = RecordCodec.forMessages(Exchange.class);
+  record Exchange(VoterList voterList, boolean ready) {}
 
   private final RaftReplica replica;
   private final Peers peers;
@@ -55,13 +53,13 @@ public final class Voters {
     this.replica = replica;
     this.peers = replica.messaging.peers;
     this.local = replica.settings.local();
-    this.file = new VoterFile(replica.shared.directory(replica.partition).resolve(SUBJECT));
+    this.file = new VoterFile(replica.shared.directory(replica.partition).resolve(VoterFile.NAME));
     this.engine = new EngineMembers(replica);
     current = file.read().orElseGet(this::configured);
     peers.update(replica.partition, current);
     warnIfSettingsDiffer();
-    replica.handle(
-        SUBJECT,
+    replica.serve(
+        EXCHANGE,
         (from, request) -> {
           onExchange(from, request);
           return exchangeMessage();
@@ -172,7 +170,7 @@ public final class Voters {
    */
   CompletableFuture<Void> exchange(ReplicaId other) {
     return replica
-        .request(other, SUBJECT, exchangeMessage())
+        .call(other, EXCHANGE, exchangeMessage())
         .handleAsync(
             (response, error) -> {
               if (error != null) {
@@ -184,19 +182,18 @@ public final class Voters {
             replica.getThreadContext());
   }
 
-  private byte[] exchangeMessage() {
+  private Exchange exchangeMessage() {
     boolean joins = replica.partition.isSystem() && !ids().contains(local);
     boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
-    return CODEC.encode(new Exchange(current, ready && (!joins || peers.mayJoin.getAsBoolean())));
+    return new Exchange(current, ready && (!joins || peers.mayJoin.getAsBoolean()));
   }
 
   /** Handles another replica's list, and returns whether the sender belongs to this cluster. */
-  private boolean onExchange(ReplicaId other, byte[] bytes) {
+  private boolean onExchange(ReplicaId other, Exchange message) {
     checkState(!replica.isClosed(), "%s is closed", local);
     if (peers.membership().removed().contains(other)) {
       return true; // ignore a removed replica, even though its certificate is still valid
     }
-    Exchange message = CODEC.decode(bytes, Exchange.class);
     VoterList remote = message.voterList;
     boolean foreign = current.belongsToAnotherCluster(remote);
     if (replica.partition.isSystem()) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Backoff;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Spelling;
 import io.vantage.server.api.ApiException;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -50,8 +52,6 @@ public final class EventsCommand extends LocalCommand {
    */
   private static final int EXTRA_SILENCE_SECONDS = 25;
 
-  private static final long MIN_BACKOFF_MILLIS = 100;
-  private static final long MAX_BACKOFF_MILLIS = 5000;
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
   @Mixin private ApiOptions api;
@@ -86,7 +86,7 @@ public final class EventsCommand extends LocalCommand {
 
   private long printed;
   private boolean connected;
-  private long backoffMillis = MIN_BACKOFF_MILLIS;
+  private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
   @Override
   public Integer call() throws InterruptedException {
@@ -96,8 +96,7 @@ public final class EventsCommand extends LocalCommand {
     Optional<List<EventType>> selected =
         types.map(names -> Stream.of(names.split(",", -1)).map(this::parseType).toList());
     while (!follow(selected)) {
-      Thread.sleep(backoffMillis);
-      backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
+      Thread.sleep(backoff.next().toMillis());
     }
     return ExitCode.OK;
   }
@@ -158,7 +157,7 @@ public final class EventsCommand extends LocalCommand {
 
   /** Prints an event. Returns false if standard output was closed, for example by head. */
   private boolean print(byte[] data) {
-    backoffMillis = MIN_BACKOFF_MILLIS;
+    backoff.reset();
     out()
         .println(
             api.json

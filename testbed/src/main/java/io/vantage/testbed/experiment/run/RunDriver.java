@@ -3,6 +3,7 @@ package io.vantage.testbed.experiment.run;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Backoff;
 import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.api.AppOnReplica;
@@ -19,6 +20,7 @@ import io.vantage.testbed.experiment.plan.StrategyFile;
 import io.vantage.testbed.experiment.run.Run.LeaderPeriod;
 import io.vantage.testbed.topology.TopologySpec;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -48,7 +50,9 @@ final class RunDriver {
    * An unanswered request is repeated after this time, which then doubles, as for a SYN of TCP (RFC
    * 6298).
    */
-  private static final double FIRST_RETRY_SECONDS = 1;
+  private static final Duration FIRST_RETRY = Duration.ofMillis(1000);
+
+  private static final Duration MAX_RETRY = Duration.ofMinutes(2);
 
   /** How long to wait for answers after the last request. */
   private static final double DRAIN_SECONDS = 20;
@@ -271,14 +275,14 @@ final class RunDriver {
             if (experiment.load().kind() == RequestLoad.Kind.REPAIRS) {
               failLink(request);
             } else {
-              send(request, FIRST_RETRY_SECONDS);
+              send(request, new Backoff(FIRST_RETRY, MAX_RETRY));
             }
             scheduleRequest(request + 1);
           });
     }
   }
 
-  private void send(int request, double retrySeconds) {
+  private void send(int request, Backoff backoff) {
     if (delaysMillis.containsKey(request)) {
       return;
     }
@@ -290,7 +294,7 @@ final class RunDriver {
               .write(schedule.requests().get(request).source(), request)
               .thenRun(() -> answered(request));
     }
-    at(now() + retrySeconds, sender, () -> send(request, 2 * retrySeconds));
+    at(now() + backoff.next().toMillis() / 1e3, sender, () -> send(request, backoff));
   }
 
   /** Cuts the link of a request for a while. The messages of the replicas are not affected. */

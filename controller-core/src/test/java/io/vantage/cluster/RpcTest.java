@@ -2,17 +2,25 @@ package io.vantage.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.model.Action;
 import io.vantage.network.LocalView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ClusterTest {
+class RpcTest {
   private static final ReplicaId R2 = new ReplicaId("r2");
   private static final ReplicaId R3 = new ReplicaId("r3");
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Rpc<String, String> QUESTION =
+      Rpc.of("question", String.class, String.class);
+
+  private record Actions(Optional<List<Action>> all) {}
 
   private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
   private final SingleReplicaCluster cluster =
@@ -24,7 +32,7 @@ class ClusterTest {
   }
 
   private CompletableFuture<Map<ReplicaId, Boolean>> ask() {
-    return cluster.askMajority("question", new byte[0], Duration.ofMinutes(1));
+    return QUESTION.callMajority(cluster, "why", TIMEOUT);
   }
 
   @Test
@@ -46,5 +54,28 @@ class ClusterTest {
   @Test
   void shouldNeedNobodyElseIfItIsAlone() {
     assertThat(ask()).isCompletedWithValue(Map.of());
+  }
+
+  @Test
+  void shouldLeaveOutReplicasThatFailOrSendAMalformedResponse() {
+    List.of(R2, R3).forEach(cluster::addMember);
+    QUESTION.serve(
+        cluster.messaging(), (from, text) -> CompletableFuture.completedFuture(from + " " + text));
+    cluster.answer(
+        R2, "question", (from, bytes) -> CompletableFuture.completedFuture(new byte[] {1, 2, 3}));
+
+    assertThat(QUESTION.callAll(cluster, "why", TIMEOUT).join())
+        .isEqualTo(Map.of(cluster.local(), "r1 why"));
+  }
+
+  @Test
+  void shouldFindTheSealedTypesInsideAMessage() {
+    Rpc<Actions, Actions> echo = Rpc.of("echo", Actions.class, Actions.class);
+    echo.serve(cluster.messaging(), (from, request) -> CompletableFuture.completedFuture(request));
+    Actions nested =
+        new Actions(Optional.of(List.of(new Action.WriteActions(List.of(new Action.Output(1))))));
+
+    assertThat(echo.call(cluster.messaging(), cluster.local(), nested, TIMEOUT))
+        .isCompletedWithValue(nested);
   }
 }

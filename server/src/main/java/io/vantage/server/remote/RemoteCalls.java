@@ -1,19 +1,29 @@
 package io.vantage.server.remote;
 
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.model.Action;
+import io.vantage.cluster.Rpc;
 import io.vantage.model.FlowRemoved;
 import io.vantage.model.PacketIn;
 import io.vantage.northbound.Refusal;
 import java.util.Comparator;
 import java.util.List;
 
-/** A message between replicas about remote apps. */
-sealed interface RemoteMessage {
-  RecordCodec CODEC =
-      RecordCodec.forMessages(
-          RemoteMessage.class, SwitchCommand.class, Verdict.class, Action.class);
+/** The calls between replicas about remote apps. */
+final class RemoteCalls {
+  static final Rpc<Announcement, Rpc.Empty> ANNOUNCE =
+      Rpc.of("remote-apps/announce", Announcement.class);
+  static final Rpc<Offer, Verdict> OFFER = Rpc.of("remote-apps/offer", Offer.class, Verdict.class);
+  static final Rpc<Command, CommandRouter.Outcome> EXECUTE =
+      Rpc.of("remote-apps/execute", Command.class, CommandRouter.Outcome.class);
+  static final Rpc<Notification, Rpc.Empty> NOTIFY =
+      Rpc.of("remote-apps/notify", Notification.class);
+
+  private RemoteCalls() {}
+
+  /** News for an app, which goes to its home. */
+  sealed interface Notification {
+    String app();
+  }
 
   /**
    * A subscription and its home, which is the replica that the app is connected to. If two have the
@@ -31,23 +41,23 @@ sealed interface RemoteMessage {
   }
 
   /** Lists all subscriptions whose home is the sender. */
-  record Announcement(List<Lease> leases) implements RemoteMessage {}
+  record Announcement(List<Lease> leases) {}
 
   /**
    * Offers a packet. It goes from the switch's master to the app's home, and the response is a
    * {@link Verdict}.
    */
-  record Offer(String app, PacketIn packet, long timeoutNanos) implements RemoteMessage {}
+  record Offer(String app, PacketIn packet, long timeoutNanos) {}
 
   /** Reports to the app's home how many of its commands have not reached their switches. */
-  record Loss(String app, long commands) implements RemoteMessage {}
+  record Loss(String app, long commands) implements Notification {}
 
   /** Passes a removed rule from the switch's master to the app's home. */
-  record Removal(String app, FlowRemoved removed) implements RemoteMessage {}
+  record Removal(String app, FlowRemoved removed) implements Notification {}
 
   /** Passes an error from the switch's master to the app's home. */
-  record SwitchRefusal(String app, Refusal refusal) implements RemoteMessage {}
+  record SwitchRefusal(String app, Refusal refusal) implements Notification {}
 
   /** Carries a command from the app's home to the master of the switch. */
-  record Command(String app, SwitchCommand command) implements RemoteMessage {}
+  record Command(String app, SwitchCommand command) {}
 }

@@ -1,4 +1,4 @@
-package io.vantage.cluster;
+package io.vantage.cluster.codec;
 
 /** Thrown when an update or snapshot was written by a version unknown to this replica. */
 public final class IncompatibleUpdateException extends RuntimeException {

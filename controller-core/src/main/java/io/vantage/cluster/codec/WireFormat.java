@@ -1,0 +1,31 @@
+package io.vantage.cluster.codec;
+
+import com.google.common.base.Suppliers;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Converts one type of message between replicas to bytes and back. Thread-safe. */
+public record WireFormat<T>(
+    Class<T> type, Function<T, byte[]> encoder, Function<byte[], T> decoder) {
+  /**
+   * Returns the format of {@link RecordCodec}.
+   *
+   * @param type a record, a sealed interface of records, an enum, a boxed number or boolean, a
+   *     string or a byte array
+   */
+  public static <T> WireFormat<T> binary(Class<T> type) {
+    // Most messages are rare, so creating all codecs at once would only slow down the start.
+    Supplier<RecordCodec> codec = Suppliers.memoize(() -> RecordCodec.forMessage(type));
+    return new WireFormat<>(
+        type, message -> codec.get().encode(message), bytes -> codec.get().decode(bytes, type));
+  }
+
+  public byte[] encode(T message) {
+    return encoder.apply(message);
+  }
+
+  /** Decodes a message, or throws an unchecked exception if it is malformed. */
+  public T decode(byte[] bytes) {
+    return decoder.apply(bytes);
+  }
+}
