@@ -39,8 +39,8 @@ Text = tuple[str, str]
 
 
 def pages() -> list[Path]:
-    """Returns the pages to check. ADRs are left out, because they are records of their time."""
-    docs = [page for page in HOME.glob("docs/**/*.md") if page.parent.name != "adr"]
+    """Returns the pages to check."""
+    docs = HOME.glob("docs/**/*.md")
     return sorted([*docs, HOME / "README.md", HOME / "CONTRIBUTING.md", HOME / "python" / "README.md"])
 
 

@@ -225,7 +225,7 @@ final class FaultInjector {
 
   /**
    * Restarts a replica with an old copy of its disk. Only the other replicas can notice that, and
-   * only if they have been running since and answer now (ADR 29). So no other fault may be in
+   * only if they have been running since and answer now (ADR 20). So no other fault may be in
    * effect until they have answered.
    */
   private void rollBack(ReplicaId id, Map<Path, byte[]> copy) {

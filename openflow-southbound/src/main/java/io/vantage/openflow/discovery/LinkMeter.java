@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Measures the latency and the load of the links that end at one switch (ADR 55). It commits a
- * value only after a clear change, so noise causes no commits. Confined to the switch's event loop.
+ * Measures the latency and the load of the links that end at one switch. It commits a value only
+ * after a clear change, so noise causes no commits. Confined to the switch's event loop.
  */
 final class LinkMeter {
   private static final long LOAD_NOISE_KBPS = 1_000;

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 
 /**
- * Times the probes that one port exchanges with its neighbour (ADR 55). Not thread-safe.
+ * Times the probes that one port exchanges with its neighbour. Not thread-safe.
  *
  * <p>When the switch sends a probe, it also returns a copy to its master. The arrival of that copy
  * counts as the probe's departure, so no waiting on the way to the switch is measured. The next
