@@ -21,7 +21,6 @@
   <modules>
     <module>simulator</module>
     <module>controller-core</module>
-    <module>switch-fixtures</module>
     <module>openflow-southbound</module>
     <module>seer-election</module>
     <module>apps</module>
@@ -137,11 +136,6 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.vantage</groupId>
-        <artifactId>switch-fixtures</artifactId>
-        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vantage</groupId>

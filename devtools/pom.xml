@@ -48,10 +48,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.vantage</groupId>
-      <artifactId>switch-fixtures</artifactId>
-    </dependency>
   </dependencies>
 
   <build>

@@ -37,10 +37,5 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.vantage</groupId>
-      <artifactId>switch-fixtures</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>

@@ -61,11 +61,6 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.vantage</groupId>
-      <artifactId>switch-fixtures</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

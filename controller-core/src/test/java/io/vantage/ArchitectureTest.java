@@ -17,7 +17,9 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
   @ArchTest static final ArchRule SHOULD_LET_THE_MODEL_STAND_ALONE = mayUse("model..");
 
-  @ArchTest static final ArchRule SHOULD_LET_THE_CLUSTER_PORTS_STAND_ALONE = mayUse("cluster");
+  @ArchTest
+  static final ArchRule SHOULD_LET_THE_CLUSTER_PORTS_STAND_ALONE =
+      mayUse("cluster", "cluster.codec");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_ENGINE_FREE_OF_THE_NETWORK =
@@ -26,44 +28,44 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule SHOULD_KEEP_WORKAROUNDS_BELOW_WHAT_USES_THEM =
       mayUse(
-          "cluster.raft.engine",
+          "cluster.raft.atomix",
           "cluster",
           "cluster.codec",
           "cluster.transport",
-          "cluster.raft.storage");
+          "cluster.raft.atomix.storage");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_FILES_OF_THE_ENGINE_APART =
-      mayUse("cluster.raft.storage", "cluster");
+      mayUse("cluster.raft.atomix.storage", "cluster", "cluster.codec");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SOUTHBOUND_PORT_TO_MODEL_AND_CLUSTER =
-      mayUse("southbound", "model", "cluster");
+      mayUse("southbound", "model..", "cluster");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SWITCH_MODEL_FREE_OF_THE_CONTROLLER =
-      mayUse("datapath", "model..", "southbound");
+      mayUse("datapath..", "model..", "southbound");
 
   @ArchTest
   static final ArchRule SHOULD_BUILD_THE_NETWORK_ON_MODEL_AND_CLUSTER =
-      mayUse("network", "model", "cluster", "cluster.codec");
+      mayUse("network..", "southbound", "model..", "cluster", "cluster.codec");
 
   @ArchTest
   static final ArchRule SHOULD_FIND_PATHS_IN_THE_TOPOLOGY_ALONE =
-      mayUse("path", "model", "network");
+      mayUse("path", "model..", "network..");
 
   @ArchTest
   static final ArchRule SHOULD_SHOW_APPS_NOTHING_OF_THE_SOUTHBOUND =
-      mayUse("northbound", "model..", "cluster", "network", "path");
+      mayUse("northbound", "model..", "cluster", "network..", "path");
 
   @ArchTest
   static final ArchRule SHOULD_DISPATCH_WITHOUT_THE_ENGINE =
       mayUse(
-          "runtime",
+          "runtime..",
           "model..",
           "cluster",
           "cluster.codec",
-          "network",
+          "network..",
           "path",
           "northbound",
           "southbound");
@@ -76,6 +78,15 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.atomix..", "com.esotericsoftware..");
+
+  @ArchTest
+  static final ArchRule SHOULD_KEEP_THE_WORKAROUNDS_IN_ONE_PACKAGE =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("io.vantage.cluster.raft.atomix..")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.atomix.protocols..", "io.atomix.cluster..");
 
   /** The engine's transport asks the name service on its event loop; its client stalls. */
   @ArchTest

@@ -14,7 +14,7 @@ import io.vantage.apps.segments.Segments;
 import io.vantage.apps.statistics.Statistics;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.FlowRule;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

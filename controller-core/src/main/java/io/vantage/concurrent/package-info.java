@@ -1,2 +1,2 @@
-/** Helpers for threads and futures, which every part of a replica may use. */
+/** Helpers for threads, futures, back-off and time, which every part of a replica may use. */
 package io.vantage.concurrent;

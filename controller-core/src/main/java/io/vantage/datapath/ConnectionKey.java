@@ -1,10 +1,10 @@
 package io.vantage.datapath;
 
-import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.IcmpBody;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.rule.Field;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.vantage.datapath;
 
-import io.vantage.model.Action;
-import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Nat;
 import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.IcmpBody;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.Pipeline;
 import io.vantage.model.packet.TcpSegment;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Nat;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.vantage.datapath;
 
-import io.vantage.model.Action;
-import io.vantage.model.Group;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Fragment;
 import io.vantage.model.packet.Payload;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Group;
 import io.vantage.southbound.SwitchMessage;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.vantage.datapath;
 
 import com.google.common.primitives.Longs;
-import io.vantage.model.Field;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
-import io.vantage.model.TableCounters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.TableCounters;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

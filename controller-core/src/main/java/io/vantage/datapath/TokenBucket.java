@@ -1,6 +1,6 @@
 package io.vantage.datapath;
 
-import io.vantage.model.Meter;
+import io.vantage.model.rule.Meter;
 
 /**
  * The token bucket of a meter. Without a burst size, it holds the tokens for one second, as in Open

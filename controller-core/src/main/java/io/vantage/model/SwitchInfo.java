@@ -1,5 +1,6 @@
 package io.vantage.model;
 
+import io.vantage.model.layout.Stage;
 import java.util.Set;
 
 /**

@@ -17,7 +17,7 @@ public class CommandRejectedException extends RuntimeException {
    *
    * @param reason the message, with {@code %s} for each argument
    */
-  static void rejectUnless(boolean condition, String reason, Object... arguments) {
+  public static void rejectUnless(boolean condition, String reason, Object... arguments) {
     if (!condition) {
       throw new CommandRejectedException(Strings.lenientFormat(reason, arguments));
     }

@@ -10,10 +10,11 @@ import java.util.stream.Stream;
 
 /**
  * The replicas that are drained, and the partitions that they take back when they are undrained.
- * The system partition stores this state, and {@link Drain} acts on it.
+ * The system partition stores this state, and {@link io.vantage.network.maintenance.Drain} acts on
+ * it.
  */
 public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeaders) {
-  static final DrainState NONE = new DrainState(List.of(), List.of());
+  public static final DrainState NONE = new DrainState(List.of(), List.of());
 
   /** The replica that led a partition before it was drained. */
   public record FormerLeader(PartitionId partition, ReplicaId replica) {}
@@ -24,14 +25,14 @@ public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeade
   }
 
   /** Returns the partitions that a replica has not taken back yet. */
-  List<PartitionId> formerlyLedBy(ReplicaId replica) {
+  public List<PartitionId> formerlyLedBy(ReplicaId replica) {
     return formerLeaders.stream()
         .filter(each -> each.replica.equals(replica))
         .map(FormerLeader::partition)
         .toList();
   }
 
-  DrainState drain(NetworkCommand.DrainReplica command) {
+  public DrainState drain(NetworkCommand.DrainReplica command) {
     ReplicaId replica = command.replica();
     rejectUnless(
         command.replicas().stream().anyMatch(id -> !id.equals(replica) && !drained.contains(id)),
@@ -53,12 +54,12 @@ public record DrainState(List<ReplicaId> drained, List<FormerLeader> formerLeade
     return new DrainState(Stream.concat(drained.stream(), Stream.of(replica)).toList(), leaders);
   }
 
-  DrainState undrain(ReplicaId replica) {
+  public DrainState undrain(ReplicaId replica) {
     return new DrainState(
         drained.stream().filter(id -> !id.equals(replica)).toList(), formerLeaders);
   }
 
-  DrainState forget(NetworkCommand.ForgetFormerLeader command) {
+  public DrainState forget(NetworkCommand.ForgetFormerLeader command) {
     List<FormerLeader> leaders = new ArrayList<>(formerLeaders);
     leaders.removeIf(
         each ->

@@ -7,17 +7,17 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FailureCause;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Meter;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.rule.FailureCause;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Meter;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,8 @@ public sealed interface NetworkCommand {
    * Puts an entry of an app's state.
    *
    * @param expected the version that the entry must have, or {@link #ABSENT} or {@link
-   *     #ANY_VERSION}. If it does not match, the result is {@link CommandResult.Stale}.
+   *     #ANY_VERSION}. If it does not match, the result is {@link
+   *     io.vantage.network.store.CommandResult.Stale}.
    */
   record PutState(PartitionId partition, StateKey key, String value, long expected)
       implements ForKey {
@@ -108,7 +109,7 @@ public sealed interface NetworkCommand {
 
   /**
    * Sets or removes a configuration value if it has the expected value. Otherwise the result is
-   * {@link CommandResult.Stale}.
+   * {@link io.vantage.network.store.CommandResult.Stale}.
    *
    * @param value the new value, or empty to remove it
    */
@@ -214,7 +215,7 @@ public sealed interface NetworkCommand {
 
   /**
    * Changes a group or meter if it still has the given revision. Otherwise the result is {@link
-   * CommandResult.Stale}.
+   * io.vantage.network.store.CommandResult.Stale}.
    *
    * @param revision the revision in the view, or 0 for any existing entry
    * @param command puts or removes one group or meter

@@ -3,13 +3,13 @@ package io.vantage.network;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
-import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MeterEntry;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,11 @@ package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.GroupEntry;
-import io.vantage.model.MeterEntry;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MeterEntry;
+import io.vantage.network.topology.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

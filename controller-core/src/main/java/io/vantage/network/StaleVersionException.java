@@ -10,11 +10,11 @@ public final class StaleVersionException extends CommandRejectedException {
   private final transient Receipt rejectedAt;
 
   /** Creates the exception inside the state machine, where the log position is not needed. */
-  StaleVersionException(String reason) {
+  public StaleVersionException(String reason) {
     this(reason, new Receipt(PartitionId.SYSTEM, 0));
   }
 
-  StaleVersionException(String reason, Receipt rejectedAt) {
+  public StaleVersionException(String reason, Receipt rejectedAt) {
     super(reason);
     this.rejectedAt = rejectedAt;
   }

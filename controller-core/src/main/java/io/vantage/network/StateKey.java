@@ -44,7 +44,7 @@ public record StateKey(String app, String collection, String key) implements Com
    * Returns this key's partition, given the number of partitions. The function must never change,
    * because stored entries depend on it.
    */
-  PartitionId partitionAmong(int count) {
+  public PartitionId partitionAmong(int count) {
     int hash = (app + '\n' + collection + '\n' + key).hashCode();
     return PartitionId.data(1 + Math.floorMod(hash ^ (hash >>> 16), count));
   }

@@ -1,12 +1,12 @@
 package io.vantage.network;
 
-import io.vantage.model.FlowEntry;
-import io.vantage.model.GroupEntry;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
-import io.vantage.model.MeterEntry;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MeterEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -26,10 +26,13 @@ public record SwitchImage(
     List<FlowEntry> flows,
     List<GroupEntry> groups,
     List<MeterEntry> meters) {
-  static final SwitchImage EMPTY = of(List.of());
+  public static final SwitchImage EMPTY = of(List.of());
 
-  /** Returns an image of the records from {@link PartitionState#items}, in the same order. */
-  static SwitchImage of(List<?> items) {
+  /**
+   * Returns an image of the records from {@link io.vantage.network.store.PartitionState#items}, in
+   * the same order.
+   */
+  public static SwitchImage of(List<?> items) {
     return new SwitchImage(
         itemsOfType(SwitchInfo.class, items).stream().findFirst(),
         itemsOfType(Port.class, items),
@@ -45,7 +48,7 @@ public record SwitchImage(
   }
 
   /** Returns all records, as {@link #of} takes them. */
-  Stream<Object> items() {
+  public Stream<Object> items() {
     return Stream.of(sw.stream().toList(), ports, links, hosts, flows, groups, meters)
         .flatMap(List::stream);
   }

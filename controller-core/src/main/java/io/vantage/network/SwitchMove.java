@@ -21,7 +21,7 @@ public record SwitchMove(
     ABORTED
   }
 
-  SwitchMove decided(Phase decision, String abortReason) {
+  public SwitchMove decided(Phase decision, String abortReason) {
     return new SwitchMove(dpid, id, from, to, decision, abortReason);
   }
 }

@@ -1,5 +1,7 @@
 /**
- * The replicated state of the network. Commands change it, a deterministic state machine applies
- * them, every replica reads it from a local view, and events report each change.
+ * The replicated state of the network, as apps and the server use it. A {@link
+ * io.vantage.network.NetworkCommand} changes it, every replica reads it from a {@link
+ * io.vantage.network.NetworkView}, and a {@link io.vantage.network.NetworkEvent} reports each
+ * change. The subpackage {@code store} implements all this.
  */
 package io.vantage.network;

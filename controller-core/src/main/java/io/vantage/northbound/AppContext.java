@@ -2,22 +2,22 @@ package io.vantage.northbound;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
-import io.vantage.model.DesiredEntry;
-import io.vantage.model.EntryCounters;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
 import io.vantage.model.Host;
 import io.vantage.model.LinkMedium;
-import io.vantage.model.Match;
-import io.vantage.model.Meter;
-import io.vantage.model.PortCounters;
-import io.vantage.model.TableCounters;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.EntryCounters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.counters.PortCounters;
+import io.vantage.model.counters.TableCounters;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
@@ -98,8 +98,8 @@ public interface AppContext {
    * effect a moment later, and ends when it is closed or the app stops.
    *
    * <p>The policies come first, and so do rules above {@link
-   * io.vantage.model.TableLayout#REQUEST_PRIORITY}. So an app can take over a flow with a rule of
-   * the default priority. Requested packets are lost while no replica runs.
+   * io.vantage.model.layout.TableLayout#REQUEST_PRIORITY}. So an app can take over a flow with a
+   * rule of the default priority. Requested packets are lost while no replica runs.
    */
   NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> switches);
 

@@ -1,17 +1,17 @@
 package io.vantage.northbound;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.DesiredEntry;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Group;
-import io.vantage.model.GroupEntry;
-import io.vantage.model.Match;
-import io.vantage.model.Meter;
-import io.vantage.model.MeterEntry;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Meter;
+import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.NetworkView;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.vantage.northbound;
 
-import io.vantage.model.FlowRule;
 import io.vantage.model.SwitchInfo;
-import io.vantage.network.HostKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.topology.HostKey;
 import java.util.Collection;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.vantage.northbound;
 
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
 
 /** Handles the packets that switches send to the controller. */
 @FunctionalInterface

@@ -1,8 +1,8 @@
 package io.vantage.northbound;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
 import java.util.List;
 
 /**

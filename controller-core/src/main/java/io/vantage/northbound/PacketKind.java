@@ -1,7 +1,7 @@
 package io.vantage.northbound;
 
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.PacketIn;
 
 /** The kinds of packet-ins. An app gets only the kinds for which it has registered a handler. */
 public enum PacketKind {

@@ -1,7 +1,7 @@
 package io.vantage.northbound;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowState;
+import io.vantage.model.rule.FlowState;
 
 /**
  * Reports that a switch has refused something that an app has requested.

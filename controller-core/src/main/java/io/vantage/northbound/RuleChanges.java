@@ -1,7 +1,7 @@
 package io.vantage.northbound;
 
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

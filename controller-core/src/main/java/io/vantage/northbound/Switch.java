@@ -1,10 +1,10 @@
 package io.vantage.northbound;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.vantage.northbound;
 
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
 import io.vantage.model.SwitchInfo;
-import io.vantage.network.HostKey;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

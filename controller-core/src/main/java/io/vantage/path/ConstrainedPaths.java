@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

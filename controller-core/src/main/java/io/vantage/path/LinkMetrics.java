@@ -7,7 +7,7 @@ import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.PortNumbers;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;

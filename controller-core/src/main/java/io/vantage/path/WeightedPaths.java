@@ -2,7 +2,7 @@ package io.vantage.path;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.network.NetworkView;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.util.List;
 import java.util.Optional;
 

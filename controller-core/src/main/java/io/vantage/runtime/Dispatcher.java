@@ -5,18 +5,19 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
-import io.vantage.model.Action;
+import io.vantage.concurrent.DelayHistogram;
+import io.vantage.concurrent.TimeSource;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowState;
 import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.Confirmations;
-import io.vantage.network.DelayHistogram;
 import io.vantage.network.Egress;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
@@ -26,7 +27,27 @@ import io.vantage.northbound.App;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
 import io.vantage.path.Paths;
-import io.vantage.runtime.Backlog.OtherLeaderAction;
+import io.vantage.runtime.apps.AppFailedException;
+import io.vantage.runtime.apps.AppSettingsReader;
+import io.vantage.runtime.apps.Apps;
+import io.vantage.runtime.apps.MemoryGuard;
+import io.vantage.runtime.apps.RemovedRules;
+import io.vantage.runtime.apps.RuntimeContext;
+import io.vantage.runtime.delivery.Backlog.OtherLeaderAction;
+import io.vantage.runtime.delivery.ConflictDetection;
+import io.vantage.runtime.delivery.ForwardedPacket;
+import io.vantage.runtime.delivery.MasteredSwitches;
+import io.vantage.runtime.delivery.PacketInterceptors;
+import io.vantage.runtime.delivery.PacketRouter;
+import io.vantage.runtime.delivery.SwitchHandle;
+import io.vantage.runtime.flooding.DiscoveredPorts;
+import io.vantage.runtime.flooding.Edges;
+import io.vantage.runtime.flooding.FloodTree;
+import io.vantage.runtime.flooding.PortLists;
+import io.vantage.runtime.hosts.HostAging;
+import io.vantage.runtime.hosts.HostLearning;
+import io.vantage.runtime.hosts.HostProbes;
+import io.vantage.runtime.hosts.SenderFilter;
 import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage.PacketOut;
@@ -42,7 +63,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the apps of this replica, and delivers to them the packet-ins of the switches whose master
  * is this replica. The southbound side reports mastership and packet-ins. This class also creates
- * and connects all other parts of the package.
+ * and connects the parts in the subpackages.
  *
  * <p>It is thread-safe, but the packet-ins of a switch must arrive on that switch's event loop,
  * where the built-in apps handle them directly.
@@ -63,7 +84,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
 
   @VisibleForTesting final MasteredSwitches switches;
   @VisibleForTesting final PacketInterceptors interceptors = new PacketInterceptors();
-  @VisibleForTesting final HostLearning hosts;
+  @VisibleForTesting public final HostLearning hosts;
 
   private final Cluster cluster;
   private final NetworkView view;
@@ -297,7 +318,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         () -> partition.leadsIn(confirmed.term()),
         view,
         new PortLists(channel.dpid(), edges, floodTree::openPorts),
-        new SenderFilter(edges, nanoTime, this::offer),
+        new SenderFilter(edges, nanoTime, this::offer)::filter,
         router,
         interceptors,
         nanoTime);
@@ -324,6 +345,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   /** Returns the part that knows whether the network has converged. */
   public Convergence convergence() {
     return convergence;
+  }
+
+  public Paths paths() {
+    return edges.paths();
   }
 
   /** Returns the apps of this replica. */

@@ -1,6 +1,6 @@
 package io.vantage.southbound;
 
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.southbound.SwitchMessage.ClearCookies;
 
 /**

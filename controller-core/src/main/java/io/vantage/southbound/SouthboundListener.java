@@ -1,8 +1,8 @@
 package io.vantage.southbound;
 
 import io.vantage.cluster.Leadership;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.PacketIn;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 
 /**

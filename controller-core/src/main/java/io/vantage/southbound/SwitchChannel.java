@@ -1,11 +1,11 @@
 package io.vantage.southbound;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.EntryCounters;
-import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PortCounters;
-import io.vantage.model.TableCounters;
+import io.vantage.model.counters.EntryCounters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.PortCounters;
+import io.vantage.model.counters.TableCounters;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.vantage.southbound;
 
-import io.vantage.model.FlowRemoved;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

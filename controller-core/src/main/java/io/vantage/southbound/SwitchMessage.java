@@ -1,10 +1,10 @@
 package io.vantage.southbound;
 
-import io.vantage.model.Action;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Meter;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Meter;
 import java.util.List;
 
 /** A message to a switch that has no reply, except possibly an error. */

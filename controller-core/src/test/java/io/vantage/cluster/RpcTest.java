@@ -2,8 +2,8 @@ package io.vantage.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.Action;
-import io.vantage.network.LocalView;
+import io.vantage.model.rule.Action;
+import io.vantage.network.store.LocalView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

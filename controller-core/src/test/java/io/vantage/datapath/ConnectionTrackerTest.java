@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.vantage.model.Action;
-import io.vantage.model.Field;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Frames.Endpoint;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
 import io.vantage.model.text.ActionText;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

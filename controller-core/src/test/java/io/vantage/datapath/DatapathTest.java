@@ -2,18 +2,18 @@ package io.vantage.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
-import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.MatchField;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.util.ArrayList;

@@ -56,6 +56,8 @@ public final class AppJars {
     return """
         package test;
         import io.vantage.model.*;
+        import io.vantage.model.packet.*;
+        import io.vantage.model.rule.*;
         import io.vantage.northbound.*;
         public class Mine implements App {
           public record Settings(int priority, String mode) {

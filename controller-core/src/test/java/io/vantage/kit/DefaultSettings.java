@@ -1,6 +1,6 @@
 package io.vantage.kit;
 
-import io.vantage.runtime.AppSettingsReader;
+import io.vantage.runtime.apps.AppSettingsReader;
 
 /** Leaves an app with its defaults, whatever is set. */
 public final class DefaultSettings implements AppSettingsReader {

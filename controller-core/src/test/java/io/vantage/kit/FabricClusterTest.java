@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;

@@ -1,6 +1,6 @@
 package io.vantage.kit;
 
-import io.vantage.runtime.AppSettingsReader;
+import io.vantage.runtime.apps.AppSettingsReader;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

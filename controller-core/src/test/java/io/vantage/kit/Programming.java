@@ -1,13 +1,13 @@
 package io.vantage.kit;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.FailureCause;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Group;
-import io.vantage.model.GroupEntry;
-import io.vantage.model.MeterEntry;
+import io.vantage.model.rule.FailureCause;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.Egress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand.Report;

@@ -2,6 +2,7 @@ package io.vantage.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.model.layout.Stage;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,8 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
+import io.vantage.network.store.LocalView;
+import io.vantage.network.store.ReplicatedNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

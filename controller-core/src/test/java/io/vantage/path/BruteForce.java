@@ -3,7 +3,7 @@ package io.vantage.path;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

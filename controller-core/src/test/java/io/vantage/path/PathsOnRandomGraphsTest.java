@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.path.PathPair.Disjoint;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.TestNetwork;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import com.google.common.collect.Maps;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.LinkMeasurement;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

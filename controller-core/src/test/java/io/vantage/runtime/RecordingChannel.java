@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 /**
  * A connection that remembers what was sent, and confirms nothing; its event loop is the caller's.
  */
-record RecordingChannel(SwitchChannel channel, List<SwitchMessage> sent) {
+public record RecordingChannel(SwitchChannel channel, List<SwitchMessage> sent) {
   /** Only knows {@code execute}. */
   private static final ScheduledExecutorService AT_ONCE =
       proxy(
@@ -30,7 +30,7 @@ record RecordingChannel(SwitchChannel channel, List<SwitchMessage> sent) {
             RecordingChannel.class.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  static RecordingChannel to(DatapathId dpid, OpenFlowVersion version) {
+  public static RecordingChannel to(DatapathId dpid, OpenFlowVersion version) {
     List<SwitchMessage> sent = new CopyOnWriteArrayList<>();
     SwitchChannel channel =
         proxy(

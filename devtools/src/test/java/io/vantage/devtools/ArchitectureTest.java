@@ -49,7 +49,7 @@ class ArchitectureTest {
   private static final String SIMULATOR = "io.vantage.simulator..";
   private static final String TESTBED = "io.vantage.testbed..";
   private static final String DEVTOOLS = "io.vantage.devtools..";
-  private static final String SWITCH_FIXTURES = "io.vantage.openflow.simulated..";
+  private static final String SIMULATED_SWITCHES = "io.vantage.datapath.simulated..";
 
   /** After {@code mvn package}, the tests of other modules are in jars. */
   static final class NoTestJars implements ImportOption {
@@ -76,10 +76,10 @@ class ArchitectureTest {
   static final ArchRule SHOULD_KEEP_WHAT_IS_SHIPPED_FREE_OF_THE_TOOLS_FOR_DEVELOPERS =
       noClasses()
           .that()
-          .resideOutsideOfPackages(DEVTOOLS, SWITCH_FIXTURES)
+          .resideOutsideOfPackages(DEVTOOLS, SIMULATED_SWITCHES)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage(DEVTOOLS, SWITCH_FIXTURES, "org.commonmark..");
+          .resideInAnyPackage(DEVTOOLS, SIMULATED_SWITCHES, "org.commonmark..");
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_SIMULATOR_INDEPENDENT_OF_VANTAGE =
@@ -262,7 +262,8 @@ class ArchitectureTest {
               .toList();
     }
     Class<?> type = (Class<?>) declared;
-    if (type.isEnum() && type != io.vantage.model.Field.class) { // a new one changes no message
+    if (type.isEnum()
+        && type != io.vantage.model.rule.Field.class) { // a new one changes no message
       layouts.add(
           type.getSimpleName()
               + Stream.of(type.getEnumConstants()).map(each -> ((Enum<?>) each).name()).toList());

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the class paths of the JVMs that the launcher starts. */
 class ClassPathTest {
   private static final String TOOLS = "(testbed|simulator|byte-buddy)-.*";
-  private static final String DEVTOOLS = "(devtools|switch-fixtures|commonmark)-.*|.*-tests\\.jar";
+  private static final String DEVTOOLS = "(devtools|commonmark)-.*|.*-tests\\.jar";
 
   @ParameterizedTest
   @ValueSource(strings = {"node", "run"})

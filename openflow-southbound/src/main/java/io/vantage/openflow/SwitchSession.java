@@ -1,13 +1,13 @@
 package io.vantage.openflow;
 
 import io.vantage.cluster.Leadership;
-import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowRule;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.ProbeRequests;

@@ -6,7 +6,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.fake.Scenario;

@@ -4,13 +4,13 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.vantage.model.Action;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.flow.BaseRules;

@@ -4,8 +4,8 @@ import static io.vantage.openflow.FlowTest.rule;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedChannel;
 import io.vantage.openflow.simulated.SimulatedSwitch;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.simulated.SimulatedChannel;

@@ -1,9 +1,9 @@
 package io.vantage.openflow;
 
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchListener;
 import java.util.List;

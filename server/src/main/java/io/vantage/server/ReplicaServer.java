@@ -12,7 +12,7 @@ import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Masters;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;

@@ -11,7 +11,7 @@ import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.WireFormat;
 import io.vantage.fuzz.FuzzTarget;
-import io.vantage.network.NetworkTypes;
+import io.vantage.network.store.NetworkTypes;
 import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;

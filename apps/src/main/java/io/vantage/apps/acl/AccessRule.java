@@ -8,10 +8,10 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.apps.support.Tracking;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.List;
 import java.util.stream.Stream;
 

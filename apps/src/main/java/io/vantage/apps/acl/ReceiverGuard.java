@@ -1,14 +1,14 @@
 package io.vantage.apps.acl;
 
 import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.net.InetAddress;
 import java.util.Optional;
 

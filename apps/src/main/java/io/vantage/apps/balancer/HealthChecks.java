@@ -1,16 +1,16 @@
 package io.vantage.apps.balancer;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TcpSegment;
-import io.vantage.network.Topology;
+import io.vantage.model.rule.Action;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.ExpiringSet;

@@ -1,22 +1,22 @@
 package io.vantage.apps.dhcp;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Field;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.DhcpMessage;
 import io.vantage.model.packet.DhcpMessage.Kind;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Frames.Endpoint;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.Payload.Arp;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PortRateLimiter;

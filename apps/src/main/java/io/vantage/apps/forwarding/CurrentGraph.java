@@ -2,7 +2,7 @@ package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Maps;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;

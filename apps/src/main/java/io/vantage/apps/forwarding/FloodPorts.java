@@ -2,11 +2,11 @@ package io.vantage.apps.forwarding;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowEntry;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
-import io.vantage.network.Topology;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.ArrayList;

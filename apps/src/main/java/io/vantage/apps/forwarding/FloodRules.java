@@ -1,16 +1,16 @@
 package io.vantage.apps.forwarding;
 
 import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.LinkMedium;
 import io.vantage.model.packet.Frames;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.vantage.apps.intent;
 import static java.util.stream.Collectors.toSet;
 
 import io.vantage.apps.intent.Compilation.Installed;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Field;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.RuleChanges;
 import java.util.ArrayList;

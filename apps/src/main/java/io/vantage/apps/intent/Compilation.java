@@ -1,8 +1,8 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.IntentStatus.Route;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Reservations;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.vantage.apps.intent;
 import static io.vantage.model.InvalidFieldException.checkField;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Field;
-import io.vantage.model.Match;
-import io.vantage.network.HostKey;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.network.topology.HostKey;
 import io.vantage.path.Constraints;
 import java.util.Collections;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.vantage.apps.intent;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.TableLayout;
 import java.util.Optional;
 
 /**

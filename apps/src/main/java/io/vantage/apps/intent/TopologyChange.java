@@ -2,8 +2,8 @@ package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.model.ConnectPoint;
-import io.vantage.network.HostKey;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.HostKey;
+import io.vantage.network.topology.Topology;
 
 /**
  * Decides which intents a change of the topology affects.

@@ -1,19 +1,19 @@
 package io.vantage.apps.learningswitch;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;

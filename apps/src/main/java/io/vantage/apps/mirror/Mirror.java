@@ -6,7 +6,7 @@ import io.vantage.apps.policy.NamedHosts;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Stage;
+import io.vantage.model.layout.Stage;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;

@@ -1,12 +1,12 @@
 package io.vantage.apps.mirror;
 
 import io.vantage.apps.policy.RuleList;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;

@@ -3,12 +3,12 @@ package io.vantage.apps.policy;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.support.RouterLayout;
-import io.vantage.model.Field;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
-import io.vantage.network.Topology;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.Topology;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.vantage.apps.policy;
 
-import io.vantage.model.Field;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToIntFunction;

@@ -1,17 +1,17 @@
 package io.vantage.apps.policy;
 
 import com.google.common.collect.Sets;
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.Fragment;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkEvent;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;

@@ -1,8 +1,8 @@
 package io.vantage.apps.policy;
 
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.Field;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.vantage.apps.policy;
 
 import io.vantage.apps.support.RouterLayout;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.CoalescingTask;

@@ -1,14 +1,14 @@
 package io.vantage.apps.policy;
 
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.DesiredRules;

@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -1,14 +1,14 @@
 package io.vantage.apps.reactive;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
-import io.vantage.model.Stage;
-import io.vantage.model.TableLayout;
-import io.vantage.network.Topology;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.Topology;
 import io.vantage.path.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import java.net.InetAddress;

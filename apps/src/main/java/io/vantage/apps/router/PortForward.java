@@ -3,10 +3,10 @@ package io.vantage.apps.router;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.Field;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.net.InetAddress;
 import java.util.Set;
 

@@ -9,7 +9,7 @@ import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;

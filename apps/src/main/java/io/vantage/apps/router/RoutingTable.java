@@ -7,7 +7,7 @@ import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.packet.Frames;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.Collections;

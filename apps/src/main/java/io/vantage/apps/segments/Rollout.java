@@ -3,7 +3,7 @@ package io.vantage.apps.segments;
 import io.vantage.apps.segments.Membership.Trunk;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

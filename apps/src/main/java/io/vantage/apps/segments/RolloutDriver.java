@@ -4,7 +4,7 @@ import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;

@@ -1,17 +1,17 @@
 package io.vantage.apps.segments;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
-import io.vantage.network.Topology;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;

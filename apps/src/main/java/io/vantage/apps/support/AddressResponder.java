@@ -1,18 +1,18 @@
 package io.vantage.apps.support;
 
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.FieldSlice;
-import io.vantage.model.FlowRule;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.Payload;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FieldSlice;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.DesiredRules;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.vantage.apps.support;
 
-import io.vantage.model.Field;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
-import io.vantage.network.HostKey;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
+import io.vantage.network.topology.HostKey;
 import io.vantage.northbound.DesiredRules;
 import java.util.Optional;
 

@@ -1,18 +1,18 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Field;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload.Arp;
 import io.vantage.model.packet.Payload.Ip;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
-import io.vantage.network.Topology;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Switch;

@@ -1,11 +1,11 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
-import io.vantage.model.PortCounters;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.PortCounters;
 import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.HashMap;

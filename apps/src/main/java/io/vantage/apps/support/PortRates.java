@@ -1,6 +1,6 @@
 package io.vantage.apps.support;
 
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.PortCounters;
 import java.util.Optional;
 
 /** The traffic and error rates of a port between two samples of its counters. */

@@ -1,6 +1,6 @@
 package io.vantage.apps.support;
 
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.PortCounters;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,18 +1,18 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowState;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import java.net.InetAddress;

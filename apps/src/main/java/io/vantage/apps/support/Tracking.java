@@ -1,11 +1,11 @@
 package io.vantage.apps.support;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.MatchField;
-import io.vantage.model.Nat;
-import io.vantage.model.Stage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Nat;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;

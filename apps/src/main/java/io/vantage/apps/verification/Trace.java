@@ -1,8 +1,8 @@
 package io.vantage.apps.verification;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowRule;
 import java.util.List;
 import java.util.Optional;
 

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.vantage.Timeouts;
 import io.vantage.datapath.Datapath;
-import io.vantage.model.Group;
-import io.vantage.model.Meter;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Meter;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
 import java.io.IOException;

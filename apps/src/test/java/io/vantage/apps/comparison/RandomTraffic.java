@@ -2,9 +2,7 @@ package io.vantage.apps.comparison;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Ints;
-import io.vantage.model.Field;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Frames.Endpoint;
@@ -12,6 +10,8 @@ import io.vantage.model.packet.IcmpBody;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.TcpSegment;
 import io.vantage.model.packet.TransportHeader.Icmp;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Arrays;

@@ -19,7 +19,7 @@ import io.vantage.apps.intent.RuleWalk.Outcome;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.RuleChanges;
 import io.vantage.path.Constraints;

@@ -15,7 +15,7 @@ import io.vantage.apps.intent.Compilation.Installed;
 import io.vantage.apps.intent.RuleWalk.Outcome;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.path.Constraints;
 import io.vantage.path.TopologyBuilder;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;

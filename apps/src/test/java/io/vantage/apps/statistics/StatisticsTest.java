@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.support.PortRates;
 import io.vantage.kit.Fabric;
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.PortCounters;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateEntry;
 import io.vantage.network.TestNetwork;

@@ -2,7 +2,7 @@ package io.vantage.cluster.raft;
 
 import io.atomix.utils.concurrent.Scheduled;
 import io.atomix.utils.concurrent.ThreadContext;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.Connectivity.Cut;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
-import io.vantage.cluster.raft.engine.ReplicaMessaging;
+import io.vantage.cluster.raft.atomix.ReplicaMessaging;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

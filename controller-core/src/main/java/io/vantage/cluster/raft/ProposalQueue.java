@@ -4,15 +4,14 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.atomix.protocols.raft.RaftServer;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.UpdateFailedException;
 import io.vantage.cluster.raft.Proposals.Proposal;
-import io.vantage.cluster.raft.engine.Batch;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.Batch;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.concurrent.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -140,7 +139,7 @@ final class ProposalQueue {
   private void send() {
     willSend.set(false);
     Leadership leadership = replica.leadership();
-    if (leadership.leader().isEmpty() || replica.getRole() == RaftServer.Role.INACTIVE) {
+    if (leadership.leader().isEmpty() || replica.isInactive()) {
       addressedLeadership = null;
       return;
     }

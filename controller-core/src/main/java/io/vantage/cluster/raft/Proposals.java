@@ -5,7 +5,7 @@ import io.atomix.utils.concurrent.ThreadContext;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Committed;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.raft.atomix.Batch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
-import io.vantage.cluster.raft.storage.LogFiles;
+import io.vantage.cluster.raft.atomix.storage.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

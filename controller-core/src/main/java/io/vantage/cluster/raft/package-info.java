@@ -1,10 +1,11 @@
 /**
  * Implements the interfaces of {@code io.vantage.cluster} with Atomix's Raft engine. There is one
  * Raft group per partition. Proposals ({@link io.vantage.cluster.raft.ProposalQueue}) and
- * leadership transfers ({@link io.vantage.cluster.raft.LeadershipTransfer}) use our own code.
+ * leadership transfers ({@link io.vantage.cluster.raft.atomix.LeadershipTransfer}) use our own
+ * code.
  *
- * <p>The subpackage {@code engine} embeds the engine and works around its defects, and {@code
- * storage} handles its files. No other code in Vantage depends on Atomix.
+ * <p>The subpackage {@code atomix} embeds the engine, and holds all workarounds for its defects.
+ * The classes here use only the threads of Atomix, and no other code in Vantage depends on it.
  *
  * <p>Each partition has three threads, which interact only through tasks and volatile fields:
  *

@@ -1,7 +1,7 @@
 package io.vantage.model.packet;
 
 import com.google.common.collect.Streams;
-import io.vantage.model.Action;
+import io.vantage.model.rule.Action;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.vantage.model.packet;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.vantage.model.Field;
-import io.vantage.model.Field.Protocol;
-import io.vantage.model.MatchField;
 import io.vantage.model.packet.HeaderReader.IpHeader;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Field.Protocol;
+import io.vantage.model.rule.MatchField;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.vantage.model.packet;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.MatchField;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

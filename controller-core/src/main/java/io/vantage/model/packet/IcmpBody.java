@@ -2,7 +2,7 @@ package io.vantage.model.packet;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Shorts;
-import io.vantage.model.Field;
+import io.vantage.model.rule.Field;
 import java.util.Arrays;
 import java.util.Optional;
 

@@ -1,12 +1,11 @@
 package io.vantage.model.packet;
 
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.FieldSlice;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Group;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FieldSlice;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;

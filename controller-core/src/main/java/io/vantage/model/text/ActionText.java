@@ -2,13 +2,13 @@ package io.vantage.model.text;
 
 import static java.util.stream.Collectors.joining;
 
-import io.vantage.model.Action;
-import io.vantage.model.ActionType;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.ActionType;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.vantage.model.text;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.CharMatcher;
-import io.vantage.model.Field;
+import io.vantage.model.rule.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

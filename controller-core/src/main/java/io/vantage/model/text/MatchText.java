@@ -4,10 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.ImmutableMap;
-import io.vantage.model.Field;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.Spelling;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

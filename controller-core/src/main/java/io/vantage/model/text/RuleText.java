@@ -3,10 +3,10 @@ package io.vantage.model.text;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.UpdateFailedException;
-import io.vantage.cluster.raft.engine.Batch;
+import io.vantage.cluster.raft.atomix.Batch;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;

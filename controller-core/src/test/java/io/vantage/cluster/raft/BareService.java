@@ -2,8 +2,8 @@ package io.vantage.cluster.raft;
 
 import com.google.common.primitives.Longs;
 import io.vantage.cluster.StateMachine;
-import io.vantage.cluster.raft.engine.Batch;
-import io.vantage.cluster.raft.engine.ReplicatedService;
+import io.vantage.cluster.raft.atomix.Batch;
+import io.vantage.cluster.raft.atomix.ReplicatedService;
 import java.io.InputStream;
 import java.util.function.Consumer;
 

@@ -16,7 +16,7 @@ import io.vantage.cluster.TestSettings;
 import io.vantage.cluster.contract.LifecycleContract;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.contract.TestCluster;
-import io.vantage.cluster.raft.engine.EngineMessages;
+import io.vantage.cluster.raft.atomix.EngineMessages;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.TcpTransport;
 import java.io.IOException;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.contract.MemberChangeContract;
-import io.vantage.cluster.raft.engine.ForgedExchange;
-import io.vantage.cluster.raft.engine.Voters;
+import io.vantage.cluster.raft.atomix.ForgedExchange;
+import io.vantage.cluster.raft.atomix.Voters;
 import io.vantage.simulator.Disk;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;

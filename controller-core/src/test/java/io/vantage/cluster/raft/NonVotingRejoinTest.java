@@ -5,7 +5,7 @@ import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.contract.RejoinContract;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.ProposalContract;
 import io.vantage.cluster.contract.RecordingMachine;
-import io.vantage.cluster.raft.storage.EngineField;
+import io.vantage.cluster.raft.atomix.storage.EngineField;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.vantage.cluster.TransferOutcome.Moved;
 import io.vantage.cluster.TransferOutcome.Reason;
 import io.vantage.cluster.contract.Load;
 import io.vantage.cluster.contract.TransferContract;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.vantage.model.packet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.Field;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
 import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.vantage.model.packet;
 import static com.google.common.base.Verify.verify;
 
 import io.vantage.fuzz.FuzzTarget;
-import io.vantage.model.Field;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
 import java.util.Optional;
 
 /** What a host can send: Ethernet, ARP, IP, NDP, TCP and DHCP. The parsers never throw. */

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
-import io.vantage.model.SampleMatch;
 import io.vantage.model.Spelling;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.SampleMatch;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

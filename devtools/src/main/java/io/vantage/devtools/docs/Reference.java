@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.io.Resources;
-import io.vantage.model.ActionType;
-import io.vantage.model.Field;
-import io.vantage.server.api.DocumentationApi;
-import io.vantage.server.api.MetricsApi;
+import io.vantage.model.rule.ActionType;
+import io.vantage.model.rule.Field;
+import io.vantage.server.api.cluster.DocumentationApi;
+import io.vantage.server.api.cluster.MetricsApi;
 import io.vantage.server.cli.cluster.SingleReplica;
 import io.vantage.server.client.ApiClient;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.vantage.devtools.faults;
 
 import io.atomix.protocols.raft.RaftServer.Role;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.devtools.faults.Fault.Kind;
 import java.util.IdentityHashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.atomix.protocols.raft.protocol.VoteResponse;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.AtomixCluster;
-import io.vantage.cluster.raft.engine.EngineMessages;
+import io.vantage.cluster.raft.atomix.EngineMessages;
 import io.vantage.testbed.simulated.SimulatedReplica;
 import java.util.HashMap;
 import java.util.Map;

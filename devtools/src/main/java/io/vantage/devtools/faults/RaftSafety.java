@@ -10,7 +10,7 @@ import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.raft.engine.RaftReplica;
+import io.vantage.cluster.raft.atomix.RaftReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.vantage.devtools.faults;
 
 import io.vantage.cluster.ReplicaId;
+import io.vantage.datapath.simulated.FaultySwitch;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.reachability.SwitchRelays;
-import io.vantage.openflow.simulated.FaultySwitch;
 import io.vantage.server.Controller;
 import io.vantage.simulator.Simulation;
 import io.vantage.southbound.SwitchListener;

@@ -3,9 +3,9 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.server.api.AccessApi;
 import io.vantage.server.api.Key;
-import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalClusterPlan;

@@ -9,7 +9,7 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
-import io.vantage.network.Upgrade;
+import io.vantage.network.maintenance.Upgrade;
 import io.vantage.seer.placement.Load;
 import io.vantage.server.Controller;
 import io.vantage.server.config.SettingsReader;

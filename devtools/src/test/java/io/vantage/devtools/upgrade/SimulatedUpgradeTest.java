@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import io.vantage.cluster.FeatureLevel;
-import io.vantage.network.Upgrade;
+import io.vantage.network.maintenance.Upgrade;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.simulator.Simulation;

@@ -1,7 +1,7 @@
 package io.vantage.openflow.discovery;
 
 import io.vantage.model.Link;
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.PortCounters;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
 import io.vantage.openflow.session.SwitchContext;

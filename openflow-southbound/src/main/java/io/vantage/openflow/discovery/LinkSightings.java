@@ -5,7 +5,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.NetworkCommand;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package io.vantage.openflow.flow;
 
 import com.google.common.collect.Iterables;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;

@@ -1,18 +1,18 @@
 package io.vantage.openflow.flow;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.MatchField;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.TableLayout;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import java.util.ArrayList;

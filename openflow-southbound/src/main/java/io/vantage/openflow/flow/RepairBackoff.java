@@ -1,6 +1,6 @@
 package io.vantage.openflow.flow;
 
-import io.vantage.model.DesiredKey;
+import io.vantage.model.rule.DesiredKey;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;

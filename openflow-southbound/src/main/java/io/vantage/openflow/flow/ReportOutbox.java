@@ -2,14 +2,14 @@ package io.vantage.openflow.flow;
 
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
-import io.vantage.model.DesiredKey;
-import io.vantage.model.FlowKey;
+import io.vantage.model.rule.DesiredKey;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
-import io.vantage.network.NetworkCommands;
 import io.vantage.network.UnknownSwitchException;
+import io.vantage.network.store.NetworkCommands;
 import io.vantage.openflow.session.SwitchContext;
 import java.time.Duration;
 import java.util.ArrayList;

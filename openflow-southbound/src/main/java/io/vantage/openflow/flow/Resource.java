@@ -2,15 +2,15 @@ package io.vantage.openflow.flow;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.DesiredEntry;
-import io.vantage.model.DesiredKey;
-import io.vantage.model.FlowState;
-import io.vantage.model.Group;
-import io.vantage.model.GroupEntry;
-import io.vantage.model.Meter;
-import io.vantage.model.MeterEntry;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.DesiredKey;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.Meter;
+import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.southbound.SwitchMessage;

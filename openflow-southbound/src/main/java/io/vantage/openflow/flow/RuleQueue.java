@@ -3,7 +3,7 @@ package io.vantage.openflow.flow;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
-import io.vantage.model.FlowKey;
+import io.vantage.model.rule.FlowKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

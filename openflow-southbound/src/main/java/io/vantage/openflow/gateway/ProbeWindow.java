@@ -2,12 +2,12 @@ package io.vantage.openflow.gateway;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
-import io.vantage.model.MatchField;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.MatchField;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.protocol.Events;
 import io.vantage.openflow.protocol.MessageType;

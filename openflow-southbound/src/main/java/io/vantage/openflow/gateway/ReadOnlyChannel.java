@@ -1,9 +1,9 @@
 package io.vantage.openflow.gateway;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowCounters;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.PortCounters;
 import io.vantage.network.GatewayMode;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchChannel.RoleReply;

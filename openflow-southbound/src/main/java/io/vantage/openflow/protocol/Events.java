@@ -2,14 +2,14 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowRule;
-import io.vantage.model.Match;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import io.vantage.southbound.Cookies;
 
 /**

@@ -1,10 +1,10 @@
 package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
-import io.vantage.model.Field;
-import io.vantage.model.Field.OpenFlow10Layout;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Field.OpenFlow10Layout;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.List;
 

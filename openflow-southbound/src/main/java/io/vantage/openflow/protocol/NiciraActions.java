@@ -2,11 +2,11 @@ package io.vantage.openflow.protocol;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.vantage.model.Action;
-import io.vantage.model.ActionType;
-import io.vantage.model.FieldSlice;
 import io.vantage.model.IpPrefix;
-import io.vantage.model.Nat;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.ActionType;
+import io.vantage.model.rule.FieldSlice;
+import io.vantage.model.rule.Nat;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static io.vantage.openflow.protocol.UnsupportedFeatureException.STRICT;
 import static io.vantage.openflow.protocol.UnsupportedFeatureException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
-import io.vantage.model.Field;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.vantage.openflow.reachability;
 
-import io.vantage.model.FlowCounters;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.counters.FlowCounters;
 import io.vantage.southbound.Cookies;
 import java.util.Collection;
 import java.util.Collections;

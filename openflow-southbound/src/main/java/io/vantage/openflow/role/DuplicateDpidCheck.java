@@ -3,7 +3,7 @@ package io.vantage.openflow.role;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowCounters;
+import io.vantage.model.counters.FlowCounters;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.DuplicateDpids.ServedSwitch;
 import io.vantage.openflow.reachability.SwitchFingerprint;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.vantage.cluster.OverloadedException;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;

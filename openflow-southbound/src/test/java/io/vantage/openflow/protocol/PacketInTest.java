@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.DatapathId;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.PacketIn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

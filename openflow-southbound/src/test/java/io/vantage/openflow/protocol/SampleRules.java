@@ -1,13 +1,13 @@
 package io.vantage.openflow.protocol;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.List;
 

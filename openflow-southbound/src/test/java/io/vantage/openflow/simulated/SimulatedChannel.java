@@ -1,8 +1,9 @@
 package io.vantage.openflow.simulated;
 
 import io.vantage.cluster.OverloadedException;
-import io.vantage.model.FlowCounters;
+import io.vantage.datapath.simulated.PlainChannel;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.counters.FlowCounters;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;

@@ -1,11 +1,13 @@
 package io.vantage.openflow.simulated;
 
 import io.vantage.datapath.SwitchErrors;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowRule;
+import io.vantage.datapath.simulated.PlainChannel;
+import io.vantage.datapath.simulated.PlainSwitch;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;

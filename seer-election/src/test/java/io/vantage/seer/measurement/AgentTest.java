@@ -7,7 +7,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.model.DatapathId;
-import io.vantage.network.LocalView;
+import io.vantage.network.store.LocalView;
 import io.vantage.seer.placement.Load;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.vantage.server.admin;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.DelayHistogram;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.network.DelayHistogram;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;

@@ -1,9 +1,9 @@
 package io.vantage.server.admin;
 
 import com.google.common.collect.Maps;
-import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
-import io.vantage.model.EntryCounters;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.EntryCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

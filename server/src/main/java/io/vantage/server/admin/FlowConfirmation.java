@@ -1,9 +1,9 @@
 package io.vantage.server.admin;
 
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.Confirmations;
 import io.vantage.network.NetworkView;

@@ -3,7 +3,7 @@ package io.vantage.server.admin;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.Host;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
 import io.vantage.server.apps.AppControl;

@@ -4,11 +4,11 @@ import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.network.Drain;
+import io.vantage.network.maintenance.Drain;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
-import io.vantage.server.api.ReplicaApi.DrainResponse;
-import io.vantage.server.api.ReplicaApi.ReplicaHealth;
+import io.vantage.server.api.cluster.ReplicaApi.DrainResponse;
+import io.vantage.server.api.cluster.ReplicaApi.ReplicaHealth;
 import java.util.List;
 
 /** Drains replicas, and changes the membership of the cluster. */

@@ -4,7 +4,7 @@ import static java.util.function.Predicate.not;
 
 import io.vantage.apps.support.PortSample;
 import io.vantage.model.DatapathId;
-import io.vantage.model.PortCounters;
+import io.vantage.model.counters.PortCounters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.ETag;

@@ -2,10 +2,10 @@ package io.vantage.server.admin;
 
 import static java.util.stream.Collectors.toMap;
 
-import io.vantage.model.Counters;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowCounters;
-import io.vantage.model.FlowKey;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.network.GatewayMode;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.vantage.server.api;
 
-import io.vantage.model.Action;
+import io.vantage.model.rule.Action;
 import io.vantage.model.text.ActionText;
 import java.util.List;
 

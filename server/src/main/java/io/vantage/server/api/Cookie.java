@@ -2,7 +2,7 @@ package io.vantage.server.api;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.model.Field;
+import io.vantage.model.rule.Field;
 import io.vantage.southbound.Cookies;
 
 /** The cookie of a flow rule. A client chooses its lower 48 bits. */

@@ -15,14 +15,14 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.codec.WireFormat;
-import io.vantage.model.Action;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowState;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.schema.FieldError;
@@ -121,7 +121,7 @@ public final class Json {
           .names(FlowState.class)
           .names(TokenKind.class)
           .names(IntentStatus.State.class)
-          .names(FlowApi.Wait.class)
+          .names(AwaitedState.class)
           .custom(
               PortNumber.class, PORT, PortNumber::toJson, port -> PortNumber.parse(port.asText()))
           .custom(ConnectPoint.class, CONNECT_POINT, Json::fields, Json::connectPoint)

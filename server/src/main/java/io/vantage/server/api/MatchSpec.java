@@ -1,7 +1,7 @@
 package io.vantage.server.api;
 
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Match;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.TargetSwitch;
 import java.util.Map;

@@ -7,7 +7,7 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.google.common.base.Ascii;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.collect.Lists;
-import io.vantage.server.api.AppLogMessage;
+import io.vantage.server.api.apps.AppLogMessage;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
-import io.vantage.server.api.AppApi;
+import io.vantage.server.api.apps.AppApi;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileOutputStream;

@@ -16,7 +16,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.Spelling;
-import io.vantage.runtime.AppSettingsReader;
+import io.vantage.runtime.apps.AppSettingsReader;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Collection;

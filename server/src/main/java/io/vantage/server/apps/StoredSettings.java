@@ -1,7 +1,7 @@
 package io.vantage.server.apps;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static io.vantage.network.NetworkCommands.MAX_BYTES;
+import static io.vantage.network.store.NetworkCommands.MAX_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,7 +12,7 @@ import io.vantage.network.NetworkCommand.ReplaceConfiguration;
 import io.vantage.network.Receipt;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
-import io.vantage.runtime.Apps;
+import io.vantage.runtime.apps.Apps;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.vantage.server.apps;
 
 import io.vantage.seer.placement.StrategyApp;
-import io.vantage.server.api.AppApi;
+import io.vantage.server.api.apps.AppApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
 import com.google.common.base.Throwables;
 import com.google.common.primitives.Bytes;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.BackupApi;
+import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.FieldError;
 import java.io.CharConversionException;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Match;
 import io.vantage.model.text.MatchText;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;

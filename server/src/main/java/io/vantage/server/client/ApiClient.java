@@ -1,13 +1,13 @@
 package io.vantage.server.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.vantage.server.api.AccessApi;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
-import io.vantage.server.api.HealthApi;
-import io.vantage.server.api.HealthApi.HealthResponse;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.HealthApi;
+import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

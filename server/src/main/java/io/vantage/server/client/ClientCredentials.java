@@ -1,9 +1,9 @@
 package io.vantage.server.client;
 
 import io.vantage.cluster.tls.Tls;
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.LocalResponse;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.LocalResponse;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.security.Credentials;
 import io.vantage.server.security.Pem;

@@ -8,7 +8,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.admin.AuditLog;
-import io.vantage.server.api.AccessApi.AuditEntry;
+import io.vantage.server.api.cluster.AccessApi.AuditEntry;
 import io.vantage.server.security.Token;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

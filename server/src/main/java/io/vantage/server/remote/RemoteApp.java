@@ -1,10 +1,10 @@
 package io.vantage.server.remote;
 
 import io.vantage.apps.support.Neighbours;
-import io.vantage.model.Match;
-import io.vantage.model.PacketIn;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Match;
 import io.vantage.network.GatewayMode;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;

@@ -2,8 +2,8 @@ package io.vantage.server.remote;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.PacketIn;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.Refusal;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.vantage.server.remote;
 
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.PacketIn;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import java.util.Map;

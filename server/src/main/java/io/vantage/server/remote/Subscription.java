@@ -1,10 +1,10 @@
 package io.vantage.server.remote;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package io.vantage.server.remote;
 
 import com.google.common.hash.Hashing;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PacketIn;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.northbound.Switch;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.vantage.server.remote;
 
-import io.vantage.model.Action;
+import io.vantage.model.rule.Action;
 import java.util.List;
 
 /**

@@ -5,8 +5,8 @@ import io.vantage.network.StateMap;
 import io.vantage.server.admin.AppMaps;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.AppMapApi;
 import io.vantage.server.api.Key;
+import io.vantage.server.api.apps.AppMapApi;
 import java.util.List;
 import java.util.Optional;
 

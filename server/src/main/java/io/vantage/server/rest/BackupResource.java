@@ -2,7 +2,7 @@ package io.vantage.server.rest;
 
 import io.vantage.server.admin.SeerControl;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.BackupApi;
+import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.backup.BackupFile;

@@ -2,8 +2,8 @@ package io.vantage.server.rest;
 
 import io.vantage.runtime.Convergence;
 import io.vantage.server.admin.Await;
-import io.vantage.server.api.AppOnReplica;
-import io.vantage.server.api.ConvergenceApi;
+import io.vantage.server.api.apps.AppOnReplica;
+import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.DesiredApp;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.Resources;
 import io.javalin.http.Context;
-import io.vantage.server.api.DocumentationApi;
+import io.vantage.server.api.cluster.DocumentationApi;
 import io.vantage.server.api.schema.RawResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;

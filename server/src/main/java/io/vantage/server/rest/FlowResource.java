@@ -6,22 +6,23 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Match;
-import io.vantage.model.TableLayout;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Cookie;
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.FlowApi;
 import io.vantage.server.api.MatchSpec;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.server.api.schema.OneOrMany;
 import java.time.Duration;
@@ -62,7 +63,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
   @Override
   public FlowChangeResponse addFlows(
       Optional<DatapathId> dpid,
-      Optional<Wait> wait,
+      Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
       OneOrMany<FlowRequest> requests) {
     return add(
@@ -76,7 +77,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
   public FlowChangeResponse addFlowsFromText(
       DatapathId dpid,
       Optional<String> replace,
-      Optional<Wait> wait,
+      Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
       FlowTextRequest request) {
     TargetSwitch target = state.target(dpid);
@@ -85,7 +86,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
             request.text(),
             line -> {
               FlowRule rule = RuleText.parse(dpid, line, target).owner(request.owner()).build();
-              TableLayout.checkUnreserved(rule.actions());
+              ReservedMetadata.checkUntouched(rule.actions());
               return rule.withCookie(Cookie.of(rule.cookie()).value());
             });
     Optional<FlowKey> obsolete =
@@ -123,7 +124,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
 
   private FlowChangeResponse add(
       Optional<DatapathId> dpid,
-      Optional<Wait> wait,
+      Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
       List<FlowRule> rules) {
     checkField(
@@ -233,7 +234,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
       Optional<DatapathId> dpid,
       int rules,
       List<Commit> commits,
-      Optional<Wait> reached,
+      Optional<AwaitedState> reached,
       List<String> warnings) {
     Map<PartitionId, Commit> newest = new TreeMap<>();
     commits.forEach(

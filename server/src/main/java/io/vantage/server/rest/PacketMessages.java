@@ -2,22 +2,22 @@ package io.vantage.server.rest;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FailureCause;
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowState;
 import io.vantage.model.InvalidFieldException;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
-import io.vantage.model.PacketIn;
-import io.vantage.model.TableLayout;
+import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.server.api.FlowApi;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FailureCause;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
 import io.vantage.server.remote.Subscription;
@@ -87,7 +87,7 @@ final class PacketMessages {
 
   record AnswerMessage(long id, Optional<List<Action>> actions) {
     Verdict verdict() {
-      actions.ifPresent(TableLayout::checkUnreserved);
+      actions.ifPresent(ReservedMetadata::checkUntouched);
       return actions.map(Verdict::claim).orElse(Verdict.PASS);
     }
   }
@@ -98,7 +98,7 @@ final class PacketMessages {
       List<Action> actions,
       String data) {
     SwitchCommand command() {
-      TableLayout.checkUnreserved(actions);
+      ReservedMetadata.checkUntouched(actions);
       byte[] frame = Base64.getDecoder().decode(data);
       checkArgument(
           EthernetHeader.isComplete(frame) && frame.length <= MAX_FRAME_BYTES,

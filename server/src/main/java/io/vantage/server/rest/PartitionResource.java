@@ -6,7 +6,7 @@ import io.vantage.cluster.PartitionLog;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.ManualMoves;
 import io.vantage.server.admin.ReplicatedState;
-import io.vantage.server.api.PartitionApi;
+import io.vantage.server.api.cluster.PartitionApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -14,7 +14,7 @@ import io.vantage.network.StateMap;
 import io.vantage.server.admin.Await;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.RouteApi;
+import io.vantage.server.api.apps.RouteApi;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import java.net.InetAddress;

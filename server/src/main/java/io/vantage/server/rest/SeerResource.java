@@ -2,9 +2,9 @@ package io.vantage.server.rest;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.server.admin.SeerControl;
-import io.vantage.server.api.SeerApi;
-import io.vantage.server.api.SeerApi.MovesRequest;
-import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.api.cluster.SeerApi;
+import io.vantage.server.api.cluster.SeerApi.MovesRequest;
+import io.vantage.server.api.cluster.SeerApi.RoundResponse;
 import java.util.Optional;
 
 /** Serves the operations on leader placement. */

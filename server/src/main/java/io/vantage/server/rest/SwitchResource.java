@@ -1,17 +1,17 @@
 package io.vantage.server.rest;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.Stage;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
 import io.vantage.network.SwitchMove;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.server.admin.ManualMoves;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.api.Commit;
-import io.vantage.server.api.SwitchApi;
+import io.vantage.server.api.network.SwitchApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

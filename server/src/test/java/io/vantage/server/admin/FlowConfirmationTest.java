@@ -2,13 +2,13 @@ package io.vantage.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.FlowEntry;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.Confirmations;
-import io.vantage.network.NetworkCommands;
 import io.vantage.network.NetworkView;
+import io.vantage.network.store.NetworkCommands;
 import io.vantage.server.rest.TestApi;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

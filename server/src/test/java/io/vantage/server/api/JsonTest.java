@@ -2,11 +2,11 @@ package io.vantage.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.Action;
-import io.vantage.model.Field;
-import io.vantage.model.Match;
-import io.vantage.model.MatchField;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
-import io.vantage.network.LocalView;
+import io.vantage.network.store.LocalView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

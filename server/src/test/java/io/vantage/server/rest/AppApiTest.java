@@ -10,7 +10,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.network.NetworkCommand;
-import io.vantage.runtime.Apps;
+import io.vantage.runtime.apps.Apps;
 import io.vantage.server.rest.TestApi.Answer;
 import java.net.InetAddress;
 import java.util.Arrays;
@@ -167,7 +167,7 @@ class AppApiTest {
     refused(AppJars.jar(noNumber, classes), "must be a number, got new");
     Map<String, String> right = AppJars.manifest("test.Mine", "1", "1");
     Map<String, byte[]> shadowing = new LinkedHashMap<>(classes);
-    shadowing.put("io/vantage/model/FlowRule.class", new byte[] {1});
+    shadowing.put("io/vantage/model/rule/FlowRule.class", new byte[] {1});
     refused(AppJars.jar(right, shadowing), "hide a class of Vantage");
     Map<String, String> missing = AppJars.manifest("test.Other", "1", "1");
     refused(AppJars.jar(missing, classes), "test.Other");

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.vantage.server.api.CounterApi.CountersResponse;
-import io.vantage.server.api.CounterCsv;
 import io.vantage.server.api.Json;
+import io.vantage.server.api.network.CounterApi.CountersResponse;
+import io.vantage.server.api.network.CounterCsv;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

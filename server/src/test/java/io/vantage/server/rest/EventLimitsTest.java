@@ -4,8 +4,8 @@ import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.vantage.model.Action;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.TestApi.Answer;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowKey;
-import io.vantage.model.FlowState;
-import io.vantage.model.Match;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
 import io.vantage.server.rest.TestApi.Answer;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;

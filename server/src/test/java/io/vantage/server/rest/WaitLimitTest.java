@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.model.FlowRule;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.server.http.Router;
 import io.vantage.server.rest.TestApi.Answer;

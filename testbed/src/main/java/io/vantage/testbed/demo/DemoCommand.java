@@ -4,8 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.server.api.AppApi;
 import io.vantage.server.api.Json;
+import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.cluster.ReplicaProcess;

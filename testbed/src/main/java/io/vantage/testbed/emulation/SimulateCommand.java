@@ -9,7 +9,7 @@ import io.vantage.apps.verification.TestTraffic;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.Topology;
+import io.vantage.network.topology.Topology;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.cluster.SingleReplica;

@@ -5,16 +5,16 @@ import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterrup
 
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Field;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
-import io.vantage.model.Match;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Match;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.FlowApi;
-import io.vantage.server.api.FlowApi.FlowRequest;
-import io.vantage.server.api.FlowApi.Wait;
+import io.vantage.server.api.AwaitedState;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.FlowApi;
+import io.vantage.server.api.rules.FlowApi.FlowRequest;
 import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.client.ApiClient;
 import java.time.Duration;
@@ -183,7 +183,8 @@ public final class CommandLoad implements AutoCloseable {
    *
    * @param wait the state that the rules must reach before the replica responds
    */
-  public static void addRules(ApiClient replica, List<FlowRule> rules, Optional<Wait> wait) {
+  public static void addRules(
+      ApiClient replica, List<FlowRule> rules, Optional<AwaitedState> wait) {
     OneOrMany<FlowRequest> body = new OneOrMany<>(rules.stream().map(FlowRequest::of).toList());
     replica.of(FlowApi.class).addFlows(Optional.empty(), wait, Optional.empty(), body);
   }

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PacketIn;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.openflow.protocol.Events;
 import java.nio.ByteBuffer;
 

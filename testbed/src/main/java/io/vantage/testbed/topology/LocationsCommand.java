@@ -2,9 +2,9 @@ package io.vantage.testbed.topology;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.api.ConfigurationApi;
-import io.vantage.server.api.ConfigurationApi.ConfigurationRequest;
 import io.vantage.server.api.Key;
+import io.vantage.server.api.cluster.ConfigurationApi;
+import io.vantage.server.api.cluster.ConfigurationApi.ConfigurationRequest;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.LocalCommand;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.vantage.testbed.emulation;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.model.FlowRule;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.testbed.lab.LabNetwork.PingReport;
 import io.vantage.testbed.topology.Topologies;

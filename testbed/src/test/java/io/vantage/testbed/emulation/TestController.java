@@ -2,11 +2,11 @@ package io.vantage.testbed.emulation;
 
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 
-import io.vantage.model.FlowRemoved;
-import io.vantage.model.FlowRule;
-import io.vantage.model.PacketIn;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchDescription;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
 import io.vantage.openflow.connection.OpenFlowSettings.Timeouts;

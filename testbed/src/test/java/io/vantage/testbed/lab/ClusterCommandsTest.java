@@ -8,10 +8,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.vantage.server.api.AppMapApi;
-import io.vantage.server.api.AppMapApi.MapEntryRequest;
-import io.vantage.server.api.HealthApi;
 import io.vantage.server.api.Key;
+import io.vantage.server.api.apps.AppMapApi;
+import io.vantage.server.api.apps.AppMapApi.MapEntryRequest;
+import io.vantage.server.api.cluster.HealthApi;
 import io.vantage.server.cli.Main;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.client.ApiClient;

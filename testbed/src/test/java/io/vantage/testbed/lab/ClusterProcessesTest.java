@@ -4,7 +4,7 @@ import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.vantage.server.api.HealthApi;
+import io.vantage.server.api.cluster.HealthApi;
 import io.vantage.server.cli.cluster.ReplicaProcess;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;

@@ -6,20 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vantage.model.Action;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowRule;
-import io.vantage.model.FlowState;
-import io.vantage.model.Stage;
+import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.MatchText;
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.FlowApi;
-import io.vantage.server.api.FlowApi.FlowRequest;
-import io.vantage.server.api.FlowApi.FlowResponse;
-import io.vantage.server.api.FlowApi.Wait;
-import io.vantage.server.api.PartitionApi;
-import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.api.AwaitedState;
+import io.vantage.server.api.cluster.PartitionApi;
+import io.vantage.server.api.cluster.PartitionApi.PartitionResponse;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.FlowApi;
+import io.vantage.server.api.rules.FlowApi.FlowRequest;
+import io.vantage.server.api.rules.FlowApi.FlowResponse;
 import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.lab.CommandLoad;
@@ -64,7 +64,8 @@ class FlowsOnOpenVSwitchTest {
       lab.cluster()
           .client(1, TIMEOUT.multipliedBy(2))
           .of(FlowApi.class)
-          .addFlows(Optional.of(DPID), Optional.of(Wait.ADDED), Optional.of(120_000), rules());
+          .addFlows(
+              Optional.of(DPID), Optional.of(AwaitedState.ADDED), Optional.of(120_000), rules());
       long millis = (System.nanoTime() - start) / 1_000_000;
       System.out.printf("%d rules in one request are ADDED after %d ms%n", RULES, millis);
       awaitAgreement(lab, "after adding");

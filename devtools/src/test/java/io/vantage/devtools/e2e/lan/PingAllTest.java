@@ -3,10 +3,10 @@ package io.vantage.devtools.e2e.lan;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.server.api.AppApi;
-import io.vantage.server.api.AppOnReplica;
-import io.vantage.server.api.TopologyApi;
-import io.vantage.server.api.TopologyApi.HostResponse;
+import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppOnReplica;
+import io.vantage.server.api.network.TopologyApi;
+import io.vantage.server.api.network.TopologyApi.HostResponse;
 import io.vantage.server.cli.Main;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;

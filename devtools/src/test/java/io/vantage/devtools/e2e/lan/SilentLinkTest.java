@@ -2,7 +2,7 @@ package io.vantage.devtools.e2e.lan;
 
 import static io.vantage.Timeouts.TIMEOUT;
 
-import io.vantage.server.api.TopologyApi;
+import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.local.LocalReplica;
 import io.vantage.testbed.lab.ClusterProcesses;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.vantage.server.cli.apps;
 import static java.util.function.Predicate.not;
 import static java.util.stream.Collectors.joining;
 
-import io.vantage.server.api.AppApi;
-import io.vantage.server.api.AppApi.AppResponse;
-import io.vantage.server.api.AppApi.AppStateRequest;
-import io.vantage.server.api.AppApi.InstallResponse;
-import io.vantage.server.api.AppApi.RunState;
-import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppApi.AppResponse;
+import io.vantage.server.api.apps.AppApi.AppStateRequest;
+import io.vantage.server.api.apps.AppApi.InstallResponse;
+import io.vantage.server.api.apps.AppApi.RunState;
+import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.vantage.server.api.AppApi;
-import io.vantage.server.api.AppApi.AppLogResponse;
-import io.vantage.server.api.AppLogMessage;
 import io.vantage.server.api.Json;
+import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppApi.AppLogResponse;
+import io.vantage.server.api.apps.AppLogMessage;
 import io.vantage.server.cli.base.ApiOptions;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.vantage.server.cli.apps;
 
-import io.vantage.server.api.AppApi.AppResponse;
-import io.vantage.server.api.AppOnReplica;
+import io.vantage.server.api.apps.AppApi.AppResponse;
+import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.Table;

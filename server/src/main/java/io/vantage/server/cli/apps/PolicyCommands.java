@@ -3,10 +3,10 @@ package io.vantage.server.cli.apps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vantage.apps.verification.Expectation;
-import io.vantage.server.api.TraceApi;
-import io.vantage.server.api.TraceApi.PolicyTestRequest;
-import io.vantage.server.api.TraceApi.PolicyTestResponse;
-import io.vantage.server.api.TraceApi.PolicyTestResult;
+import io.vantage.server.api.network.TraceApi;
+import io.vantage.server.api.network.TraceApi.PolicyTestRequest;
+import io.vantage.server.api.network.TraceApi.PolicyTestResponse;
+import io.vantage.server.api.network.TraceApi.PolicyTestResult;
 import io.vantage.server.api.schema.Types;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;

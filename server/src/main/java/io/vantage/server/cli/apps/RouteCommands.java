@@ -1,10 +1,10 @@
 package io.vantage.server.cli.apps;
 
-import io.vantage.server.api.RouteApi;
-import io.vantage.server.api.RouteApi.NewRoute;
-import io.vantage.server.api.RouteApi.RouteChangeRequest;
-import io.vantage.server.api.RouteApi.RouteChangeResponse;
-import io.vantage.server.api.RouteApi.RouteResponse;
+import io.vantage.server.api.apps.RouteApi;
+import io.vantage.server.api.apps.RouteApi.NewRoute;
+import io.vantage.server.api.apps.RouteApi.RouteChangeRequest;
+import io.vantage.server.api.apps.RouteApi.RouteChangeResponse;
+import io.vantage.server.api.apps.RouteApi.RouteResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

@@ -2,8 +2,8 @@ package io.vantage.server.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.vantage.server.api.BackupApi;
-import io.vantage.server.api.BackupApi.ExportFormat;
+import io.vantage.server.api.cluster.BackupApi;
+import io.vantage.server.api.cluster.BackupApi.ExportFormat;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import java.nio.file.Path;

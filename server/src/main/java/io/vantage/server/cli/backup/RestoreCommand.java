@@ -1,6 +1,6 @@
 package io.vantage.server.cli.backup;
 
-import io.vantage.server.api.BackupApi;
+import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.cli.base.LocalCommand;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

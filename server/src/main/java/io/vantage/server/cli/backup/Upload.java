@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.BackupApi;
-import io.vantage.server.api.BackupApi.ApplyOptions;
-import io.vantage.server.api.BackupApi.DifferenceResponse;
-import io.vantage.server.api.BackupApi.ItemChange;
+import io.vantage.server.api.cluster.BackupApi;
+import io.vantage.server.api.cluster.BackupApi.ApplyOptions;
+import io.vantage.server.api.cluster.BackupApi.DifferenceResponse;
+import io.vantage.server.api.cluster.BackupApi.ItemChange;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.InputFiles;

@@ -1,7 +1,7 @@
 package io.vantage.server.cli.cluster;
 
-import io.vantage.server.api.AlarmApi;
-import io.vantage.server.api.AlarmApi.AlarmResponse;
+import io.vantage.server.api.network.AlarmApi;
+import io.vantage.server.api.network.AlarmApi.AlarmResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
 import java.util.Optional;

@@ -3,10 +3,10 @@ package io.vantage.server.cli.cluster;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Ascii;
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.AuditEntry;
-import io.vantage.server.api.PartitionApi;
-import io.vantage.server.api.PartitionApi.ComparisonResponse;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.AuditEntry;
+import io.vantage.server.api.cluster.PartitionApi;
+import io.vantage.server.api.cluster.PartitionApi.ComparisonResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;

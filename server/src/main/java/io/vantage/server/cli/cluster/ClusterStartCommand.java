@@ -2,7 +2,7 @@ package io.vantage.server.cli.cluster;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.server.api.HealthApi.HealthResponse;
+import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import io.vantage.server.cli.backup.RestoreCommand;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;

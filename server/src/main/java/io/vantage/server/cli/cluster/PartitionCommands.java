@@ -1,9 +1,9 @@
 package io.vantage.server.cli.cluster;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.server.api.PartitionApi;
-import io.vantage.server.api.PartitionApi.PartitionRequest;
-import io.vantage.server.api.PartitionApi.PartitionResponse;
+import io.vantage.server.api.cluster.PartitionApi;
+import io.vantage.server.api.cluster.PartitionApi.PartitionRequest;
+import io.vantage.server.api.cluster.PartitionApi.PartitionResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

@@ -3,10 +3,10 @@ package io.vantage.server.cli.cluster;
 import static java.util.function.Predicate.not;
 
 import io.vantage.cluster.ReplicaId;
-import io.vantage.server.api.ReplicaApi;
-import io.vantage.server.api.ReplicaApi.DrainResponse;
-import io.vantage.server.api.ReplicaApi.MembershipRequest;
-import io.vantage.server.api.ReplicaApi.ReplicaResponse;
+import io.vantage.server.api.cluster.ReplicaApi;
+import io.vantage.server.api.cluster.ReplicaApi.DrainResponse;
+import io.vantage.server.api.cluster.ReplicaApi.MembershipRequest;
+import io.vantage.server.api.cluster.ReplicaApi.ReplicaResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

@@ -1,13 +1,13 @@
 package io.vantage.server.cli.cluster;
 
 import io.vantage.cluster.Replica;
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.LocalResponse;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.HealthApi;
-import io.vantage.server.api.HealthApi.HealthResponse;
-import io.vantage.server.api.ReplicaApi;
-import io.vantage.server.api.ReplicaApi.ClusterResponse;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.LocalResponse;
+import io.vantage.server.api.cluster.HealthApi;
+import io.vantage.server.api.cluster.HealthApi.HealthResponse;
+import io.vantage.server.api.cluster.ReplicaApi;
+import io.vantage.server.api.cluster.ReplicaApi.ClusterResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.client.ApiClient;

@@ -1,8 +1,8 @@
 package io.vantage.server.cli.cluster;
 
-import io.vantage.server.api.UpgradeApi;
-import io.vantage.server.api.UpgradeApi.SupportedLevel;
-import io.vantage.server.api.UpgradeApi.UpgradeResponse;
+import io.vantage.server.api.cluster.UpgradeApi;
+import io.vantage.server.api.cluster.UpgradeApi.SupportedLevel;
+import io.vantage.server.api.cluster.UpgradeApi.UpgradeResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

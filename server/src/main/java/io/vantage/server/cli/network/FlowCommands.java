@@ -4,19 +4,20 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Streams;
 import io.vantage.model.DatapathId;
-import io.vantage.model.FlowState;
+import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.server.api.ActionSpec;
+import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Cookie;
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.FlowApi;
-import io.vantage.server.api.FlowApi.FlowChangeResponse;
-import io.vantage.server.api.FlowApi.FlowKeyRequest;
-import io.vantage.server.api.FlowApi.FlowRequest;
-import io.vantage.server.api.FlowApi.FlowResponse;
-import io.vantage.server.api.FlowApi.FlowTextRequest;
 import io.vantage.server.api.MatchSpec;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.FlowApi;
+import io.vantage.server.api.rules.FlowApi.FlowChangeResponse;
+import io.vantage.server.api.rules.FlowApi.FlowKeyRequest;
+import io.vantage.server.api.rules.FlowApi.FlowRequest;
+import io.vantage.server.api.rules.FlowApi.FlowResponse;
+import io.vantage.server.api.rules.FlowApi.FlowTextRequest;
 import io.vantage.server.api.schema.OneOrMany;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
@@ -266,7 +267,7 @@ public final class FlowCommands {
               names = "--wait",
               paramLabel = "STATE",
               description = "'--wait ADDED' waits until the switch has confirmed the rule.")
-          Optional<FlowApi.Wait> wait,
+          Optional<AwaitedState> wait,
       @Option(
               names = "--timeout",
               paramLabel = "SECONDS",

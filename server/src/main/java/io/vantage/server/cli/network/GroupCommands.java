@@ -3,10 +3,10 @@ package io.vantage.server.cli.network;
 import static java.util.stream.Collectors.joining;
 
 import io.vantage.model.text.ActionText;
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.GroupApi;
-import io.vantage.server.api.GroupApi.GroupBucket;
-import io.vantage.server.api.GroupApi.GroupResponse;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.GroupApi;
+import io.vantage.server.api.rules.GroupApi.GroupBucket;
+import io.vantage.server.api.rules.GroupApi.GroupResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
 import java.util.LinkedHashMap;

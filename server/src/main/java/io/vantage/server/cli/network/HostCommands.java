@@ -1,10 +1,10 @@
 package io.vantage.server.cli.network;
 
-import io.vantage.server.api.AppApi;
-import io.vantage.server.api.AppApi.AppResponse;
-import io.vantage.server.api.AppApi.RunState;
-import io.vantage.server.api.TopologyApi;
-import io.vantage.server.api.TopologyApi.HostResponse;
+import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppApi.AppResponse;
+import io.vantage.server.api.apps.AppApi.RunState;
+import io.vantage.server.api.network.TopologyApi;
+import io.vantage.server.api.network.TopologyApi.HostResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

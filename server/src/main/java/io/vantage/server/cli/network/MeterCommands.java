@@ -1,8 +1,8 @@
 package io.vantage.server.cli.network;
 
-import io.vantage.server.api.EntryFilter;
-import io.vantage.server.api.MeterApi;
-import io.vantage.server.api.MeterApi.MeterResponse;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.MeterApi;
+import io.vantage.server.api.rules.MeterApi.MeterResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.vantage.server.cli.network;
 
 import io.vantage.model.DatapathId;
-import io.vantage.server.api.PortApi;
-import io.vantage.server.api.PortApi.PortResponse;
 import io.vantage.server.api.PortNumber;
+import io.vantage.server.api.network.PortApi;
+import io.vantage.server.api.network.PortApi.PortResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.vantage.server.cli.network;
 
-import io.vantage.server.api.CounterApi;
-import io.vantage.server.api.CounterApi.PortCountersResponse;
-import io.vantage.server.api.CounterCsv;
-import io.vantage.server.api.PortApi;
-import io.vantage.server.api.PortApi.PortResponse;
-import io.vantage.server.api.PortApi.PortStateRequest;
-import io.vantage.server.api.PortApi.PortStateResponse;
+import io.vantage.server.api.network.CounterApi;
+import io.vantage.server.api.network.CounterApi.PortCountersResponse;
+import io.vantage.server.api.network.CounterCsv;
+import io.vantage.server.api.network.PortApi;
+import io.vantage.server.api.network.PortApi.PortResponse;
+import io.vantage.server.api.network.PortApi.PortStateRequest;
+import io.vantage.server.api.network.PortApi.PortStateResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

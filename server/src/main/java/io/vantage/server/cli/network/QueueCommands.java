@@ -1,10 +1,10 @@
 package io.vantage.server.cli.network;
 
 import io.vantage.model.DatapathId;
-import io.vantage.server.api.PortApi;
-import io.vantage.server.api.PortApi.QueueChangeResponse;
-import io.vantage.server.api.PortApi.QueueRates;
-import io.vantage.server.api.PortApi.QueueResponse;
+import io.vantage.server.api.network.PortApi;
+import io.vantage.server.api.network.PortApi.QueueChangeResponse;
+import io.vantage.server.api.network.PortApi.QueueRates;
+import io.vantage.server.api.network.PortApi.QueueResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;

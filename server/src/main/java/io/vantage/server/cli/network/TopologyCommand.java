@@ -2,11 +2,11 @@ package io.vantage.server.cli.network;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.server.api.PortNumber;
-import io.vantage.server.api.SwitchApi.SwitchResponse;
-import io.vantage.server.api.TopologyApi;
-import io.vantage.server.api.TopologyApi.HostResponse;
-import io.vantage.server.api.TopologyApi.LinkResponse;
-import io.vantage.server.api.TopologyApi.TopologyResponse;
+import io.vantage.server.api.network.SwitchApi.SwitchResponse;
+import io.vantage.server.api.network.TopologyApi;
+import io.vantage.server.api.network.TopologyApi.HostResponse;
+import io.vantage.server.api.network.TopologyApi.LinkResponse;
+import io.vantage.server.api.network.TopologyApi.TopologyResponse;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.vantage.server.cli.security;
 
 import io.vantage.cluster.Replica;
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.CertificateResponse;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.CertificateResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;

@@ -1,7 +1,7 @@
 package io.vantage.server.cli.security;
 
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.LoginResponse;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.LoginResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

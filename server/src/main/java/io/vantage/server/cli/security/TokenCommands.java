@@ -1,11 +1,11 @@
 package io.vantage.server.cli.security;
 
-import io.vantage.server.api.AccessApi;
-import io.vantage.server.api.AccessApi.NewTokenResponse;
-import io.vantage.server.api.AccessApi.RevocationResponse;
-import io.vantage.server.api.AccessApi.TokenRequest;
-import io.vantage.server.api.AccessApi.TokenResponse;
 import io.vantage.server.api.Key;
+import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.cluster.AccessApi.NewTokenResponse;
+import io.vantage.server.api.cluster.AccessApi.RevocationResponse;
+import io.vantage.server.api.cluster.AccessApi.TokenRequest;
+import io.vantage.server.api.cluster.AccessApi.TokenResponse;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;

@@ -2,8 +2,8 @@ package io.vantage.server.cli.strategy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.api.Json;
-import io.vantage.server.api.SeerApi.MovesRequest;
-import io.vantage.server.api.SeerApi.RoundResponse;
+import io.vantage.server.api.cluster.SeerApi.MovesRequest;
+import io.vantage.server.api.cluster.SeerApi.RoundResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.server.api.ApiException;
-import io.vantage.server.api.PartitionApi;
-import io.vantage.server.api.PartitionApi.PartitionRequest;
+import io.vantage.server.api.cluster.PartitionApi;
+import io.vantage.server.api.cluster.PartitionApi.PartitionRequest;
 import io.vantage.server.cli.Run;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.rest.TestApi;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.server.api.Json;
-import io.vantage.server.api.SeerApi.SeerResponse;
+import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;

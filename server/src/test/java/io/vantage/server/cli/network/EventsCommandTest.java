@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.vantage.model.FlowRule;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.TestNetwork;
 import io.vantage.server.cli.Run;

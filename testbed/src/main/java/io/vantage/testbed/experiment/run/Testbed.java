@@ -1,10 +1,10 @@
 package io.vantage.testbed.experiment.run;
 
 import io.vantage.datapath.Datapath;
-import io.vantage.server.api.AppOnReplica;
-import io.vantage.server.api.SeerApi.MovesRequest;
-import io.vantage.server.api.SeerApi.RoundResponse;
-import io.vantage.server.api.SeerApi.SeerResponse;
+import io.vantage.server.api.apps.AppOnReplica;
+import io.vantage.server.api.cluster.SeerApi.MovesRequest;
+import io.vantage.server.api.cluster.SeerApi.RoundResponse;
+import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import io.vantage.testbed.topology.TopologySpec;
 import io.vantage.testbed.wan.Wan;
 import java.time.Duration;

@@ -1,0 +1,348 @@
+package io.vantage.cluster.raft.atomix;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.protocol.AppendResponse;
+import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.atomix.protocols.raft.storage.log.RaftLogWriter;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
+import io.vantage.cluster.raft.atomix.storage.VoteGuard;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a starting replica may vote. The replica's disk may have lost votes, and entries
+ * that the replica has acknowledged. Voting at once could then help to elect a leader that lacks
+ * committed entries. So the replica first asks the other replicas, and then one of three cases
+ * applies:
+ *
+ * <ul>
+ *   <li>Its disk is not empty, and no other replica knows of entries that are missing from that
+ *       disk. The replica may then vote. Replicas keep asking each other, so that they can detect a
+ *       disk that was rolled back.
+ *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
+ *       timeout, responses from a majority are enough for this.
+ *   <li>Otherwise its disk was lost or rolled back. The replica waits until so many others have
+ *       responded that every earlier majority includes one of them. From their responses it learns
+ *       the latest term. It does not follow a leader of an earlier term. It may vote once its log
+ *       has everything that the leader has committed, including an entry of the leader's own term.
+ * </ul>
+ *
+ * <pre>{@code
+ * asks the others --- disk is intact, or cluster is new ------> votes
+ *        |                                                        ^
+ *        | disk was lost or rolled back                           |
+ *        v                                                        |
+ * follows without a vote --- has all that its leader committed ---+
+ * }</pre>
+ *
+ * <p>All methods run on the Raft thread unless noted.
+ */
+public final class NonVotingRejoin {
+  private static final Logger LOG = LoggerFactory.getLogger(NonVotingRejoin.class);
+  private static final Rpc<Rpc.Empty, LogStatus> LOG_STATUS =
+      Rpc.of("log-status", Rpc.Empty.class, LogStatus.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * What a replica reports about its own log, and about the log of the requester.
+   *
+   * @param admitted whether the responder may vote
+   * @param committed the last committed index on the responder's disk
+   * @param requesterCommitted the last committed index that the responder knows to have been on the
+   *     requester's disk
+   */
+  private record LogStatus(
+      boolean admitted, long term, long lastIndex, long committed, long requesterCommitted) {}
+
+  private final RaftReplica replica;
+  private final VoteGuard guard;
+  private final ClusterSettings settings;
+  private final Voters voters;
+  private final Random random = new Random();
+  private final Peers peers;
+  private final Map<ReplicaId, LogStatus> statuses = new HashMap<>();
+
+  /** For each other replica, the last committed index that is known to have been on its disk. */
+  private final Map<ReplicaId, Long> knownCommitted = new ConcurrentHashMap<>();
+
+  /** Completes when this replica may vote. Thread-safe. */
+  public final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  /** Whether this process took part in forming a new cluster. Thread-safe. */
+  public volatile boolean founded;
+
+  private long firstResponseNanos;
+  private volatile boolean knowsTerm;
+  private boolean diskLost;
+  private boolean warned;
+
+  NonVotingRejoin(RaftReplica replica, VoteGuard guard) {
+    this.replica = replica;
+    this.guard = guard;
+    this.settings = replica.settings;
+    this.voters = replica.voters;
+    this.peers = replica.messaging.peers;
+    this.diskLost = !guard.hasRecord();
+    if (peers.addresses().size() == 1) {
+      allowVotingIfAlone();
+    }
+    replica.serve(LOG_STATUS, (from, empty) -> reportStatus(from));
+  }
+
+  private LogStatus reportStatus(ReplicaId requester) {
+    checkState(!replica.isClosed(), "%s is closed", settings.local());
+    replica.resetBackOff(requester);
+    long last = lastIndex();
+    return new LogStatus(
+        done.isDone(),
+        replica.getTerm(),
+        last,
+        Math.min(last, replica.getCommitIndex()),
+        knownCommitted.getOrDefault(requester, 0L));
+  }
+
+  /**
+   * Returns the last index on the disk. After a crash, the disk may have a snapshot but no entries.
+   */
+  private long lastIndex() {
+    RaftLogWriter log = replica.getLogWriter();
+    long snapshot = replica.snapshotIndex();
+    return log.getLastEntry() == null && snapshot > 0 ? snapshot : log.getLastIndex();
+  }
+
+  /**
+   * Returns whether the disk was empty or rolled back at the start. Any thread may call this after
+   * {@link #done} has completed.
+   */
+  public boolean wasDiskLost() {
+    return diskLost;
+  }
+
+  /** Starts asking the others. Thread-safe. */
+  public void begin() {
+    replica.getThreadContext().execute(this::pollOthers);
+    if (isAlone()) {
+      // Wait first, because members that this disk does not know may have been added. If there are
+      // any, they will contact this replica.
+      replica.getThreadContext().schedule(settings.timing().election(), this::allowVotingIfAlone);
+    }
+  }
+
+  private boolean isAlone() {
+    return voters.ids().equals(List.of(settings.local()));
+  }
+
+  /**
+   * Lets this replica start if it is the only voter. It needs no votes from others. The vote file
+   * is still written, so that the disk does not look empty after other replicas have joined.
+   */
+  private void allowVotingIfAlone() {
+    if (isAlone() && !done.isDone() && !replica.isClosed()) {
+      founded = lastIndex() == 0;
+      allowVoting(replica.getTerm());
+    }
+  }
+
+  /**
+   * Records which committed entries a follower has on its disk. The response proves nothing if the
+   * append referred to no entry.
+   */
+  void onAppendResponse(ReplicaId follower, AppendRequest request, AppendResponse response) {
+    boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
+    if (namesEntry && response.status() == RaftResponse.Status.OK && response.succeeded()) {
+      long committed = Math.min(response.lastLogIndex(), replica.getCommitIndex());
+      knownCommitted.merge(follower, committed, Math::max);
+    }
+  }
+
+  /**
+   * Varies the interval, because the polls of all partitions at once would hold up requests for a
+   * moment.
+   */
+  private Duration nextPollDelay() {
+    long millis = POLL_INTERVAL.toMillis();
+    return Duration.ofMillis(random.nextLong(millis * 3 / 4, millis));
+  }
+
+  private void pollOthers() {
+    if (replica.isClosed()) {
+      return;
+    }
+    boolean isWaitingForTerm = !done.isDone() && !knowsTerm;
+    Duration retryDelay =
+        peers.exclusionReason().isEmpty()
+            ? settings.timing().heartbeat()
+            : settings.timing().election();
+    replica
+        .getThreadContext()
+        .schedule(isWaitingForTerm ? retryDelay : nextPollDelay(), this::pollOthers);
+    // The stored members may all have been replaced while this replica was away.
+    for (Replica each : isWaitingForTerm ? peers.addresses() : peers.members()) {
+      ReplicaId other = each.id();
+      if (other.equals(settings.local())) {
+        continue;
+      }
+      voters
+          .exchange(other)
+          .thenCombine(
+              replica.call(other, LOG_STATUS, Rpc.EMPTY), (exchanged, response) -> response)
+          .thenAcceptAsync(response -> onStatus(other, response), replica.getThreadContext());
+    }
+  }
+
+  private void onStatus(ReplicaId other, LogStatus status) {
+    knownCommitted.merge(other, status.committed, Math::max);
+    if (done.isDone() || knowsTerm || replica.isClosed() || isAlone()) {
+      return;
+    }
+    if (statuses.isEmpty()) {
+      firstResponseNanos = System.nanoTime();
+    }
+    statuses.put(other, status);
+    replica.setTerm(status.term); // a leader of an earlier term may lack later commits
+    if (!diskLost && status.requesterCommitted > lastIndex()) {
+      diskLost = true;
+      guard.forget();
+    }
+    if (!diskLost) {
+      if (haveResponded(settings.timing().peer())) {
+        done.complete(null);
+      }
+      return;
+    }
+    boolean isVoter = voters.ids().contains(settings.local());
+    boolean isNew =
+        isVoter
+            && !voters.current().hasChanged()
+            && lastIndex() == 0
+            && statuses.values().stream().allMatch(each -> each.lastIndex == 0);
+    // The only replica with data may respond last, so wait before treating the cluster as new. For
+    // an added partition, all voters must respond, because some of them may never have had it.
+    boolean canDecide =
+        replica.partition.isSystem()
+            || peers.initialPartitions.contains(replica.partition)
+            || statusesOfVoters().count() == voters.others().size();
+    if (isNew && canDecide && haveResponded(settings.timing().election().multipliedBy(3))) {
+      founded = true;
+      allowVoting(0);
+      return;
+    }
+    int members = voters.ids().size();
+    long admitted = statusesOfVoters().filter(LogStatus::admitted).count();
+    // If the voters have ever changed, only a majority of the last known voters is sure to know of
+    // newer ones.
+    boolean votersHaveChanged = peers.system().hasChanged() || voters.current().hasChanged();
+    int requiredResponses = votersHaveChanged ? members / 2 + 1 : (members + 1) / 2;
+    int needed = Math.min(voters.others().size(), requiredResponses);
+    if (!isNew && !warned) {
+      warned = true;
+      LOG.info(
+          "{}: the disk of {} is new or was rolled back. It will not vote until {}"
+              + " other replicas have responded and it has caught up",
+          replica.partition,
+          settings.local(),
+          needed);
+    }
+    boolean hasTwoVoters = isVoter && members == 2;
+    // With two voters, the other voter may have promoted a joining replica without our knowledge.
+    // So the joining replica must respond too.
+    Optional<ReplicaId> joining = peers.membership().change().joining().map(Replica::id);
+    boolean joinerResponded =
+        !hasTwoVoters
+            || joining.stream()
+                .allMatch(id -> id.equals(settings.local()) || statuses.containsKey(id));
+    if (admitted >= Math.max(needed, 1) && joinerResponded) {
+      knowsTerm = true;
+      if (hasTwoVoters) {
+        // The other voter has every committed entry, and it cannot lead without this replica's
+        // vote.
+        allowVoting(replica.getTerm());
+      }
+    }
+  }
+
+  /** Returns whether all other voters have responded. After the timeout, a majority is enough. */
+  private boolean haveResponded(Duration timeout) {
+    boolean hasTimedOut = System.nanoTime() - firstResponseNanos > timeout.toNanos();
+    long responses = statusesOfVoters().count();
+    int ownVote = voters.ids().contains(settings.local()) ? 1 : 0;
+    return responses == voters.others().size()
+        || (hasTimedOut && ownVote + responses > voters.ids().size() / 2);
+  }
+
+  private Stream<LogStatus> statusesOfVoters() {
+    return voters.others().stream().filter(statuses::containsKey).map(statuses::get);
+  }
+
+  /**
+   * Handles an append, but fails it while this replica cannot tell whether the sender is an
+   * outdated leader.
+   */
+  CompletableFuture<AppendResponse> follow(
+      AppendRequest request, Supplier<CompletableFuture<AppendResponse>> handling) {
+    ReplicaId leader = EngineMembers.replicaOf(request.leader());
+    if (!voters.hasExchangedWith(leader)) {
+      // The leader may have sent its voter list only to our previous process.
+      return voters
+          .exchange(leader)
+          .thenCompose(
+              exchangedLists ->
+                  CompletableFuture.failedFuture(
+                      new IllegalStateException(
+                          settings.local() + " had to ask for the membership first")));
+    }
+    knownCommitted.merge(leader, request.commitIndex(), Math::max);
+    if (done.isDone()) {
+      return handling.get();
+    }
+    if (!knowsTerm) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(
+              settings.local() + " is still checking whether its disk has lost entries"));
+    }
+    return handling
+        .get()
+        .thenApplyAsync(
+            response -> {
+              if (response.succeeded() && !done.isDone() && hasAllCommittedEntries(request)) {
+                allowVoting(replica.getTerm());
+              }
+              return response;
+            },
+            replica.getThreadContext());
+  }
+
+  /**
+   * Returns whether the log holds everything that the leader had committed when it sent this
+   * append. A leader knows all earlier commits once an entry of its own term is committed (Raft,
+   * section 5.4.2).
+   */
+  private boolean hasAllCommittedEntries(AppendRequest request) {
+    long committed = replica.getCommitIndex();
+    return !replica.isClosed()
+        && request.term() == replica.getTerm()
+        && committed > 0
+        && committed >= request.commitIndex()
+        && replica.hasEntry(committed, request.term());
+  }
+
+  private void allowVoting(long lastTerm) {
+    guard.renounce(lastTerm);
+    done.complete(null);
+  }
+}

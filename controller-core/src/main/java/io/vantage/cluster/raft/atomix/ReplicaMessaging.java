@@ -1,0 +1,254 @@
+package io.vantage.cluster.raft.atomix;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.atomix.cluster.MemberId;
+import io.atomix.cluster.messaging.ClusterCommunicationService;
+import io.vantage.cluster.ClusterMessaging;
+import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.transport.Transport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Shares one {@link Transport.Endpoint} between the engine, which uses it as a {@link
+ * ClusterCommunicationService}, and the rest of Vantage, which uses it as {@link ClusterMessaging}.
+ * Their subjects have different prefixes, so they cannot collide. Thread-safe.
+ */
+public final class ReplicaMessaging
+    implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
+
+  private static final String ENGINE = "raft/";
+  private static final String USER = Transport.USER_PREFIX;
+
+  private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
+  private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
+  private final ClusterSettings settings;
+  public final Peers peers;
+  public final Distances distances = new Distances();
+
+  /**
+   * Carries the Raft layer's own calls to other replicas. They use Raft's connections, so that
+   * other calls cannot delay them.
+   */
+  public final ClusterMessaging raft =
+      new ClusterMessaging() {
+        @Override
+        public CompletableFuture<byte[]> request(
+            ReplicaId to, String subject, byte[] payload, Duration timeout) {
+          return sendToPeer(to, subject, payload, timeout);
+        }
+
+        @Override
+        public void handle(String subject, Handler handler) {
+          handlers.put(subject, handler);
+        }
+      };
+
+  private volatile Transport.Endpoint endpoint;
+  private volatile Optional<PartitionId> partitionBeingOpened = Optional.empty();
+
+  public ReplicaMessaging(ClusterSettings settings) {
+    this.settings = settings;
+    peers = new Peers(settings);
+    peers.onChange(this::updateAddresses);
+  }
+
+  public void open(Transport transport) {
+    endpoint = transport.open(settings.local(), peers.addresses(), this);
+    updateAddresses();
+  }
+
+  private synchronized void updateAddresses() {
+    if (endpoint != null) {
+      endpoint.update(peers.addresses());
+    }
+  }
+
+  /**
+   * Opens a partition, and rejects requests for it until that is done. Only one partition may be
+   * opened at a time.
+   */
+  public void openPartition(PartitionId partition, Runnable opening) {
+    partitionBeingOpened = Optional.of(partition);
+    opening.run();
+    partitionBeingOpened = Optional.empty();
+  }
+
+  private boolean isForPartitionBeingOpened(String subject) {
+    return partitionBeingOpened
+        .filter(id -> subject.endsWith("/" + id) || subject.startsWith(ENGINE + id + "-"))
+        .isPresent();
+  }
+
+  public void close() {
+    Transport.Endpoint open = endpoint;
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+    // Non-members may ask for the voter list, because that is how a replica learns that it was
+    // removed.
+    if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.EXCHANGE.subject() + "/")) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(from + " is not in the cluster"));
+    }
+    Handler handler = handlers.get(subject);
+    if (handler == null || isForPartitionBeingOpened(subject)) {
+      return CompletableFuture.failedFuture(new IllegalStateException("no handler for " + subject));
+    }
+    try {
+      return handler.apply(from, payload);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Registers a listener for replicas whose process has ended. It runs on a network thread. */
+  public void onProcessEnded(Consumer<ReplicaId> listener) {
+    endListeners.add(listener);
+  }
+
+  @Override
+  public void ended(ReplicaId replica) {
+    endListeners.forEach(listener -> listener.accept(replica));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> request(
+      ReplicaId to, String subject, byte[] payload, Duration timeout) {
+    return to.equals(settings.local())
+        ? receive(to, USER + subject, payload).copy().orTimeout(timeout.toMillis(), MILLISECONDS)
+        : sendToPeer(to, USER + subject, payload, timeout);
+  }
+
+  @Override
+  public void handle(String subject, Handler handler) {
+    handlers.put(USER + subject, handler);
+  }
+
+  private CompletableFuture<byte[]> sendToPeer(
+      ReplicaId to, String subject, byte[] payload, Duration timeout) {
+    Transport.Endpoint open = endpoint;
+    if (open == null) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("the cluster has not been started"));
+    }
+    long sentNanos = System.nanoTime();
+    CompletableFuture<byte[]> response = open.request(to, subject, payload, timeout);
+    var unused = response.thenRun(() -> distances.record(to, sentNanos));
+    return response;
+  }
+
+  @Override
+  public <M, R> CompletableFuture<R> send(
+      String subject,
+      M message,
+      Function<M, byte[]> encoder,
+      Function<byte[], R> decoder,
+      MemberId to,
+      Duration timeout) {
+    return sendToPeer(
+            EngineMembers.replicaOf(to),
+            ENGINE + subject,
+            encoder.apply(message),
+            timeout != null ? timeout : timeoutOf(subject))
+        .thenApply(decoder);
+  }
+
+  /** Returns the timeout for an engine request. It is short, because Raft soon retries. */
+  private Duration timeoutOf(String subject) {
+    return switch (subject.substring(subject.lastIndexOf('-') + 1)) {
+      case "vote", "poll" -> settings.timing().election();
+      case "install" -> settings.timing().election().multipliedBy(4);
+      default -> settings.timing().peer();
+    };
+  }
+
+  @Override
+  public <M, R> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      Function<M, CompletableFuture<R>> handler,
+      Function<R, byte[]> encoder) {
+    handlers.put(
+        ENGINE + subject,
+        (from, payload) -> handler.apply(decoder.apply(payload)).thenApply(encoder));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void unsubscribe(String subject) {
+    handlers.remove(ENGINE + subject);
+  }
+
+  /**
+   * Ignores the subscription. The engine uses it to resend session events, and our service sends
+   * none.
+   */
+  @Override
+  public <M> CompletableFuture<Void> subscribe(
+      String subject, Function<byte[], M> decoder, Consumer<M> handler, Executor executor) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  // ---- not used by the engine's Raft
+
+  @Override
+  public <M> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      BiConsumer<MemberId, M> handler,
+      Executor executor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M, R> CompletableFuture<Void> subscribe(
+      String subject,
+      Function<byte[], M> decoder,
+      Function<M, R> handler,
+      Function<R, byte[]> encoder,
+      Executor executor) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> CompletableFuture<Void> unicast(
+      String subject, M message, Function<M, byte[]> encoder, MemberId to, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void multicast(
+      String subject, M message, Function<M, byte[]> encoder, Set<MemberId> to, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void broadcast(
+      String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <M> void broadcastIncludeSelf(
+      String subject, M message, Function<M, byte[]> encoder, boolean reliable) {
+    throw new UnsupportedOperationException();
+  }
+}

@@ -1,0 +1,289 @@
+package io.vantage.cluster.raft.atomix;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.storage.log.RaftLogReader;
+import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
+import io.vantage.cluster.ClusterMembership;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.Rpc;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains this replica's {@link VoterList} for one partition. Replicas exchange their lists
+ * periodically and keep the newer one.
+ *
+ * <p>A leader exchanges lists with each follower before it sends entries, in every term and after
+ * every change. So a replica that holds an entry also knows the voters at the time of that entry,
+ * or later ones. Raft's safety proof requires nothing more, so the list does not have to be in the
+ * log (ADR 39).
+ *
+ * <p>All methods run on the Raft thread unless noted.
+ */
+public final class Voters {
+  private static final Logger LOG = LoggerFactory.getLogger(Voters.class);
+  static final Rpc<Exchange, Exchange> EXCHANGE = Rpc.of("members", Exchange.class, Exchange.class);
+
+  /**
+   * The message in which two replicas exchange their lists.
+   *
+   * @param ready whether the sender may vote and has caught up
+   */
+  record Exchange(VoterList voterList, boolean ready) {}
+
+  private final RaftReplica replica;
+  private final Peers peers;
+  private final ReplicaId local;
+  private final VoterFile file;
+  private final EngineMembers engine;
+
+  /** The replicas that this process has exchanged lists with, and whether each was ready. */
+  private final Map<ReplicaId, Boolean> readyByReplica = new ConcurrentHashMap<>();
+
+  private volatile VoterList current;
+  private boolean started;
+
+  Voters(RaftReplica replica) {
+    this.replica = replica;
+    this.peers = replica.messaging.peers;
+    this.local = replica.settings.local();
+    this.file = new VoterFile(replica.shared.directory(replica.partition).resolve(VoterFile.NAME));
+    this.engine = new EngineMembers(replica);
+    current = file.read().orElseGet(this::configured);
+    peers.update(replica.partition, current);
+    warnIfSettingsDiffer();
+    replica.serve(
+        EXCHANGE,
+        (from, request) -> {
+          onExchange(from, request);
+          return exchangeMessage();
+        });
+  }
+
+  private VoterList configured() {
+    ClusterMembership membership =
+        replica.partition.isSystem() ? peers.membership() : ClusterMembership.of(List.of());
+    // A replica stores its voter list before its first log entry.
+    checkState(
+        replica.getLogWriter().getLastEntry() == null,
+        "%s is missing. Start with an empty data directory, and the other replicas will fill it",
+        file.file());
+    return VoterList.configured(peers.system().voters(), membership)
+        .with(peers.system().partitions());
+  }
+
+  private void warnIfSettingsDiffer() {
+    ClusterMembership stored = current.membership();
+    List<ReplicaId> configured = replica.settings.ids();
+    if (replica.partition.isSystem()
+        && !(configured.containsAll(stored.ids()) && stored.ids().containsAll(configured))) {
+      LOG.warn(
+          "the setting 'members' lists {}, but the cluster has {}. Change its replicas"
+              + " with \"vantage replica\". The setting only gives their addresses",
+          configured,
+          stored.ids());
+    }
+  }
+
+  /** Starts as a follower. Any thread may call this, but only before the first request arrives. */
+  void start() {
+    engine.start(current.voters(), peers.membership().ids());
+    peers.onChange(() -> replica.getThreadContext().execute(this::followMembership));
+    replica
+        .getThreadContext()
+        .execute(
+            () -> {
+              started = true;
+              followMembership();
+              replica.transition(RaftServer.Role.FOLLOWER);
+            });
+  }
+
+  private void followMembership() {
+    if (replica.isClosed() || !started) {
+      return;
+    }
+    if (current.version() == 0 && !replica.partition.isSystem() && peers.system().version() > 0) {
+      current = VoterList.configured(peers.system().voters(), current.membership());
+      peers.update(replica.partition, current);
+    }
+    engine.update(current.voters(), peers.membership().ids(), false);
+  }
+
+  // ---- queries, thread-safe
+
+  VoterList current() {
+    return current;
+  }
+
+  /** Returns the voters. */
+  public List<ReplicaId> ids() {
+    return current.voters();
+  }
+
+  /** Returns whether this replica has learned the ID of its cluster. */
+  public boolean hasClusterId() {
+    return current.cluster() != 0;
+  }
+
+  /** Returns whether this replica is the only voter of a log that has had a committed entry. */
+  boolean wasSoleVoter() {
+    return hasClusterId() && ids().equals(List.of(local));
+  }
+
+  /** Returns the voters except this replica. */
+  List<ReplicaId> others() {
+    return ids().stream().filter(id -> !id.equals(local)).toList();
+  }
+
+  /**
+   * Returns whether leadership may be transferred to a replica. That replica must be a voter that
+   * is not leaving.
+   */
+  public boolean mayBecomeLeader(ReplicaId id) {
+    return ids().contains(id) && !peers.membership().change().removes(id);
+  }
+
+  /**
+   * Returns whether this process has exchanged lists with a replica. Until then, it must not accept
+   * entries from that replica.
+   */
+  boolean hasExchangedWith(ReplicaId other) {
+    return readyByReplica.containsKey(other);
+  }
+
+  boolean isReady(ReplicaId other) {
+    return readyByReplica.getOrDefault(other, false);
+  }
+
+  // ---- exchanges
+
+  /**
+   * Exchanges lists with another replica. Fails if that replica does not respond or belongs to
+   * another cluster. Thread-safe.
+   */
+  CompletableFuture<Void> exchange(ReplicaId other) {
+    return replica
+        .call(other, EXCHANGE, exchangeMessage())
+        .handleAsync(
+            (response, error) -> {
+              if (error != null) {
+                throw new IllegalStateException(other + " does not answer", error);
+              }
+              checkState(onExchange(other, response), "%s has the data of another cluster", other);
+              return null;
+            },
+            replica.getThreadContext());
+  }
+
+  private Exchange exchangeMessage() {
+    boolean joins = replica.partition.isSystem() && !ids().contains(local);
+    boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
+    return new Exchange(current, ready && (!joins || peers.mayJoin.getAsBoolean()));
+  }
+
+  /** Handles another replica's list, and returns whether the sender belongs to this cluster. */
+  private boolean onExchange(ReplicaId other, Exchange message) {
+    checkState(!replica.isClosed(), "%s is closed", local);
+    if (peers.membership().removed().contains(other)) {
+      return true; // ignore a removed replica, even though its certificate is still valid
+    }
+    VoterList remote = message.voterList;
+    boolean foreign = current.belongsToAnotherCluster(remote);
+    if (replica.partition.isSystem()) {
+      recordWhetherForeign(other, foreign);
+    }
+    if (foreign) {
+      readyByReplica.remove(other);
+      return false;
+    }
+    boolean isEmpty = current.version() == 0 && !replica.rejoin.done.isDone();
+    if (isEmpty || current.cluster() == remote.cluster() || peers.acceptsRequestsFrom(other)) {
+      adopt(remote);
+      readyByReplica.put(other, message.ready);
+    }
+    return true;
+  }
+
+  private void recordWhetherForeign(ReplicaId other, boolean foreign) {
+    if (!foreign) {
+      peers.foreign.remove(other);
+    } else if (peers.addresses().stream().anyMatch(each -> each.id().equals(other))
+        && peers.foreign.add(other)) {
+      LOG.error(
+          "{} and {} have the data of different clusters, and refuse each other", local, other);
+    }
+  }
+
+  private void adopt(VoterList remote) {
+    VoterList newest = remote.isNewerThan(current) ? remote : current;
+    if (newest != current && (newest.hasChanged() || !newest.hasVoters(current.voters()))) {
+      replica.setTerm(newest.term());
+      // Step down, so that an election cannot start with one set of voters and end with another.
+      if (replica.getRole() == RaftServer.Role.LEADER) {
+        replica.setLeader(null);
+      }
+      if (replica.getRole() != RaftServer.Role.INACTIVE) {
+        replica.transition(RaftServer.Role.FOLLOWER);
+      }
+    }
+    if (newest.version() > 0) {
+      store(newest.inCluster(current.cluster() != 0 ? current.cluster() : remote.cluster()));
+    }
+  }
+
+  /** Writes a list to disk, and then starts using it. */
+  void store(VoterList next) {
+    VoterList before = current;
+    if (next.equals(before)) {
+      return;
+    }
+    replica.disk.watch(() -> file.write(next));
+    current = next;
+    peers.update(replica.partition, next);
+    engine.update(next.voters(), peers.membership().ids(), !next.agreed());
+    ClusterMembership membership = next.membership();
+    if (next.hasChanged() && !membership.equals(before.membership())) {
+      LOG.info("replicas: {} {}", membership.ids(), membership.change());
+      peers.exclusionReason().ifPresent(LOG::warn);
+    }
+  }
+
+  // ---- as the leader
+
+  /**
+   * Writes this leader's term into the list, before the term's first entry. The initial list
+   * (version 1) keeps its term, because the first change of that list does not alter the voters.
+   */
+  void onElected() {
+    if (current.version() != 1) {
+      store(current.inTerm(replica.getTerm()));
+    }
+  }
+
+  /**
+   * Gives a new cluster its ID, which is the timestamp of its first log entry. All replicas agree
+   * on that entry once it is committed.
+   */
+  void assignClusterId() {
+    if (current.cluster() != 0 || replica.getLogReader().getFirstIndex() != 1) {
+      return;
+    }
+    try (RaftLogReader reader = replica.getLog().openReader(1)) {
+      if (reader.hasNext() && reader.next().entry() instanceof TimestampedEntry first) {
+        store(current.inCluster(first.timestamp()));
+        exchangeWithAll(peers.membership().ids());
+      }
+    }
+  }
+
+  void exchangeWithAll(List<ReplicaId> members) {
+    members.stream().filter(id -> !id.equals(local)).forEach(this::exchange);
+  }
+}

@@ -1,0 +1,228 @@
+package io.vantage.cluster.raft.atomix.storage;
+
+import io.atomix.protocols.raft.storage.log.RaftLog;
+import io.atomix.protocols.raft.storage.log.RaftLogWriter;
+import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
+import io.atomix.storage.journal.DelegatingJournalWriter;
+import io.atomix.storage.journal.Indexed;
+import io.atomix.storage.journal.JournalSegment;
+import io.atomix.storage.journal.JournalWriter;
+import io.atomix.storage.journal.SegmentedJournal;
+import io.atomix.storage.journal.SegmentedJournalReader;
+import io.atomix.storage.journal.SegmentedJournalWriter;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferOverflowException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+
+/**
+ * A log writer that erases the entries that it truncates. The engine's own writer only marks the
+ * new end of the log, and leaves the old entries in the file. If a new entry happens to end where
+ * an old one starts, readers treat the old one as the next entry, although it was never committed.
+ * The replica then applies the old entry or gets stuck, and after a restart the old entry is part
+ * of the log. All methods run on the Raft thread.
+ */
+public final class WipingLogWriter extends RaftLogWriter {
+  private static final EngineField DELEGATE =
+      EngineField.of(DelegatingJournalWriter.class, "delegate");
+  private static final EngineField SEGMENT =
+      EngineField.of(SegmentedJournalWriter.class, "currentSegment");
+  private static final EngineField JOURNAL =
+      EngineField.of(SegmentedJournalWriter.class, "journal");
+  private static final EngineField COMMITTED =
+      EngineField.of(SegmentedJournal.class, "commitIndex");
+  private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
+
+  /**
+   * The size of each write of zeros. Linux caches a larger write as one unit, and would flush the
+   * whole unit with each entry.
+   */
+  private static final int PAGE_BYTES = 4096;
+
+  private final SegmentedJournalWriter<RaftLogEntry> journal;
+  private final DiskGuard disk;
+
+  /** The file with the term and the index of the last entry that {@link #reset} has discarded. */
+  private final Path discardedEnd;
+
+  /** Wraps the writer of the log, which remains usable. */
+  @SuppressWarnings("unchecked") // declared so by the engine
+  public WipingLogWriter(RaftLog log, DiskGuard disk) {
+    this((SegmentedJournalWriter<RaftLogEntry>) DELEGATE.get(log.writer()), log, disk);
+  }
+
+  private WipingLogWriter(
+      SegmentedJournalWriter<RaftLogEntry> journal, RaftLog log, DiskGuard disk) {
+    super(journal, log);
+    this.journal = journal;
+    this.disk = disk;
+    discardedEnd = segment().file().file().toPath().resolveSibling("discarded");
+    wipe();
+  }
+
+  @Override
+  public <T extends RaftLogEntry> Indexed<T> append(T entry) {
+    return disk.watch(
+        () -> {
+          try {
+            return writer().append(entry);
+          } catch (BufferOverflowException full) {
+            allocateNext();
+            return super.append(entry);
+          }
+        });
+  }
+
+  @Override
+  public void append(Indexed<RaftLogEntry> entry) {
+    disk.watch(
+        () -> {
+          try {
+            writer().append(entry);
+          } catch (BufferOverflowException full) {
+            allocateNext();
+            super.append(entry);
+          }
+        });
+  }
+
+  /**
+   * Creates the next log file (a segment, in the engine's terms) and fills it with zeros. The
+   * engine's own files are sparse. If the disk were full when an entry is written to a hole in
+   * mapped memory, the JVM would crash.
+   */
+  private void allocateNext() {
+    super.flush(); // only the newest file may end in half an entry
+    File file = segment().file().file();
+    String next = file.getName().replaceFirst("\\d+(?=\\.log$)", Long.toString(segment().id() + 1));
+    clear(file.toPath().resolveSibling(next), 0);
+  }
+
+  @Override
+  public void flush() {
+    disk.watch(super::flush);
+  }
+
+  @Override
+  public void truncate(long index) {
+    long newestFile = segment().id();
+    disk.watch(() -> super.truncate(index));
+    if (segment().id() != newestFile) {
+      flushDeletions();
+    }
+    wipe();
+  }
+
+  /**
+   * Resets the log to start at this index, and then resets all readers. The engine closes the log
+   * files but does not reset the readers at or after the index, so those readers could never read
+   * again. The engine also keeps earlier entries in other files, even uncommitted ones from a
+   * deposed leader.
+   */
+  @Override
+  public void reset(long index) {
+    disk.watch(this::recordEnd);
+    disk.watch(
+        () -> {
+          super.truncate((long) COMMITTED.get(JOURNAL.get(journal)));
+          super.reset(index);
+        });
+    flushDeletions();
+    for (Object reader : (Collection<?>) READERS.get(JOURNAL.get(journal))) {
+      ((SegmentedJournalReader<?>) reader).reset(index);
+    }
+    wipe();
+  }
+
+  private void recordEnd() {
+    Indexed<RaftLogEntry> last = getLastEntry();
+    if (last != null) {
+      ByteBuffer end = ByteBuffer.allocate(2 * Long.BYTES);
+      try {
+        LogFiles.replace(
+            end.putLong(last.entry().term()).putLong(last.index()).flip(), discardedEnd);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /**
+   * Returns whether the log that {@link #reset} has discarded was more up to date than another one
+   * (Raft, section 5.4.1). If the power fails before the first new entry is flushed, the log is
+   * empty, and only this record shows what the replica has promised to keep.
+   */
+  public boolean discardedNewerThan(long lastTerm, long lastIndex) {
+    if (!Files.exists(discardedEnd)) {
+      return false;
+    }
+    try {
+      ByteBuffer end = ByteBuffer.wrap(Files.readAllBytes(discardedEnd));
+      long term = end.getLong();
+      return term != lastTerm ? term > lastTerm : end.getLong() > lastIndex;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Keeps deleted log files from coming back after a power failure, in front of newer entries. */
+  private void flushDeletions() {
+    disk.watch(
+        () -> {
+          try {
+            LogFiles.flushDirectory(discardedEnd.getParent());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  /** Fills the current log file with zeros from the position of the next entry. */
+  private void wipe() {
+    Object writer = writer();
+    Object mapped = EngineField.of(writer.getClass(), "writer").get(writer);
+    ByteBuffer buffer = (ByteBuffer) EngineField.of(mapped.getClass(), "buffer").get(mapped);
+    disk.watch(() -> clear(segment().file().file().toPath(), buffer.position()));
+  }
+
+  /**
+   * Throws if the current log file was deleted, because entries written to it would be lost at the
+   * next restart.
+   */
+  public void requireFiles() {
+    File file = segment().file().file();
+    if (!file.exists()) {
+      throw new UncheckedIOException(new IOException(file + " is gone"));
+    }
+  }
+
+  private void clear(Path file, int from) {
+    int size = segment().descriptor().maxSegmentSize();
+    ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      for (int at = from; at < size; ) {
+        at +=
+            channel.write(
+                zeros.clear().limit(Math.min(PAGE_BYTES - at % PAGE_BYTES, size - at)), at);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  private JournalWriter<RaftLogEntry> writer() {
+    return segment().writer();
+  }
+
+  @SuppressWarnings("unchecked") // declared so by the engine
+  private JournalSegment<RaftLogEntry> segment() {
+    return (JournalSegment<RaftLogEntry>) SEGMENT.get(journal);
+  }
+}

@@ -1,6 +1,0 @@
-/**
- * Embeds Atomix's Raft engine. It contains {@link io.vantage.cluster.raft.engine.RaftReplica} and
- * the workarounds for the engine's defects. {@code docs/development/workarounds.md} lists the
- * workarounds and their tests.
- */
-package io.vantage.cluster.raft.engine;

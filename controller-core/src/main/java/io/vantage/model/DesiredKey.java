@@ -1,4 +1,0 @@
-package io.vantage.model;
-
-/** Identifies a desired flow rule, group or meter. */
-public interface DesiredKey {}

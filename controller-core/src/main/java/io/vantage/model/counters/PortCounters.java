@@ -1,0 +1,16 @@
+package io.vantage.model.counters;
+
+/**
+ * The counters of a port since the switch started. A counter that the switch does not support is
+ * -1.
+ */
+public record PortCounters(
+    int port,
+    long receivedPackets,
+    long sentPackets,
+    long receivedBytes,
+    long sentBytes,
+    long receivedDropped,
+    long sentDropped,
+    long receivedErrors,
+    long sentErrors) {}

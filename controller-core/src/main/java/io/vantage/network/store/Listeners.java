@@ -1,0 +1,34 @@
+package io.vantage.network.store;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkListener;
+import io.vantage.network.NetworkView;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subscribers to network events. An exception in one listener is logged, and does not affect
+ * the others. Thread-safe.
+ */
+final class Listeners {
+  private static final Logger log = LoggerFactory.getLogger(Listeners.class);
+
+  private final CopyOnWriteArrayList<NetworkListener> all = new CopyOnWriteArrayList<>();
+
+  NetworkView.Subscription add(NetworkListener listener) {
+    all.add(listener);
+    return () -> all.remove(listener);
+  }
+
+  void publish(PartitionId partition, long index, NetworkEvent event) {
+    for (NetworkListener listener : all) {
+      try {
+        listener.onEvent(partition, index, event);
+      } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+        log.error("{}: listener failed on {} at index {}", partition, event, index, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.vantage.network.store;
+
+import io.vantage.model.DatapathId;
+import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MeterEntry;
+import io.vantage.network.StateEntry;
+import io.vantage.network.StateKey;
+import io.vantage.network.store.DesiredState.KnownSwitch;
+import io.vantage.network.store.MoveState.Frozen;
+import io.vantage.network.store.MoveState.Owned;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * An atomic copy of one partition's part of the {@link DesiredState}.
+ *
+ * @param moveStates the move state of each switch that is in the partition, or has ever been moved
+ *     in or out
+ */
+record PartitionCopy(
+    Map<DatapathId, MoveState> moveStates,
+    Map<DatapathId, Contents> switches,
+    List<StateEntry> entries,
+    Map<String, String> configuration) {
+
+  /** A switch with its entries, unordered. */
+  record Contents(
+      KnownSwitch known, List<MeterEntry> meters, List<GroupEntry> groups, List<FlowEntry> flows) {}
+
+  /** Copies a partition's state, by reference only. No command may be applied meanwhile. */
+  static PartitionCopy of(PartitionState state) {
+    Map<DatapathId, MoveState> moveStates = new HashMap<>(state.moves.bySwitch);
+    Map<DatapathId, Contents> switches = new HashMap<>();
+    state.topology.switches.forEach(
+        (id, switchState) -> {
+          moveStates.put(id, state.moves.of(id));
+          switches.put(
+              id,
+              new Contents(
+                  new KnownSwitch(switchState.sw().withConnected(false), state.partition),
+                  List.copyOf(state.meters.of(id).values()),
+                  List.copyOf(state.groups.of(id).values()),
+                  List.copyOf(state.flows.of(id).values())));
+        });
+    return new PartitionCopy(
+        moveStates, switches, List.copyOf(state.states.all()), state.system.configuration());
+  }
+
+  /**
+   * Joins the copies of all partitions, so that each switch appears once. The copies were made at
+   * different times, so a moved switch may be in several of them, or in none.
+   *
+   * @return empty if the latest state of a switch may be in none of the copies
+   */
+  static Optional<DesiredState> join(List<PartitionCopy> copies) {
+    List<Contents> switches = new ArrayList<>();
+    List<DatapathId> ids =
+        copies.stream()
+            .flatMap(copy -> copy.moveStates.keySet().stream())
+            .sorted()
+            .distinct()
+            .toList();
+    for (DatapathId id : ids) {
+      Optional<PartitionCopy> owner = owner(id, copies);
+      if (owner.isEmpty()) {
+        return Optional.empty();
+      }
+      // A switch that was removed has no contents.
+      owner.map(copy -> copy.switches.get(id)).ifPresent(switches::add);
+    }
+    Map<StateKey, String> entries = new TreeMap<>();
+    Map<String, String> configuration = new TreeMap<>();
+    for (PartitionCopy copy : copies) {
+      copy.entries.forEach(entry -> entries.put(entry.key(), entry.value()));
+      configuration.putAll(copy.configuration);
+    }
+    return Optional.of(
+        new DesiredState(
+            switches.stream().map(Contents::known).toList(),
+            desired(switches, Contents::meters).map(MeterEntry::meter).toList(),
+            desired(switches, Contents::groups).map(GroupEntry::group).toList(),
+            desired(switches, Contents::flows)
+                .map(FlowEntry::rule)
+                .filter(rule -> !rule.hasTimeout())
+                .toList(),
+            entries,
+            configuration));
+  }
+
+  /**
+   * Returns the copy that has the latest state of a switch. That is the copy of a partition that
+   * owns the switch, or else of the partition that froze the switch for the newest move. A frozen
+   * state is still current, because otherwise another copy would own the switch or show a later
+   * move.
+   */
+  private static Optional<PartitionCopy> owner(DatapathId id, List<PartitionCopy> copies) {
+    List<PartitionCopy> newestFirst =
+        copies.stream()
+            .filter(copy -> copy.moveStates.containsKey(id))
+            .sorted(Comparator.comparingLong(copy -> -copy.moveStates.get(id).moveId()))
+            .toList();
+    long newestMoveId = newestFirst.get(0).moveStates.get(id).moveId();
+    return Stream.concat(
+            newestFirst.stream().filter(copy -> copy.moveStates.get(id) instanceof Owned),
+            newestFirst.stream()
+                .filter(
+                    copy ->
+                        copy.moveStates.get(id) instanceof Frozen frozen
+                            && frozen.moveId() == newestMoveId))
+        .findFirst();
+  }
+
+  private static <E extends DesiredEntry> Stream<E> desired(
+      List<Contents> switches, Function<Contents, List<E>> kind) {
+    return switches.stream()
+        .flatMap(each -> kind.apply(each).stream().sorted(Comparator.comparingLong(E::revision)))
+        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE);
+  }
+}

@@ -1,0 +1,407 @@
+package io.vantage.network.store;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.codec.RecordCodec.Type;
+import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.Meter;
+import io.vantage.model.rule.MeterEntry;
+import io.vantage.network.CommandRejectedException;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkCommand.ActivateSwitch;
+import io.vantage.network.NetworkCommand.DrainReplica;
+import io.vantage.network.NetworkCommand.ForMove;
+import io.vantage.network.NetworkCommand.ForPartition;
+import io.vantage.network.NetworkCommand.ForSwitch;
+import io.vantage.network.NetworkCommand.ForSystem;
+import io.vantage.network.NetworkCommand.ForgetFormerLeader;
+import io.vantage.network.NetworkCommand.FreezeSwitch;
+import io.vantage.network.NetworkCommand.IfRevision;
+import io.vantage.network.NetworkCommand.InitializeConfiguration;
+import io.vantage.network.NetworkCommand.RaiseGeneration;
+import io.vantage.network.NetworkCommand.ReleaseSwitch;
+import io.vantage.network.NetworkCommand.RemoveConfiguration;
+import io.vantage.network.NetworkCommand.SetConfiguration;
+import io.vantage.network.NetworkCommand.StageSwitch;
+import io.vantage.network.NetworkCommand.UndrainReplica;
+import io.vantage.network.NetworkCommand.UnfreezeSwitch;
+import io.vantage.network.NetworkCommand.UnstageSwitch;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.StaleVersionException;
+import io.vantage.network.store.MoveState.Frozen;
+import io.vantage.network.store.MoveState.Gone;
+import io.vantage.network.store.MoveState.Owned;
+import io.vantage.network.store.MoveState.Staged;
+import io.vantage.network.topology.SwitchState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Holds the whole state of one partition, and applies commands to it. */
+final class PartitionState {
+  final PartitionId partition;
+
+  /**
+   * The newest revision of a flow rule, group or meter. It grows with every change of a desired
+   * value.
+   */
+  final AtomicLong revisions = new AtomicLong();
+
+  final SystemStore system;
+  final MoveStore moves = new MoveStore();
+  final TopologyStore topology;
+  final StateStore states;
+  final DesiredStore<FlowKey, FlowRule, FlowEntry> flows;
+  final DesiredStore<Integer, Group, GroupEntry> groups;
+  final DesiredStore<Integer, Meter, MeterEntry> meters;
+  final Consumer<NetworkEvent> events;
+
+  /** Every command with its type ID. */
+  final List<Type> types = new ArrayList<>();
+
+  /** Tells readers which partition's copy of a switch to use while the switch moves. */
+  private final SwitchCopies copies;
+
+  private final Map<Class<?>, Consumer<NetworkCommand>> handlers = new HashMap<>();
+
+  /** The term in which the leader appended the command that is being applied. */
+  private long term;
+
+  PartitionState(PartitionId partition, SwitchCopies copies, Consumer<NetworkEvent> events) {
+    this.partition = partition;
+    this.copies = copies;
+    this.events = events;
+    system = new SystemStore(events);
+    topology = new TopologyStore(copies, events);
+    states = new StateStore(events);
+    flows = new DesiredStore<>(DesiredStore.Kind.FLOWS, this);
+    groups = new DesiredStore<>(DesiredStore.Kind.GROUPS, this);
+    meters = new DesiredStore<>(DesiredStore.Kind.METERS, this);
+    registerSwitchCommands();
+    registerMoveCommands();
+    registerSystemCommands();
+    registerAppStateCommands();
+  }
+
+  /** Returns an empty state that is not part of a {@link LocalView} and publishes no events. */
+  static PartitionState detached() {
+    return new PartitionState(PartitionId.SYSTEM, new SwitchCopies(), event -> {});
+  }
+
+  private void registerSwitchCommands() {
+    register(
+        20, NetworkCommand.ConnectSwitch.class, c -> topology.connect(c.description(), c.ports()));
+    register(23, NetworkCommand.DeclareSwitch.class, c -> topology.declare(c.description()));
+    register(21, NetworkCommand.DisconnectSwitch.class, c -> topology.disconnect(c.dpid()));
+    register(22, NetworkCommand.RemoveSwitch.class, c -> remove(c.dpid()));
+    register(24, NetworkCommand.UpdatePorts.class, topology::updatePorts);
+    register(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
+    register(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
+    register(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
+    register(28, NetworkCommand.RemoveHost.class, topology::removeHost);
+    register(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
+    register(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
+    register(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
+    register(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
+    register(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));
+    register(33, NetworkCommand.RemoveGroup.class, c -> groups.remove(c.dpid(), List.of(c.id())));
+    register(34, NetworkCommand.ReportGroups.class, c -> groups.report(c.dpid(), c.reports()));
+    register(35, NetworkCommand.PutMeter.class, c -> meters.add(c.dpid(), List.of(c.meter())));
+    register(36, NetworkCommand.RemoveMeter.class, c -> meters.remove(c.dpid(), List.of(c.id())));
+    register(37, NetworkCommand.ReportMeters.class, c -> meters.report(c.dpid(), c.reports()));
+    register(
+        38, RaiseGeneration.class, c -> topology.raiseGeneration(c.dpid(), c.observed(), term));
+    register(47, IfRevision.class, this::applyIfRevisionMatches);
+  }
+
+  private void registerMoveCommands() {
+    register(40, NetworkCommand.FreezeSwitch.class, moves::freeze);
+    register(41, NetworkCommand.StageSwitch.class, moves::stage);
+    register(42, NetworkCommand.ActivateSwitch.class, moves::activate);
+    register(43, UnstageSwitch.class, c -> moves.cancel(new Gone(c.dpid(), c.moveId())));
+    register(44, UnfreezeSwitch.class, c -> moves.cancel(new Owned(c.dpid(), c.moveId())));
+    register(45, NetworkCommand.ReleaseSwitch.class, moves::release);
+    register(46, NetworkCommand.AfterMove.class, c -> dispatch(c.command()));
+  }
+
+  private void registerSystemCommands() {
+    register(10, NetworkCommand.AssignSwitch.class, c -> system.assign(c.dpid(), c.partition()));
+    register(11, SetConfiguration.class, c -> system.configure(c.key(), Optional.of(c.value())));
+    register(12, InitializeConfiguration.class, c -> system.initialize(c.key(), c.value()));
+    register(13, RemoveConfiguration.class, c -> system.configure(c.key(), Optional.empty()));
+    register(14, NetworkCommand.BeginMove.class, c -> system.begin(c.dpid(), c.to()));
+    register(15, NetworkCommand.DecideMove.class, system::decide);
+    register(16, NetworkCommand.EndMove.class, system::end);
+    register(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
+    register(18, DrainReplica.class, c -> system.setDrainState(system.drainState().drain(c)));
+    register(
+        19,
+        UndrainReplica.class,
+        c -> system.setDrainState(system.drainState().undrain(c.replica())));
+    register(
+        49, ForgetFormerLeader.class, c -> system.setDrainState(system.drainState().forget(c)));
+    register(75, NetworkCommand.LogBarrier.class, c -> {});
+  }
+
+  private void registerAppStateCommands() {
+    register(90, NetworkCommand.PutState.class, c -> states.put(c.key(), c.value(), c.expected()));
+    register(91, NetworkCommand.RemoveState.class, c -> states.remove(c.key(), c.expected()));
+    register(92, NetworkCommand.AddToCounter.class, c -> states.add(c.key(), c.delta()));
+    register(93, NetworkCommand.ForgetState.class, c -> states.forget(c.app()));
+  }
+
+  /** Registers a command's handler, and the type ID under which the command is stored. */
+  private <C extends NetworkCommand> void register(int id, Class<C> type, Consumer<C> handler) {
+    types.add(new Type(id, type));
+    handlers.put(type, command -> handler.accept(type.cast(command)));
+  }
+
+  CommandResult apply(NetworkCommand command, long inTerm) {
+    boolean isForOtherPartition =
+        command instanceof ForPartition addressed && !addressed.partition().equals(partition);
+    if (isForOtherPartition || partition.isSystem() != command instanceof ForSystem) {
+      return new CommandResult.Rejected(
+          command.getClass().getSimpleName() + " does not belong to partition " + partition);
+    }
+    term = inTerm;
+    long moveId =
+        command instanceof NetworkCommand.AfterMove moved ? moved.moveId() : MoveState.NEVER_MOVED;
+    if (command instanceof ForSwitch addressed
+        && !moves.acceptsCommandsFor(addressed.dpid(), moveId)) {
+      return new CommandResult.Moving();
+    }
+    try {
+      dispatch(command);
+    } catch (StaleVersionException e) {
+      return new CommandResult.Stale(e.getMessage());
+    } catch (CommandRejectedException e) {
+      return new CommandResult.Rejected(e.getMessage());
+    }
+    return command instanceof NetworkCommand.AddToCounter counter
+        ? new CommandResult.CounterValue(states.counterValue(counter.key()))
+        : new CommandResult.Done();
+  }
+
+  private void dispatch(NetworkCommand command) {
+    handlers.get(command.getClass()).accept(command);
+  }
+
+  private void applyIfRevisionMatches(IfRevision conditional) {
+    ForSwitch command = conditional.command();
+    if (command instanceof NetworkCommand.PutGroup put) {
+      requireRevision(conditional, groups, put.group().id());
+    } else if (command instanceof NetworkCommand.RemoveGroup remove) {
+      requireRevision(conditional, groups, remove.id());
+    } else if (command instanceof NetworkCommand.PutMeter put) {
+      requireRevision(conditional, meters, put.meter().id());
+    } else if (command instanceof NetworkCommand.RemoveMeter remove) {
+      requireRevision(conditional, meters, remove.id());
+    }
+    dispatch(command);
+  }
+
+  private static void requireRevision(
+      IfRevision conditional, DesiredStore<Integer, ?, ?> store, int id) {
+    DatapathId dpid = conditional.dpid();
+    long revision = store.revision(dpid, id);
+    if (revision == 0 || (conditional.revision() != 0 && conditional.revision() != revision)) {
+      String what = store.kind.name() + " " + Integer.toUnsignedString(id);
+      throw new StaleVersionException(
+          revision == 0
+              ? "switch " + dpid + " has no " + what
+              : what
+                  + " of switch "
+                  + dpid
+                  + " now has revision "
+                  + revision
+                  + ", but "
+                  + conditional.revision()
+                  + " was expected");
+    }
+  }
+
+  private void remove(DatapathId dpid) {
+    topology.remove(dpid);
+    forgetDesired(dpid);
+  }
+
+  private void forgetDesired(DatapathId dpid) {
+    flows.forget(dpid);
+    groups.forget(dpid);
+    meters.forget(dpid);
+  }
+
+  /**
+   * Returns all records of a switch, in the form that {@link #adopt} takes. The offset of the
+   * switch's OpenFlow generation IDs is not included. This method is not atomic, so call it on the
+   * apply thread or while the switch is frozen.
+   */
+  List<Object> items(DatapathId id) {
+    SwitchState sw = topology.switches.get(id);
+    return ImmutableList.copyOf(
+        Iterables.concat(
+            sw == null ? List.of() : sw.items(),
+            topology.hostsAt(id),
+            flows.inOrder(id),
+            groups.inOrder(id),
+            meters.inOrder(id)));
+  }
+
+  /**
+   * Adds a switch whose state was copied to this partition. There are no events, because the switch
+   * itself has not changed. Readers see the copy after {@link SwitchCopies#onMoveStateChanged} is
+   * called.
+   */
+  void adopt(Stream<Object> items) {
+    Snapshots.Loader loader = new Snapshots.Loader(this);
+    items.forEach(loader::add);
+    loader.finish();
+  }
+
+  /** Returns a state that contains only this switch. */
+  PartitionState copyOf(DatapathId dpid) {
+    PartitionState copy = detached();
+    copy.adopt(items(dpid).stream());
+    copy.topology.restore(
+        new Snapshots.Generation(dpid, topology.generationOffsets.getOrDefault(dpid, 0L)));
+    return copy;
+  }
+
+  /**
+   * Stores the {@link MoveState} of each switch that has ever been moved into or out of this
+   * partition. Only the apply thread writes, and any thread may read.
+   */
+  final class MoveStore {
+    final Map<DatapathId, MoveState> bySwitch = new ConcurrentHashMap<>();
+
+    MoveState of(DatapathId dpid) {
+      MoveState known = bySwitch.get(dpid);
+      return known == null ? new Owned(dpid, MoveState.NEVER_MOVED) : known;
+    }
+
+    /** Returns whether this partition owns the switch, and got it by the move with this ID. */
+    boolean acceptsCommandsFor(DatapathId dpid, long moveId) {
+      return of(dpid) instanceof Owned held && held.moveId() == moveId;
+    }
+
+    private void put(MoveState next) {
+      restore(next);
+      copies.onMoveStateChanged(partition, next);
+      if (next instanceof Owned) {
+        events.accept(new NetworkEvent.SwitchAssigned(next.dpid(), partition));
+      }
+    }
+
+    /** Restores a move state from a snapshot, without making it visible yet. */
+    void restore(MoveState known) {
+      bySwitch.put(known.dpid(), known);
+    }
+
+    /** Restores a part of a copied switch. */
+    void restore(StageSwitch part) {
+      restore(of(part.dpid()) instanceof Staged staged ? staged.plus(part) : first(part));
+    }
+
+    private static Staged first(StageSwitch part) {
+      return new Staged(part.dpid(), part.moveId(), List.of(part));
+    }
+
+    void freeze(FreezeSwitch freeze) {
+      MoveState current = of(freeze.dpid());
+      if (current instanceof Owned && current.moveId() < freeze.moveId()) {
+        long generation = topology.generation(freeze.dpid(), term);
+        put(new Frozen(freeze.dpid(), freeze.moveId(), generation));
+      } else {
+        boolean isRepeated = current instanceof Frozen && current.moveId() == freeze.moveId();
+        check(freeze, isRepeated, "the switch's latest move here is " + current.moveId());
+      }
+    }
+
+    void stage(StageSwitch stage) {
+      MoveState current = of(stage.dpid());
+      if (current instanceof Staged staged && staged.moveId() == stage.moveId()) {
+        int expected = staged.parts().size();
+        check(
+            stage,
+            stage.attempt() >= staged.attempt(),
+            "the switch's latest move here is " + current.moveId());
+        if (stage.attempt() == staged.attempt() && stage.part() <= expected) {
+          if (stage.part() == expected) {
+            put(staged.plus(stage));
+          }
+          return;
+        }
+      } else {
+        check(
+            stage,
+            stage.moveId() > current.moveId(),
+            "the switch's latest move here is " + current.moveId());
+      }
+      check(stage, stage.part() == 0, "the first part of its copied state is missing");
+      put(first(stage));
+    }
+
+    void activate(ActivateSwitch activate) {
+      DatapathId dpid = activate.dpid();
+      MoveState current = of(dpid);
+      if (current instanceof Staged staged
+          && staged.moveId() == activate.moveId()
+          && staged.hasAllParts()) {
+        adopt(staged.parts().stream().flatMap(part -> part.image().items()));
+        topology.raiseGeneration(dpid, activate.generation(), term);
+        put(new Owned(dpid, activate.moveId()));
+      } else {
+        boolean isRepeated = current instanceof Owned && current.moveId() == activate.moveId();
+        check(
+            activate,
+            isRepeated || current.moveId() > activate.moveId(),
+            "some parts of its copied state have not arrived");
+      }
+    }
+
+    void release(ReleaseSwitch release) {
+      MoveState current = of(release.dpid());
+      if (current instanceof Frozen && current.moveId() == release.moveId()) {
+        copies.keepReleasedCopy(release.dpid(), partition, PartitionState.this);
+        put(new Gone(release.dpid(), release.moveId()));
+        // No events are published, because the switch lives on in another partition.
+        forgetDesired(release.dpid());
+        topology.drop(release.dpid());
+      } else {
+        check(release, current.moveId() >= release.moveId(), "it was never frozen");
+      }
+    }
+
+    /**
+     * Aborts a switch move in this partition, by undoing the freeze or the staging (see {@link
+     * MoveState}). A command to freeze or stage that arrives afterwards is rejected as too late.
+     */
+    void cancel(MoveState next) {
+      MoveState current = of(next.dpid());
+      boolean inProgress = current instanceof Frozen || current instanceof Staged;
+      if (current.moveId() < next.moveId() || current.moveId() == next.moveId() && inProgress) {
+        put(next);
+      }
+    }
+
+    private static void check(ForMove step, boolean isInTime, String reason) {
+      if (!isInTime) {
+        throw new CommandRejectedException(
+            "%s of move %d comes at the wrong time for switch %s: %s"
+                .formatted(step.getClass().getSimpleName(), step.moveId(), step.dpid(), reason));
+      }
+    }
+  }
+}

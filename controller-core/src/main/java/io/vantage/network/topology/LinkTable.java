@@ -1,0 +1,89 @@
+package io.vantage.network.topology;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ForwardingSortedSet;
+import com.google.common.collect.ImmutableSortedSet;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/** An immutable sorted set of links that can be searched by the switch at either end. */
+final class LinkTable extends ForwardingSortedSet<Link> {
+  private final NavigableSet<Link> links;
+  private final Supplier<NavigableSet<Link>> reversed;
+
+  /**
+   * Creates a table.
+   *
+   * @param reversed supplies the same links with their direction reversed, for searches by
+   *     destination
+   */
+  LinkTable(NavigableSet<Link> links, Supplier<NavigableSet<Link>> reversed) {
+    this.links = links;
+    this.reversed = reversed;
+  }
+
+  static LinkTable of(SortedSet<Link> links) {
+    return new LinkTable(
+        ImmutableSortedSet.copyOfSorted(links),
+        Suppliers.memoize(
+            () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
+  }
+
+  SortedSet<Link> from(DatapathId dpid) {
+    return from(dpid, links);
+  }
+
+  List<Link> to(DatapathId dpid) {
+    return from(dpid, reversed.get()).stream().map(Link::reversed).toList();
+  }
+
+  boolean hasLinkFrom(ConnectPoint port) {
+    return startsAt(port, links);
+  }
+
+  boolean hasLinkTo(ConnectPoint port) {
+    return startsAt(port, reversed.get());
+  }
+
+  private static boolean startsAt(ConnectPoint port, NavigableSet<Link> links) {
+    Link next = links.ceiling(firstFrom(port));
+    return next != null && next.from().equals(port);
+  }
+
+  /** Returns the port itself, and the other ends of the links that start or end there. */
+  SortedSet<ConnectPoint> portAndNeighbours(ConnectPoint port) {
+    SortedSet<ConnectPoint> ports = new TreeSet<>();
+    ports.add(port);
+    for (NavigableSet<Link> direction : List.of(links, reversed.get())) {
+      for (Link link = direction.ceiling(firstFrom(port));
+          link != null && link.from().equals(port);
+          link = direction.higher(link)) {
+        ports.add(link.to());
+      }
+    }
+    return ports;
+  }
+
+  /** Returns a value that sorts before all links from the port. */
+  private static Link firstFrom(ConnectPoint port) {
+    return new Link(port, ConnectPoint.NOWHERE);
+  }
+
+  private static SortedSet<Link> from(DatapathId dpid, SortedSet<Link> links) {
+    Link first = new Link(new ConnectPoint(dpid, 0), ConnectPoint.NOWHERE);
+    Link beyond = new Link(new ConnectPoint(dpid, -1), ConnectPoint.NOWHERE);
+    return links.subSet(first, beyond);
+  }
+
+  @Override
+  protected SortedSet<Link> delegate() {
+    return links;
+  }
+}

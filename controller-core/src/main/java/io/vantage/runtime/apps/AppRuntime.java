@@ -1,0 +1,360 @@
+package io.vantage.runtime.apps;
+
+import com.google.common.base.Ascii;
+import io.vantage.concurrent.Async;
+import io.vantage.concurrent.TimeSource;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.northbound.App;
+import io.vantage.northbound.PacketHandler;
+import io.vantage.runtime.delivery.SwitchHandle;
+import io.vantage.southbound.WarningLimiter;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one instance of an app on this replica. It catches the exceptions of the app's code, counts
+ * them, and logs them at a limited rate.
+ *
+ * <p>An app is called isolated if all its code runs on its own thread, as with apps that are
+ * installed from a jar. Other apps get packets on the event loops of the switches, and events on
+ * the threads of the partitions.
+ */
+public final class AppRuntime implements AutoCloseable {
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_ERROR_LENGTH = 500;
+
+  public final String name;
+  final Apps.Isolation isolation;
+  final boolean isolated;
+  final boolean isFallbackPacketHandler;
+  final AppThread thread;
+  public final RuntimeContext context;
+  final TimeSource time;
+  final Apps apps;
+
+  final LongAdder packets = new LongAdder();
+
+  /** The packets that skipped this app, because it was too slow or its queue was full. */
+  final LongAdder passedBy = new LongAdder();
+
+  final LongAdder events = new LongAdder();
+  final LongAdder missedEvents = new LongAdder();
+  private final LongAdder failures = new LongAdder();
+
+  /** The calls that took longer than {@link AppThread#LATE_AFTER_NANOS}. */
+  private final LongAdder lateCalls = new LongAdder();
+
+  private final LongAdder busyNanos = new LongAdder();
+  private final LongAccumulator longestNanos = new LongAccumulator(Math::max, 0);
+  private final WarningLimiter log =
+      new WarningLimiter(LoggerFactory.getLogger(AppRuntime.class), 1, Duration.ofMinutes(1));
+
+  /** The common prefix of the names of the app's own classes. */
+  private final String classPrefix;
+
+  private volatile Optional<AppFailure> lastFailure = Optional.empty();
+
+  /** The app, or empty once it is suspended, so that its memory can be freed. */
+  private volatile Optional<App> app;
+
+  private volatile Optional<String> suspensionReason = Optional.empty();
+
+  AppRuntime(
+      App app,
+      Apps.Isolation isolation,
+      Apps apps,
+      TimeSource time,
+      Function<AppRuntime, RuntimeContext> contextFactory) {
+    this.app = Optional.of(app);
+    this.name = app.name();
+    this.isolation = isolation;
+    this.isolated = isolation == Apps.Isolation.OWN_THREAD;
+    this.isFallbackPacketHandler = app.isFallbackPacketHandler();
+    this.apps = apps;
+    this.time = time;
+    String appPackage = app.getClass().getPackageName();
+    this.classPrefix = appPackage.isEmpty() ? app.getClass().getName() : appPackage + ".";
+    this.thread = new AppThread(this, time);
+    this.context = contextFactory.apply(this);
+  }
+
+  /** Returns whether the app is enabled in the cluster's configuration. */
+  boolean isEnabled() {
+    return name.equals(PacketRequests.OWNER) || apps.isEnabled.test(name);
+  }
+
+  boolean runs(App instance) {
+    return app.filter(instance::equals).isPresent();
+  }
+
+  /** Records an exception that a remote app has reported. */
+  void recordRemoteFailure(String during, String error) {
+    failures.increment();
+    lastFailure = Optional.of(new AppFailure(time.clock().instant(), during, error, ""));
+    log.warn("app {} failed on {}: {}", name, during, error);
+  }
+
+  /** Counts a packet that a remote app has not answered in time. */
+  void countLatePacket() {
+    lateCalls.increment();
+    passedBy.increment();
+  }
+
+  /** Returns the app, unless it is suspended. */
+  Optional<App> instance() {
+    return app;
+  }
+
+  boolean isSuspended() {
+    return suspensionReason.isPresent();
+  }
+
+  /**
+   * Starts the app, and blocks until it has registered its handlers.
+   *
+   * @throws AppFailedException if it fails or takes too long. The caller must then close this
+   *     object
+   */
+  void start() {
+    if (!call("start", each -> each.start(context), START_TIMEOUT)) {
+      throw new AppFailedException(name, "was stopped while it started");
+    }
+  }
+
+  /**
+   * Calls the app, on its own thread if the app is isolated, and waits until the call returns.
+   *
+   * @return false if this thread was interrupted before that
+   */
+  private boolean call(String purpose, Consumer<App> code, Duration timeout) {
+    if (!isolated) {
+      app.ifPresent(code);
+      return true;
+    }
+    try {
+      thread.call(() -> app.ifPresent(code), timeout);
+      return true;
+    } catch (ExecutionException e) {
+      throw new AppFailedException(
+          name, "failed to " + purpose + ": " + e.getCause(), e.getCause());
+    } catch (TimeoutException e) {
+      throw new AppFailedException(
+          name, "did not " + purpose + " within " + timeout.toSeconds() + " s", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    context.close();
+    if (app.isPresent()) {
+      callSafely("stop", () -> call("stop", each -> context.runStopTasks(), STOP_TIMEOUT));
+    }
+    closeThread();
+  }
+
+  /** Ends the app's thread. Packets that are still queued go to the apps that are running now. */
+  private void closeThread() {
+    thread.close().forEach(waiting -> apps.redeliver(waiting.packet()));
+  }
+
+  /** Stops calling the app, but keeps it in the list of apps. */
+  synchronized void suspend(String reason) {
+    if (suspensionReason.isEmpty()) {
+      suspensionReason = Optional.of(reason);
+      context.close();
+      context.settings = Optional.empty();
+      closeThread();
+
+      app = Optional.empty();
+      apps.notifySuspended(name, reason);
+      runStopTasksInBackground();
+    }
+  }
+
+  /** Runs the stop tasks of a suspended app, which may have opened sockets or started threads. */
+  private void runStopTasksInBackground() {
+    Runnable stop =
+        () -> {
+          thread.awaitEnd(STOP_TIMEOUT);
+          callSafely("stop", context::runStopTasks);
+        };
+    try {
+      Async.daemon("stop-" + name, stop).start();
+    } catch (OutOfMemoryError e) {
+      recordFailure("stop", e); // the app may have used up all threads
+    }
+  }
+
+  /**
+   * Offers a packet.
+   *
+   * @return true if the app has handled the packet, or will decide about it on its own thread
+   */
+  boolean offer(PacketIn packet, SwitchHandle from) {
+    if (context.handlersFor(packet).isEmpty()) {
+      return false;
+    }
+    if (!isolated) {
+      return handle(packet, from);
+    }
+    boolean queued =
+        thread.enqueue(new AppThread.Waiting(packet, from, time.nanoTime().getAsLong()));
+    if (!queued) {
+      passedBy.increment();
+    }
+    return queued;
+  }
+
+  /**
+   * Handles a queued packet on the app's thread. If the app was stopped while the packet waited,
+   * the packet goes to the apps that are running now.
+   *
+   * @return false if the packet must be offered to the next app
+   */
+  boolean handleQueued(AppThread.Waiting waiting) {
+    if (context.handlersFor(waiting.packet()).isEmpty() || !waiting.from().isActive()) {
+      apps.redeliver(waiting.packet());
+      return true;
+    }
+    return handle(waiting.packet(), waiting.from());
+  }
+
+  void passOn(AppThread.Waiting waiting) {
+    apps.offerAfter(this, waiting.packet(), waiting.from());
+  }
+
+  private boolean handle(PacketIn packet, SwitchHandle from) {
+    packets.increment();
+    long start = time.nanoTime().getAsLong();
+    try {
+      for (PacketHandler handler : context.handlersFor(packet)) {
+        if (handler.handle(packet, context.reports.viewOf(from))) {
+          return true;
+        }
+      }
+    } catch (RuntimeException | Error e) {
+      handleThrown("a packet-in", e);
+    } finally {
+      recordDuration(time.nanoTime().getAsLong() - start);
+    }
+    return false;
+  }
+
+  /** Offers a packet to the next app, because this app is too slow. */
+  void skip(AppThread.Waiting waiting) {
+    passedBy.increment();
+    passOn(waiting);
+  }
+
+  /**
+   * Calls the app's code, measures the time, and catches what it throws.
+   *
+   * @param purpose the reason, such as "a task"
+   */
+  void callSafely(String purpose, Runnable code) {
+    long start = time.nanoTime().getAsLong();
+    try {
+      code.run();
+    } catch (RuntimeException | Error e) {
+      handleThrown(purpose, e);
+    } finally {
+      recordDuration(time.nanoTime().getAsLong() - start);
+    }
+  }
+
+  /**
+   * Handles what the app's code has thrown. A JVM error, such as lack of memory, is rethrown,
+   * because any code may have caused it. On the thread of an isolated app, it counts as a failure
+   * of that app instead.
+   */
+  private void handleThrown(String purpose, Throwable thrown) {
+    boolean isJvmError = thrown instanceof Error && !isProgrammingError(thrown);
+    if (isJvmError && !isolated) {
+      throw (Error) thrown;
+    }
+    recordFailure(purpose, thrown);
+    if (thrown instanceof OutOfMemoryError) {
+      suspend("it ran out of memory");
+    }
+  }
+
+  private static boolean isProgrammingError(Throwable thrown) {
+    return thrown instanceof LinkageError
+        || thrown instanceof AssertionError
+        || thrown instanceof StackOverflowError;
+  }
+
+  /** Records a call that has returned. */
+  private void recordDuration(long nanos) {
+    busyNanos.add(nanos);
+    longestNanos.accumulate(nanos);
+    if (nanos > AppThread.LATE_AFTER_NANOS) {
+      lateCalls.increment();
+    }
+  }
+
+  /** Records an exception of the app's code, and logs it at a bounded rate. */
+  private void recordFailure(String during, Throwable thrown) {
+    failures.increment();
+    lastFailure = Optional.of(describe(during, thrown));
+    log.warn("app {} failed on {}", name, during, thrown);
+  }
+
+  /**
+   * Describes an exception. The JVM omits the message and stack trace of frequent exceptions, so
+   * these are then copied from the previous failure.
+   */
+  private AppFailure describe(String during, Throwable thrown) {
+    Optional<AppFailure> sameType =
+        lastFailure
+            .filter(before -> thrown.getStackTrace().length == 0 && thrown.getMessage() == null)
+            .filter(before -> before.error().startsWith(thrown.getClass().getName()));
+    String text = Ascii.truncate(thrown.toString(), MAX_ERROR_LENGTH, " ...");
+    return new AppFailure(
+        time.clock().instant(),
+        during,
+        sameType.map(AppFailure::error).orElse(text),
+        sameType.map(AppFailure::place).orElseGet(() -> ownStackFrame(thrown)));
+  }
+
+  private String ownStackFrame(Throwable thrown) {
+    return Arrays.stream(thrown.getStackTrace())
+        .filter(frame -> frame.getClassName().startsWith(classPrefix))
+        .findFirst()
+        .map(StackTraceElement::toString)
+        .orElse("");
+  }
+
+  /**
+   * Returns the statistics. They include the call that is still running, because it may never
+   * return.
+   */
+  AppStatistics statistics() {
+    long currentNanos = thread.currentNanos();
+    return new AppStatistics(
+        packets.sum(),
+        passedBy.sum(),
+        events.sum(),
+        missedEvents.sum(),
+        failures.sum(),
+        lastFailure,
+        lateCalls.sum() + (currentNanos > AppThread.LATE_AFTER_NANOS ? 1 : 0),
+        busyNanos.sum() + currentNanos,
+        Math.max(longestNanos.get(), currentNanos),
+        currentNanos,
+        thread.allocatedBytes(),
+        suspensionReason);
+  }
+}

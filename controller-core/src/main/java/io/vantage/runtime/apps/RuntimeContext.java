@@ -1,0 +1,555 @@
+package io.vantage.runtime.apps;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.Maps;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
+import io.vantage.model.LinkMedium;
+import io.vantage.model.counters.Counters;
+import io.vantage.model.counters.EntryCounters;
+import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.counters.PortCounters;
+import io.vantage.model.counters.TableCounters;
+import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.DesiredEntry;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Meter;
+import io.vantage.network.Confirmations;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.NetworkListener;
+import io.vantage.network.NetworkView;
+import io.vantage.network.Receipt;
+import io.vantage.network.StateKey;
+import io.vantage.network.StateMap;
+import io.vantage.network.store.NetworkCommands;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.AppCounter;
+import io.vantage.northbound.AppMap;
+import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.PacketHandler;
+import io.vantage.northbound.PacketInterceptor;
+import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.Refusal;
+import io.vantage.northbound.Switch;
+import io.vantage.path.Paths;
+import io.vantage.runtime.delivery.Backlog;
+import io.vantage.runtime.delivery.ForwardedPacket;
+import io.vantage.runtime.delivery.MasteredSwitches;
+import io.vantage.runtime.delivery.PacketInterceptors;
+import io.vantage.runtime.delivery.PacketRouter;
+import io.vantage.runtime.delivery.SwitchHandle;
+import io.vantage.runtime.flooding.Edges;
+import io.vantage.runtime.hosts.HostLearning;
+import io.vantage.runtime.hosts.HostProbes;
+import io.vantage.southbound.SwitchChannel;
+import io.vantage.southbound.WarningLimiter;
+import java.net.InetAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the {@link AppContext} of one app instance, and holds everything that the app has
+ * registered. Reads go to the local view, and changes go to the cluster.
+ */
+public final class RuntimeContext implements AppContext, AutoCloseable {
+  private final Map<PacketKind, List<PacketHandler>> handlers =
+      Maps.immutableEnumMap(
+          Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
+  final SwitchReports reports;
+  private final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
+  private final List<BooleanSupplier> workReports = new CopyOnWriteArrayList<>();
+  final MapUpdates updates;
+  private final AppRuntime app;
+  private final Cluster cluster;
+  private final Network network;
+  private final Edges edges;
+  private final MasteredSwitches switches;
+  private final PacketRouter router;
+  private final PacketInterceptors interceptors;
+  private final HostLearning hosts;
+  private final HostProbes probes;
+  private final AppSettingsReader settingsReader;
+  private final Confirmations confirmations;
+  private final ScheduledExecutorService timer;
+  private final WarningLimiter log =
+      new WarningLimiter(LoggerFactory.getLogger(RuntimeContext.class), 1, Duration.ofMinutes(1));
+  private final NetworkView view;
+
+  /** The settings of the app, if it has any. */
+  volatile Optional<AppSettings<?>> settings = Optional.empty();
+
+  private final Set<NetworkView.Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  public RuntimeContext(
+      AppRuntime app,
+      Cluster cluster,
+      Network network,
+      Edges edges,
+      MasteredSwitches switches,
+      PacketRouter router,
+      PacketInterceptors interceptors,
+      HostLearning hosts,
+      HostProbes probes,
+      AppSettingsReader settingsReader,
+      Confirmations confirmations,
+      ScheduledExecutorService timer) {
+    this.confirmations = confirmations;
+    this.timer = timer;
+    this.app = app;
+    this.cluster = cluster;
+    this.network = network;
+    this.view = network.view();
+    this.edges = edges;
+    this.switches = switches;
+    this.router = router;
+    this.interceptors = interceptors;
+    this.hosts = hosts;
+    this.probes = probes;
+    this.settingsReader = settingsReader;
+    this.reports = new SwitchReports(app);
+    this.updates = new MapUpdates(app.name, app.time);
+  }
+
+  /**
+   * Removes the handlers and closes the subscriptions. A subscription that is added later is closed
+   * at once.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    handlers.values().forEach(List::clear);
+    workReports.clear();
+    reports.close();
+    updates.close();
+    subscriptions.forEach(NetworkView.Subscription::close);
+    subscriptions.clear();
+  }
+
+  /** Runs the tasks that the app has registered with {@link #onStop}, and then forgets them. */
+  void runStopTasks() {
+    List<Runnable> tasks = List.copyOf(stopTasks);
+    stopTasks.clear();
+    tasks.forEach(Runnable::run);
+  }
+
+  private NetworkView.Subscription track(NetworkView.Subscription subscription) {
+    NetworkView.Subscription tracked =
+        () -> {
+          subscription.close();
+          subscriptions.remove(subscription);
+        };
+    subscriptions.add(subscription);
+    // Checked last, so that either this method or close() closes the subscription.
+    if (closed) {
+      tracked.close();
+    }
+    return tracked;
+  }
+
+  @Override
+  public String name() {
+    return app.name;
+  }
+
+  @Override
+  public ReplicaId replica() {
+    return cluster.local();
+  }
+
+  @Override
+  public Clock clock() {
+    return app.time.clock();
+  }
+
+  @Override
+  public long nanoTime() {
+    return app.time.nanoTime().getAsLong();
+  }
+
+  @Override
+  public NetworkView network() {
+    return app.isolated ? view.withSubscriber(this::subscribe) : view;
+  }
+
+  @Override
+  public Paths paths() {
+    return edges.paths();
+  }
+
+  @Override
+  public void onPacketIn(PacketKind kind, PacketHandler handler) {
+    handlers.get(kind).add(handler);
+  }
+
+  List<PacketHandler> handlersFor(PacketIn packet) {
+    return handlers.get(PacketKind.of(packet));
+  }
+
+  @Override
+  public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
+    return track(app.apps.requests.add(match, onSwitches));
+  }
+
+  @Override
+  public void onMastered(Consumer<DatapathId> listener) {
+    track(
+        switches.onMastered(
+            dpid ->
+                app.thread.execute(() -> app.callSafely("an event", () -> listener.accept(dpid)))));
+  }
+
+  @Override
+  public void onFlowRemoved(Consumer<FlowRemoved> listener) {
+    reports.removalListeners.add(listener);
+  }
+
+  @Override
+  public void onError(Consumer<Refusal> listener) {
+    if (reports.errorListeners.isEmpty()) {
+      track(
+          view.subscribe(
+              (partition, index, event) ->
+                  reports
+                      .refusalIn(event)
+                      .filter(refusal -> leads(refusal.dpid()))
+                      .ifPresent(reports::refused)));
+    }
+    reports.errorListeners.add(listener);
+  }
+
+  @Override
+  public void intercept(PacketInterceptor interceptor) {
+    checkState(!app.isolated, "an installed app cannot intercept the packets of other apps");
+    track(interceptors.add(interceptor));
+  }
+
+  @Override
+  public void onEvent(NetworkListener listener) {
+    subscribe(listener);
+  }
+
+  private NetworkView.Subscription subscribe(NetworkListener listener) {
+    NetworkListener counted =
+        (partition, index, event) -> {
+          app.events.increment();
+          app.callSafely("an event", () -> listener.onEvent(partition, index, event));
+        };
+    return track(app.isolated ? app.thread.subscribe(view, counted) : view.subscribe(counted));
+  }
+
+  @Override
+  public <C extends Record> void configure(C defaults, Consumer<C> onChange) {
+    AppSettings<C> registered = new AppSettings<>(app, view, settingsReader, defaults, onChange);
+    settings = Optional.of(registered);
+    track(view.subscribe(registered));
+    registered.apply();
+  }
+
+  @Override
+  public LinkMedium medium(ConnectPoint port) {
+    return edges.discovery().medium(port);
+  }
+
+  @Override
+  public boolean isSettled(ConnectPoint port) {
+    return edges.discovery().isSettled(port);
+  }
+
+  @Override
+  public boolean isEdge(ConnectPoint port) {
+    return edges.isEdge(port);
+  }
+
+  @Override
+  public boolean leads(DatapathId dpid) {
+    return hasCaughtUp()
+        && switches.masters.logOf(dpid).filter(PartitionLog::isUpToDateLeader).isPresent();
+  }
+
+  @Override
+  public boolean leadsCluster() {
+    return cluster.partition(PartitionId.SYSTEM).isUpToDateLeader() && mayAct();
+  }
+
+  @Override
+  public boolean isMasterOf(DatapathId dpid) {
+    return switches.active(dpid).isPresent() && leads(dpid) && mayAct();
+  }
+
+  private boolean mayAct() {
+    return hasCaughtUp()
+        && settings.map(current -> current.readable && !current.changed.get()).orElse(true)
+        && app.isEnabled();
+  }
+
+  @Override
+  public void reportPendingWork(BooleanSupplier hasPendingWork) {
+    workReports.add(hasPendingWork);
+  }
+
+  /** Asks the app on its thread. An app that does not answer in time counts as busy. */
+  public CompletableFuture<Boolean> hasPendingWork(Duration timeout) {
+    if (workReports.isEmpty()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    schedule(
+        Duration.ZERO,
+        () -> answer.complete(workReports.stream().anyMatch(BooleanSupplier::getAsBoolean)));
+    timer.schedule(() -> answer.complete(true), timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return answer;
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    return cluster.isOperational();
+  }
+
+  @Override
+  public Optional<Switch> switchOf(DatapathId dpid) {
+    return switches.active(dpid).map(reports::viewOf);
+  }
+
+  @Override
+  public CompletableFuture<Counters<PortCounters>> portCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::portStatistics);
+  }
+
+  @Override
+  public CompletableFuture<Counters<FlowCounters>> flowCounters(DatapathId dpid) {
+    return readCounters(
+        dpid,
+        channel ->
+            channel
+                .flowStatistics()
+                .thenApply(all -> all.stream().filter(FlowCounters::isFullyDecoded).toList()));
+  }
+
+  @Override
+  public CompletableFuture<Counters<TableCounters>> tableCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::tableStatistics);
+  }
+
+  @Override
+  public CompletableFuture<Counters<EntryCounters>> groupCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::groupStatistics);
+  }
+
+  @Override
+  public CompletableFuture<Counters<EntryCounters>> meterCounters(DatapathId dpid) {
+    return readCounters(dpid, SwitchChannel::meterStatistics);
+  }
+
+  private <T> CompletableFuture<Counters<T>> readCounters(
+      DatapathId dpid, Function<SwitchChannel, CompletableFuture<List<T>>> query) {
+    Optional<SwitchHandle> sw = switches.active(dpid);
+    if (sw.isEmpty()) {
+      String reason = "switch " + dpid + " is not led by this replica";
+      return forApp(CompletableFuture.failedFuture(new IllegalStateException(reason)));
+    }
+    return forApp(
+        query.apply(sw.get().channel).thenApply(items -> new Counters<>(clock().instant(), items)));
+  }
+
+  @Override
+  public CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
+    return submit(
+        NetworkCommands.addFlows(
+            rules.stream()
+                .map(
+                    rule ->
+                        rule.owner().isEmpty() ? rule.toBuilder().owner(app.name).build() : rule)
+                .toList()));
+  }
+
+  @Override
+  public CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
+    return submit(NetworkCommands.removeFlows(keys));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> putGroup(Group group) {
+    return submit(new NetworkCommand.PutGroup(group));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id) {
+    return submit(new NetworkCommand.RemoveGroup(dpid, id));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> putMeter(Meter meter) {
+    return submit(new NetworkCommand.PutMeter(meter));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id) {
+    return submit(new NetworkCommand.RemoveMeter(dpid, id));
+  }
+
+  @Override
+  public CompletableFuture<List<DesiredEntry>> whenAnswered(
+      DesiredRules entries, Duration timeout) {
+    return within(
+        timeout, confirmations.answered(entries.rules(), entries.meters(), entries.groups()));
+  }
+
+  @Override
+  public CompletableFuture<List<DesiredEntry>> whenInstalled(
+      Collection<FlowKey> keys, Duration timeout) {
+    return within(timeout, confirmations.installed(keys));
+  }
+
+  private <T> CompletableFuture<T> within(Duration timeout, CompletableFuture<T> future) {
+    if (!future.isDone()) {
+      Async.tryExecute(
+          task -> timer.schedule(task, timeout.toNanos(), TimeUnit.NANOSECONDS),
+          () -> {
+            if (!future.isDone()) {
+              future.completeExceptionally(new TimeoutException("the switches have not answered"));
+            }
+          });
+    }
+    return forApp(future);
+  }
+
+  @Override
+  public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
+    return new ReplicatedMap<>(this, new StateMap(network, app.name, name), write, read);
+  }
+
+  @Override
+  public AppCounter counter(String name) {
+    StateKey key = new StateKey(app.name, StateKey.COUNTERS, name);
+    return new AppCounter() {
+      @Override
+      public long get() {
+        return view.state(key).map(entry -> Long.parseLong(entry.value())).orElse(0L);
+      }
+
+      @Override
+      public CompletableFuture<Long> add(long delta) {
+        PartitionId partition = view.partitionOf(key);
+        return forApp(
+            commit(new NetworkCommand.AddToCounter(partition, key, delta))
+                .thenApply(Receipt::value));
+      }
+    };
+  }
+
+  @Override
+  public void learn(Host host) {
+    if (paths().isEdge(host.location())) {
+      hosts.learn(host);
+    } else if (!HostProbes.isKnown(host, view.topology())) {
+      // A port that leads to an unmanaged switch also receives frames from hosts that are attached
+      // to other switches. So a host is recorded at such a port only if it answers a probe.
+      host.addresses().forEach(address -> probes.confirm(host, address));
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
+    return forApp(probes.confirm(host, address));
+  }
+
+  @Override
+  public void forget(Host host) {
+    submit(new NetworkCommand.RemoveHost(host));
+  }
+
+  @Override
+  public void send(ConnectPoint port, byte[] frame) {
+    router.route(new ForwardedPacket.Departure(port, frame), Backlog.OtherLeaderAction.FORWARD);
+  }
+
+  @Override
+  public void broadcast(byte[] frame, ConnectPoint except) {
+    router.broadcast(frame, except);
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable task) {
+    app.thread.schedule(delay, () -> app.callSafely("a task", task));
+  }
+
+  @Override
+  public void every(Duration period, Runnable task) {
+    app.thread.every(period, () -> app.callSafely("a task", task));
+  }
+
+  @Override
+  public void onStop(Runnable task) {
+    stopTasks.add(task);
+  }
+
+  private CompletableFuture<Receipt> submit(NetworkCommand command) {
+    return logFailure(commit(command));
+  }
+
+  private CompletableFuture<Receipt> commit(NetworkCommand command) {
+    return unlessStopped(() -> network.change(() -> command));
+  }
+
+  /**
+   * Makes a change unless the app has been stopped. A callback may still run after the stop, and
+   * must not recreate rules or state that have been deleted.
+   */
+  <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
+    return app.thread.isClosed()
+        ? CompletableFuture.failedFuture(new IllegalStateException("the app has been stopped"))
+        : change.get();
+  }
+
+  /** Wraps a future so that the callbacks of an isolated app run on the app's thread. */
+  <T> CompletableFuture<T> forApp(CompletableFuture<T> future) {
+    return app.isolated ? new AppFuture<>(future, app.thread) : future;
+  }
+
+  private CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
+    List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
+    return logFailure(
+        Async.allOf(commits)
+            .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
+    return forApp(
+        commit.whenComplete(
+            (done, error) -> {
+              if (error != null) {
+                log.warn("could not commit a change of app {}", app.name, error);
+              }
+            }));
+  }
+}

@@ -1,0 +1,22 @@
+package io.vantage.server.api.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vantage.server.api.schema.Description;
+import io.vantage.server.api.schema.RawResponse;
+import io.vantage.server.api.schema.RequiresRole;
+import io.vantage.server.api.schema.Role;
+import io.vantage.server.api.schema.Route;
+
+/** Describes all operations of the API. */
+@Description("Documentation of this API.")
+public interface DocumentationApi {
+  @RequiresRole(Role.ANYONE)
+  @Route(value = "GET docs", produces = "text/html", replicated = false)
+  @Description("Returns this documentation as an interactive page")
+  RawResponse getDocs();
+
+  @RequiresRole(Role.ANYONE)
+  @Route(value = "GET openapi.json", replicated = false)
+  @Description("Returns this documentation as OpenAPI")
+  ObjectNode getOpenApi();
+}

@@ -1,0 +1,2 @@
+/** The stream of events, and the JSON of each event. */
+package io.vantage.server.api.events;
