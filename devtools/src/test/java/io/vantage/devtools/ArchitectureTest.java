@@ -117,7 +117,8 @@ class ArchitectureTest {
           .that()
           .resideInAPackage("io.vantage.server..")
           .and()
-          .haveNameNotMatching("io\\.vantage\\.server\\.(ReplicaServer|Controller)(\\$.*)?")
+          .haveNameNotMatching(
+              "io\\.vantage\\.server\\.(ReplicaServer|Controller|SouthboundConnections)(\\$.*)?")
           .should()
           .dependOnClassesThat(
               JavaClass.Predicates.resideInAnyPackage(

@@ -32,7 +32,10 @@ import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
+import io.vantage.server.admin.Health;
+import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.JsonSettings;
@@ -41,15 +44,19 @@ import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.remote.RemoteApps;
 import io.vantage.server.security.Tokens;
+import io.vantage.server.switches.SwitchCounters;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,7 +108,6 @@ public final class Controller implements AutoCloseable {
   private final Cluster cluster;
   private final Network externalNetwork;
   final LinkDiscovery discovery;
-  final Paths paths;
   final Delays delays;
   final RecentEvents events;
   final Dispatcher dispatcher;
@@ -144,7 +150,7 @@ public final class Controller implements AutoCloseable {
     Clock clock = Clock.systemUTC();
     SecureRandom random = new SecureRandom();
     this.discovery = new LinkDiscovery(network, clock, random, settings.probeInterval());
-    this.paths = new Paths(view::topology);
+    Paths paths = new Paths(view::topology);
     this.dispatcher =
         new Dispatcher(
             cluster, network, paths, discovery, new JsonSettings(), TimeSource.real(clock));
@@ -218,6 +224,27 @@ public final class Controller implements AutoCloseable {
     drainTimer.every(Drain.INTERVAL, () -> drain.reconcile(joined.isDone()));
     upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, externalNetwork.view())::check);
     return joined;
+  }
+
+  /**
+   * Starts the services behind the REST API. Call it at most once.
+   *
+   * @param acceptsSwitches whether this replica's OpenFlow server is ready
+   * @param versionAlarms describes the switches that this server has refused for their OpenFlow
+   *     version
+   */
+  public Administration startAdministration(
+      BooleanSupplier acceptsSwitches, Supplier<List<String>> versionAlarms) {
+    ReplicatedState state = new ReplicatedState(cluster, externalNetwork);
+    SwitchCounters counters =
+        new SwitchCounters(state.masters(), southbound::channel, southbound::rulesOn);
+    return new Administration(
+        settings,
+        state,
+        seer,
+        apps,
+        new SouthboundConnections(southbound, counters, versionAlarms),
+        () -> Health.of(cluster, acceptsSwitches.getAsBoolean()));
   }
 
   public Cluster cluster() {

@@ -10,20 +10,13 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
-import io.vantage.model.DatapathId;
 import io.vantage.network.Masters;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.connection.ConnectionRelays;
 import io.vantage.openflow.connection.OpenFlowServer;
 import io.vantage.openflow.connection.OpenFlowSettings;
-import io.vantage.openflow.reachability.Reachability;
 import io.vantage.server.admin.Health;
-import io.vantage.server.admin.PortCounterReader;
-import io.vantage.server.admin.ReplicatedState;
-import io.vantage.server.admin.RulesOnSwitches;
-import io.vantage.server.admin.SwitchAccess;
-import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.ReplicaSettings.TlsSettings;
@@ -32,10 +25,6 @@ import io.vantage.server.rest.RestServer;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Pem;
 import io.vantage.server.security.Reloading;
-import io.vantage.server.switches.Queues;
-import io.vantage.server.switches.SwitchCounters;
-import io.vantage.server.switches.SwitchRequests;
-import io.vantage.southbound.SwitchChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -102,38 +91,15 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   private RestServer startRestServer() {
-    Cluster cluster = controller.cluster();
-    Southbound southbound = controller.southbound();
-    Reachability reachability = southbound.reachability();
-    ReplicatedState state = new ReplicatedState(cluster, controller.network());
-    SwitchCounters counters =
-        new SwitchCounters(state.masters(), southbound::channel, southbound::rulesOn);
-    RestServer.Switches switchParts =
-        new RestServer.Switches(
-            new SwitchAccess(state, this::connectivity, settings.openflow()),
-            new SwitchRequests(state.masters(), southbound::channel),
-            new Queues(
-                cluster.messaging(),
-                reachability::live,
-                dpid -> southbound.channel(dpid).flatMap(SwitchChannel::origin),
-                Queues.defaultSocket()),
-            new RulesOnSwitches(state, counters::rules),
-            new PortCounterReader(state, counters::ports),
-            reachability::isSilent,
-            switches::versionAlarms,
-            southbound::gateway);
-    RestServer.Services services =
-        new RestServer.Services(
-            state,
-            controller.seer(),
-            controller.apps(),
-            controller.backups(),
-            controller.paths,
-            new Subscribers(controller.events, cluster, Subscribers.Limits.DEFAULTS),
-            Controller.HIDDEN_KEYS,
-            controller.delays,
-            controller.dispatcher);
-    return new RestServer(settings, identity, services, switchParts, this::health);
+    return new RestServer(
+        settings,
+        identity,
+        controller.startAdministration(this::acceptsSwitches, switches::versionAlarms),
+        controller.backups(),
+        new Subscribers(controller.events, controller.cluster(), Subscribers.Limits.DEFAULTS),
+        controller.dispatcher,
+        controller.delays,
+        Controller.HIDDEN_KEYS);
   }
 
   private OpenFlowSettings openflow() {
@@ -194,16 +160,6 @@ public final class ReplicaServer implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.error("cannot refresh the credentials", e);
     }
-  }
-
-  private SwitchConnectivity connectivity(DatapathId dpid) {
-    Reachability reachability = controller.southbound().reachability();
-    return new SwitchConnectivity(
-        reachability.live(dpid),
-        reachability.lost(dpid),
-        reachability.relay(dpid),
-        controller.southbound().duplicates.alarm(dpid),
-        reachability.isUnresponsive(dpid));
   }
 
   /**
@@ -293,7 +249,11 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   public Health health() {
-    return Health.of(controller.cluster(), openflowAddress.isPresent() || awaitsRestore());
+    return Health.of(controller.cluster(), acceptsSwitches());
+  }
+
+  private boolean acceptsSwitches() {
+    return openflowAddress.isPresent() || awaitsRestore();
   }
 
   /**

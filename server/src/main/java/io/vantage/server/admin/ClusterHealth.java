@@ -28,33 +28,37 @@ public final class ClusterHealth {
    */
   private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(3);
 
-  private record Report(boolean ready, String url, List<String> reasons) {}
+  private record Report(boolean ready, Optional<String> url, List<String> reasons) {}
 
   private final Cluster cluster;
   private final Supplier<Health> own;
   private final SwitchAccess switches;
   private final Predicate<ReplicaId> isUnreachable;
+  private volatile Optional<String> url = Optional.empty();
 
   /**
    * Creates the service, and registers the handler that answers health queries of other replicas.
    *
    * @param isUnreachable whether a replica does not respond to this one
-   * @param url completes with the URL of this replica's API, once that is served
    */
   public ClusterHealth(
       Cluster cluster,
       Supplier<Health> own,
       SwitchAccess switches,
-      Predicate<ReplicaId> isUnreachable,
-      CompletableFuture<String> url) {
+      Predicate<ReplicaId> isUnreachable) {
     this.isUnreachable = isUnreachable;
     this.cluster = cluster;
     this.own = own;
     this.switches = switches;
-    HEALTH.serve(cluster.messaging(), (from, empty) -> url.thenApply(this::report));
+    HEALTH.serve(cluster.messaging(), (from, empty) -> CompletableFuture.completedFuture(report()));
   }
 
-  private Report report(String url) {
+  /** Sets the URL of the API of this replica, which the others then learn with its health. */
+  public void setUrl(String served) {
+    url = Optional.of(served);
+  }
+
+  private Report report() {
     Health health = own.get();
     return new Report(health.ready(), url, health.reasons());
   }
@@ -85,10 +89,7 @@ public final class ClusterHealth {
         .map(
             id ->
                 Optional.ofNullable(reports.get(id))
-                    .map(
-                        its ->
-                            new ReplicaHealth(
-                                id, true, its.ready, its.reasons, Optional.of(its.url)))
+                    .map(its -> new ReplicaHealth(id, true, its.ready, its.reasons, its.url))
                     .orElse(
                         new ReplicaHealth(
                             id, false, false, List.of("not responding"), Optional.empty())))

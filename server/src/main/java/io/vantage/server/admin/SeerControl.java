@@ -10,6 +10,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.seer.elector.RemoteStrategy;
 import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SeerSettings;
+import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -72,6 +73,11 @@ public final class SeerControl {
     } catch (ApiException unreachable) {
       return Await.result(localStatus(), TIMEOUT, "SEER does not answer on this replica");
     }
+  }
+
+  /** Returns the state of SEER on this replica, whether or not it is the elector. */
+  public CompletableFuture<SeerStatus> ownStatus() {
+    return seer.status();
   }
 
   /** Returns why a partition's leader is where it is. */

@@ -42,8 +42,8 @@ final class ApiCall {
   ApiCall(Method method, Object[] arguments, Optional<Commit> minIndex) {
     this.method = method;
     this.route = method.getAnnotation(Route.class);
-    this.httpMethod = Operation.methodOf(route.value()[0]);
-    this.path = Operation.pathOf(route.value()[0]);
+    this.httpMethod = Operation.methodOf(route.value());
+    this.path = Operation.pathOf(route.value());
     Parameter[] parameters = method.getParameters();
     for (int i = 0; i < parameters.length; i++) {
       Parameter parameter = parameters[i];

@@ -30,9 +30,9 @@ import io.vantage.network.NetworkView;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.TrackRecord;
-import io.vantage.server.admin.Alarms;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Await;
-import io.vantage.server.admin.ClusterHealth;
+import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.MetricsApi;
@@ -54,7 +54,7 @@ import java.util.function.ToDoubleFunction;
  * again for each request.
  */
 record MetricsResource(
-    RestServer.Services services, ClusterHealth health, Alarms alarms, Identity identity)
+    Administration admin, Delays delays, DelayHistogram packetInDelays, Identity identity)
     implements MetricsApi {
   private static final Duration SEER_TIMEOUT = Duration.ofSeconds(1);
 
@@ -84,7 +84,7 @@ record MetricsResource(
   private void addAlarms(MeterRegistry registry) {
     Multiset<AlarmApi.AlarmKind> kinds =
         HashMultiset.create(
-            Lists.transform(alarms.list(Optional.empty()), AlarmApi.AlarmResponse::kind));
+            Lists.transform(admin.alarms.list(Optional.empty()), AlarmApi.AlarmResponse::kind));
     Metric active = new Metric(registry, "alarms", "Active alarms, as this replica sees them.");
     EnumSet.allOf(AlarmApi.AlarmKind.class)
         .forEach(kind -> active.set(kinds.count(kind), "kind", Types.word(kind)));
@@ -100,17 +100,17 @@ record MetricsResource(
         registry,
         "commit",
         "Time from this replica's request for a change until its commit.",
-        services.delays().commits);
+        delays.commits);
     addHistogram(
         registry,
         "packet_in",
         "Time that this replica and its built-in apps need for a packet-in.",
-        services.dispatcher().packetInDelays());
+        packetInDelays);
     addHistogram(
         registry,
         "flow_installation",
         "Time from the commit of a rule until that of its switch's confirmation, for a sample of the rules.",
-        services.delays().installations);
+        delays.installations);
   }
 
   private static void addHistogram(
@@ -131,11 +131,11 @@ record MetricsResource(
   }
 
   private void addCluster(MeterRegistry registry) {
-    ReplicatedState state = services.state();
+    ReplicatedState state = admin.state;
     ReplicaId local = state.cluster().local();
     Map<PartitionId, PartitionLog> logs = state.cluster().partitions();
     new Metric(registry, "ready", "1 if this replica is ready, else 0.")
-        .set(health.local().ready() ? 1 : 0);
+        .set(admin.health.local().ready() ? 1 : 0);
     new Metric(registry, "leads", "1 if this replica leads the partition, else 0.")
         .each("partition", logs, log -> log.leadership().isLedBy(local) ? 1 : 0);
     new Metric(registry, "term", "Raft term of the partition. It increases with every election.")
@@ -146,7 +146,7 @@ record MetricsResource(
   }
 
   private void addNetwork(MeterRegistry registry) {
-    NetworkView view = services.state().view();
+    NetworkView view = admin.state.view();
     var topology = view.topology();
     Map<FlowState, Long> flows = new EnumMap<>(FlowState.class);
     EnumSet.allOf(FlowState.class).forEach(each -> flows.put(each, 0L));
@@ -166,7 +166,7 @@ record MetricsResource(
   }
 
   private void addApps(MeterRegistry registry) {
-    Map<String, AppStatistics> statistics = services.apps().statistics();
+    Map<String, AppStatistics> statistics = admin.apps.statistics();
     new Metric(registry, "app_packets_total", "Packets passed to an app on this replica.")
         .each("app", statistics, AppStatistics::packets);
     new Metric(registry, "app_late_total", "Calls of an app that exceeded its time limit.")
@@ -181,7 +181,7 @@ record MetricsResource(
    */
   private void addSeer(MeterRegistry registry) {
     try {
-      SeerStatus status = Await.result(services.seer().status(), SEER_TIMEOUT, "no answer");
+      SeerStatus status = Await.result(admin.seer.ownStatus(), SEER_TIMEOUT, "no answer");
       status.trackRecord().ifPresent(record -> addSeer(registry, record));
     } catch (ApiException e) {
       // SEER did not respond. Serve the other metrics anyway.

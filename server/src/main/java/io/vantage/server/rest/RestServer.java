@@ -9,31 +9,10 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Replica;
-import io.vantage.cluster.ReplicaId;
-import io.vantage.model.DatapathId;
-import io.vantage.network.Confirmations;
-import io.vantage.openflow.gateway.GatewaySwitch;
-import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
-import io.vantage.seer.elector.Seer;
-import io.vantage.server.admin.Alarms;
-import io.vantage.server.admin.AppLogs;
-import io.vantage.server.admin.AppMaps;
-import io.vantage.server.admin.AuditLog;
-import io.vantage.server.admin.ClusterHealth;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
-import io.vantage.server.admin.FlowRules;
-import io.vantage.server.admin.Health;
-import io.vantage.server.admin.HostFinder;
-import io.vantage.server.admin.IntentStore;
-import io.vantage.server.admin.Maintenance;
-import io.vantage.server.admin.ManualMoves;
-import io.vantage.server.admin.PortCounterReader;
 import io.vantage.server.admin.ReplicatedState;
-import io.vantage.server.admin.RulesOnSwitches;
-import io.vantage.server.admin.SeerControl;
-import io.vantage.server.admin.SwitchAccess;
-import io.vantage.server.admin.Tracers;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
@@ -79,14 +58,9 @@ import io.vantage.server.http.Router;
 import io.vantage.server.http.WebUi;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
-import io.vantage.server.switches.Queues;
-import io.vantage.server.switches.SwitchRequests;
 import java.io.UncheckedIOException;
 import java.time.Clock;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -97,64 +71,39 @@ public final class RestServer implements AutoCloseable {
       "Every replica serves the whole API. Reads return what this replica has applied, and changes are"
           + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
 
-  /**
-   * The parts of a replica that exist without servers, and so in simulations too.
-   *
-   * @param isHiddenKey selects the configuration keys that clients can neither see nor change
-   */
-  public record Services(
-      ReplicatedState state,
-      Seer seer,
-      AppControl apps,
-      Backups backups,
-      Paths paths,
-      Subscribers events,
-      Predicate<String> isHiddenKey,
-      Delays delays,
-      Dispatcher dispatcher) {}
-
-  /**
-   * The parts of a replica that talk to switches.
-   *
-   * @param isUnreachable whether a replica does not respond to this one
-   * @param versionAlarms describes the switches that were refused for their OpenFlow version
-   */
-  public record Switches(
-      SwitchAccess access,
-      SwitchRequests requests,
-      Queues queues,
-      RulesOnSwitches rules,
-      PortCounterReader counters,
-      Predicate<ReplicaId> isUnreachable,
-      Supplier<List<String>> versionAlarms,
-      Function<DatapathId, Optional<GatewaySwitch>> gateway) {}
-
   private final ReplicaSettings settings;
-  private final Services services;
-  private final Switches switches;
   private final Identity identity;
-  private final ClusterHealth health;
+  private final Administration admin;
+  private final Backups backups;
+  private final Subscribers events;
+  private final Dispatcher dispatcher;
+  private final Delays delays;
+  private final Predicate<String> isHiddenKey;
   private final HttpServer server;
 
   /**
    * Starts listening.
    *
+   * @param isHiddenKey selects the configuration keys that clients can neither see nor change
    * @throws UncheckedIOException if the address cannot be bound
    */
   public RestServer(
       ReplicaSettings settings,
       Identity identity,
-      Services services,
-      Switches switches,
-      Supplier<Health> ownHealth) {
+      Administration admin,
+      Backups backups,
+      Subscribers events,
+      Dispatcher dispatcher,
+      Delays delays,
+      Predicate<String> isHiddenKey) {
     this.settings = settings;
     this.identity = identity;
-    this.services = services;
-    this.switches = switches;
-    CompletableFuture<String> url = new CompletableFuture<>();
-    this.health =
-        new ClusterHealth(
-            services.state.cluster(), ownHealth, switches.access, switches.isUnreachable, url);
+    this.admin = admin;
+    this.backups = backups;
+    this.events = events;
+    this.dispatcher = dispatcher;
+    this.delays = delays;
+    this.isHiddenKey = isHiddenKey;
     HttpSettings http = settings.http();
     boolean local = ReplicaSettings.isLoopback(http.bind());
     this.server =
@@ -165,90 +114,91 @@ public final class RestServer implements AutoCloseable {
             origin -> false,
             local ? Optional.empty() : Optional.of(Https.context(identity)),
             this::register);
-    url.complete((local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port()));
+    admin.health.setUrl(
+        (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port()));
   }
 
   private void register(RoutesConfig routes) {
-    ReplicatedState state = services.state;
+    ReplicatedState state = admin.state;
     Cluster cluster = state.cluster();
-    AppControl apps = services.apps;
-    AuditLog auditLog = new AuditLog(cluster, settings.dataDirectory());
-    Auditor auditor = new Auditor(auditLog, cluster.local());
+    AppControl apps = admin.apps;
+    Auditor auditor = new Auditor(admin.auditLog, cluster.local());
     Tokens tokens = new Tokens(state.network(), identity::token, Clock.systemUTC());
     Authenticator authenticator = new Authenticator(tokens, auditor, cluster::isOperational);
     authenticator.register(routes);
     WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
     PacketSocket.register(routes, state, apps.remote);
-    GatewaySocket.register(routes, switches.gateway);
+    GatewaySocket.register(routes, admin.switches::gateway);
 
-    SeerControl seer = new SeerControl(state, services.seer, apps::strategies);
-    HostFinder hosts = new HostFinder(state, apps);
-    ManualMoves moves =
-        new ManualMoves(
-            state, switches.access, services.seer::movesLeaders, settings.transferTimeout());
-    SwitchResource switchResource = new SwitchResource(state, switches.access, moves);
-    PartitionResource partitions = new PartitionResource(state, moves);
-    Maintenance maintenance = new Maintenance(state, health, switches.access);
-    FlowRules flows =
-        new FlowRules(
-            state, new Confirmations(state.view()), switches.rules, switches.requests, apps);
-    ConcurrencyLimit counterStreams =
-        ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
     Document document = new Document("Vantage", DESCRIPTION, Json.TYPES, ProblemDetails.class);
     Supplier<ObjectNode> openApi = Suppliers.memoize(document::toJson);
-
-    Router router = new Router(routes, document, state, health, auditor);
-    router.add("switches", SwitchApi.class, switchResource);
-    router.add("ports", PortApi.class, new PortResource(state, switches.requests, switches.queues));
-    router.add(
-        "topology",
-        TopologyApi.class,
-        new TopologyResource(state, switchResource, hosts, services.paths));
-    router.add("flows", FlowApi.class, new FlowResource(state, flows, switches.access));
-    router.add(
-        "groups", GroupApi.class, new GroupResource(state, switches.requests, switches.access));
-    router.add(
-        "meters", MeterApi.class, new MeterResource(state, switches.requests, switches.access));
-    router.add("intents", IntentApi.class, new IntentResource(new IntentStore(state), hosts, apps));
-    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, switches.access));
-    router.add(
-        "trace", TraceApi.class, new TraceResource(new Tracers(state, apps, switches.rules)));
-    Alarms alarms = new Alarms(state, health, switches.access, switches.versionAlarms);
-    router.add("alarms", AlarmApi.class, alarms::list);
-    router.add(
-        "convergence",
-        ConvergenceApi.class,
-        new ConvergenceResource(services.dispatcher.convergence(), apps));
-    router.addPerRequest(
-        "counters",
-        CounterApi.class,
-        http -> new CounterResource(switches.counters, switches.requests, counterStreams, http));
-    router.addPerRequest("events", EventApi.class, services.events::serve);
-    router.add("apps", AppApi.class, new AppResource(apps, new AppLogs(cluster), switches.access));
-    router.add("maps", AppMapApi.class, new AppMapResource(new AppMaps(state.network())));
-    router.add(
-        "replicas", ReplicaApi.class, new ReplicaResource(settings, maintenance, partitions));
-    router.add("partitions", PartitionApi.class, partitions);
-    router.add("seer", SeerApi.class, new SeerResource(seer));
-    router.add("upgrade", UpgradeApi.class, new UpgradeResource(cluster, state.network()));
-    router.add(
-        "configuration",
-        ConfigurationApi.class,
-        new ConfigurationResource(state, seer, apps, services.isHiddenKey));
-    router.add("backup", BackupApi.class, new BackupResource(services.backups, seer));
+    Router router = new Router(routes, document, state, admin.health, auditor);
+    addNetworkApis(router);
+    addClusterApis(router);
     router.addPerRequest(
         "access",
         AccessApi.class,
-        http -> new AccessResource(settings, cluster, identity, authenticator, auditLog, http));
+        http ->
+            new AccessResource(settings, cluster, identity, authenticator, admin.auditLog, http));
     router.addPerRequest("health", HealthApi.class, http -> () -> reportHealth(http));
     router.add(
-        "metrics", MetricsApi.class, new MetricsResource(services, health, alarms, identity));
+        "metrics",
+        MetricsApi.class,
+        new MetricsResource(admin, delays, dispatcher.packetInDelays(), identity));
     router.addPerRequest(
         "documentation", DocumentationApi.class, http -> new DocumentationResource(openApi, http));
   }
 
+  private void addNetworkApis(Router router) {
+    ReplicatedState state = admin.state;
+    AppControl apps = admin.apps;
+    SwitchResource switchResource = new SwitchResource(state, admin.access, admin.moves);
+    ConcurrencyLimit counterStreams =
+        ConcurrencyLimit.of(CounterResource.MAX_STREAMS, "subscribers already follow the counters");
+
+    router.add("switches", SwitchApi.class, switchResource);
+    router.add("ports", PortApi.class, new PortResource(state, admin.requests, admin.queues));
+    router.add(
+        "topology",
+        TopologyApi.class,
+        new TopologyResource(state, switchResource, admin.hosts, dispatcher.paths()));
+    router.add("flows", FlowApi.class, new FlowResource(state, admin.flows, admin.access));
+    router.add("groups", GroupApi.class, new GroupResource(state, admin.requests, admin.access));
+    router.add("meters", MeterApi.class, new MeterResource(state, admin.requests, admin.access));
+    router.add("intents", IntentApi.class, new IntentResource(admin.intents, admin.hosts, apps));
+    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, admin.access));
+    router.add("trace", TraceApi.class, new TraceResource(admin.tracers));
+    router.add("alarms", AlarmApi.class, admin.alarms::list);
+    router.add(
+        "convergence",
+        ConvergenceApi.class,
+        new ConvergenceResource(dispatcher.convergence(), apps));
+    router.addPerRequest(
+        "counters",
+        CounterApi.class,
+        http -> new CounterResource(admin.counters, admin.requests, counterStreams, http));
+    router.addPerRequest("events", EventApi.class, events::serve);
+    router.add("apps", AppApi.class, new AppResource(apps, admin.appLogs, admin.access));
+    router.add("maps", AppMapApi.class, new AppMapResource(admin.appMaps));
+  }
+
+  private void addClusterApis(Router router) {
+    ReplicatedState state = admin.state;
+    PartitionResource partitions = new PartitionResource(state, admin.moves);
+    router.add(
+        "replicas", ReplicaApi.class, new ReplicaResource(settings, admin.maintenance, partitions));
+    router.add("partitions", PartitionApi.class, partitions);
+    router.add("seer", SeerApi.class, new SeerResource(admin.seer));
+    router.add("upgrade", UpgradeApi.class, new UpgradeResource(state.cluster(), state.network()));
+    router.add(
+        "configuration",
+        ConfigurationApi.class,
+        new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey));
+    router.add("backup", BackupApi.class, new BackupResource(backups, admin.seer));
+  }
+
   private HealthResponse reportHealth(Context http) {
-    HealthResponse response = health.local();
+    HealthResponse response = admin.health.local();
     http.status(response.ready() ? 200 : ApiException.UNAVAILABLE);
     return response;
   }
@@ -257,7 +207,7 @@ public final class RestServer implements AutoCloseable {
     return Streams.concat(
         Stream.of(settings.http().bind()),
         settings.http().names().stream(),
-        services.state.cluster().members().stream().map(Replica::host));
+        admin.state.cluster().members().stream().map(Replica::host));
   }
 
   /** Returns the host for browsers. If the server listens everywhere, it is the replica's own. */
@@ -265,7 +215,7 @@ public final class RestServer implements AutoCloseable {
     String bind = settings.http().bind();
     boolean everywhere =
         InetAddresses.isInetAddress(bind) && InetAddresses.forString(bind).isAnyLocalAddress();
-    return services.state.cluster().members().stream()
+    return admin.state.cluster().members().stream()
         .filter(replica -> everywhere && replica.id().equals(settings.replica()))
         .findFirst()
         .map(Replica::host)
@@ -279,7 +229,7 @@ public final class RestServer implements AutoCloseable {
 
   @Override
   public void close() {
-    services.events.close();
+    events.close();
     server.close();
   }
 }

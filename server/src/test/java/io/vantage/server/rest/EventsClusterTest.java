@@ -16,7 +16,6 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.counters.Counters;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddFlows;
@@ -32,13 +31,10 @@ import io.vantage.seer.elector.Strategies;
 import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.Health;
-import io.vantage.server.admin.PortCounterReader;
 import io.vantage.server.admin.ReplicatedState;
-import io.vantage.server.admin.RulesOnSwitches;
-import io.vantage.server.admin.SwitchAccess;
-import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.backup.Backups;
@@ -47,11 +43,8 @@ import io.vantage.server.config.SettingsReader;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.events.Subscribers;
 import io.vantage.server.rest.EventTap.Told;
-import io.vantage.server.switches.Queues;
-import io.vantage.server.switches.SwitchRequests;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -149,22 +142,6 @@ class EventsClusterTest {
             name -> Strategies.named(name, List.of(replica), served.seer().vantageStrategy(), 0),
             new SwitchMover(view, dpid -> false, network::submit));
     ReplicatedState state = new ReplicatedState(cluster, network);
-    SwitchConnectivity nowhere =
-        new SwitchConnectivity(List.of(), List.of(), Optional.empty(), Optional.empty(), false);
-    RestServer.Switches switches =
-        new RestServer.Switches(
-            new SwitchAccess(state, dpid -> nowhere, served.openflow()),
-            new SwitchRequests(state.masters(), dpid -> Optional.empty()),
-            new Queues(
-                cluster.messaging(), dpid -> List.of(), dpid -> Optional.empty(), Path.of("")),
-            new RulesOnSwitches(
-                state,
-                (dpid, fresh) ->
-                    CompletableFuture.completedFuture(new Counters<>(Instant.EPOCH, List.of()))),
-            new PortCounterReader(state, dpid -> CompletableFuture.completedFuture(List.of())),
-            other -> false,
-            List::of,
-            dpid -> Optional.empty());
     Paths paths = new Paths(view::topology);
     Dispatcher dispatcher =
         new Dispatcher(
@@ -176,21 +153,18 @@ class EventsClusterTest {
             TimeSource.real(Clock.systemUTC()));
     AppControl apps =
         new AppControl(cluster, network, dispatcher.apps(), Set.of(), directory, Optional.empty());
-    RestServer.Services services =
-        new RestServer.Services(
-            state,
-            seer,
-            apps,
-            new Backups(
-                cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
-            paths,
-            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
-            key -> false,
-            new Delays(System::nanoTime),
-            dispatcher);
     RestServer server =
         new RestServer(
-            served, TestApi.identity(served), services, switches, () -> new Health(List.of()));
+            served,
+            TestApi.identity(served),
+            new Administration(
+                served, state, seer, apps, new NoSwitches(), () -> new Health(List.of())),
+            new Backups(
+                cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
+            new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
+            dispatcher,
+            new Delays(System::nanoTime),
+            key -> false);
     return new Node(cluster, network, seer, server);
   }
 

@@ -293,7 +293,7 @@ class OpenApiTest {
       throws IOException {
     Method operation =
         operations.stream()
-            .filter(each -> example.id.matches(each.getName() + "(OfSwitch|OfApi)?"))
+            .filter(each -> example.id.matches(each.getName() + "(OfSwitch)?"))
             .findFirst()
             .orElseThrow();
     if (answer.status() == 200

@@ -56,12 +56,10 @@ import io.vantage.seer.elector.Seer;
 import io.vantage.seer.elector.SwitchMover;
 import io.vantage.seer.measurement.RequestCounters;
 import io.vantage.seer.placement.Load;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.Health;
-import io.vantage.server.admin.PortCounterReader;
 import io.vantage.server.admin.ReplicatedState;
-import io.vantage.server.admin.RulesOnSwitches;
-import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.JsonSettings;
@@ -73,8 +71,6 @@ import io.vantage.server.events.RecentEvents;
 import io.vantage.server.events.Subscribers;
 import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
-import io.vantage.server.switches.Queues;
-import io.vantage.server.switches.SwitchRequests;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchGoneException;
@@ -228,44 +224,23 @@ public final class TestApi implements AutoCloseable {
     apps.start(CompletableFuture.completedFuture(null));
     seer.start();
     ReplicatedState state = new ReplicatedState(cluster, observed());
-    RestServer.Switches switches =
-        new RestServer.Switches(
-            new SwitchAccess(state, dpid -> connectivity, settings.openflow()),
-            new SwitchRequests(state.masters(), this::channel),
-            new Queues(
-                cluster.messaging(),
-                dpid -> List.of(cluster.local()),
-                dpid -> Optional.empty(),
-                jars.resolve("db.sock")),
-            new RulesOnSwitches(
-                state,
-                (dpid, fresh) ->
-                    silent.get()
-                        ? new CompletableFuture<>()
-                        : completedFuture(
-                            new Counters<>(
-                                Instant.EPOCH, onSwitches.getOrDefault(dpid, List.of())))),
-            new PortCounterReader(state, this::portCounters),
-            deadReplicas::contains,
-            List::of,
-            dpid -> Optional.empty());
     subscriptions = new Subscribers(events, cluster, eventLimits);
     Backups backups =
         new Backups(
             cluster, state.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
     identity = identity(settings);
-    RestServer.Services services =
-        new RestServer.Services(
-            state,
-            seer,
-            apps,
+    Administration admin =
+        new Administration(settings, state, seer, apps, new TwoSwitches(), () -> health);
+    server =
+        new RestServer(
+            settings,
+            identity,
+            admin,
             backups,
-            paths,
             subscriptions,
-            HIDDEN,
+            dispatcher,
             new Delays(System::nanoTime),
-            dispatcher);
-    server = new RestServer(settings, identity, services, switches, () -> health);
+            HIDDEN);
   }
 
   /** Returns a part of the API, through the client that commands use. */
@@ -310,38 +285,63 @@ public final class TestApi implements AutoCloseable {
     };
   }
 
-  /** Only the first switch is connected. It counts for ID 7, and refuses to touch port 2. */
-  private Optional<SwitchChannel> channel(DatapathId dpid) {
-    InvocationHandler answers =
-        (proxy, method, arguments) -> {
-          if (!method.getName().equals("sendAndConfirm")) {
-            List<Count> parts = List.of(new Count(2, 200), new Count(-1, -1));
-            return completedFuture(List.of(new EntryCounters(7, new Count(5, 500), parts)));
-          }
-          List<?> messages = (List<?>) arguments[0];
-          sent.addAll(messages);
-          boolean refuses = messages.get(0) instanceof SwitchMessage.PortMod mod && mod.port() == 2;
-          return completedFuture(
-              refuses
-                  ? Map.of(0, new SwitchError(7, 0, "BAD_PORT", SwitchError.Kind.BAD_PORT))
-                  : Map.of());
-        };
-    Class<?>[] type = {SwitchChannel.class};
-    return Optional.of(
-            (SwitchChannel) Proxy.newProxyInstance(getClass().getClassLoader(), type, answers))
-        .filter(any -> dpid.equals(S1));
-  }
-
-  /** Simulates port counters: the first switch receives 1 MB between two reads. */
-  private CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
-    if (!dpid.equals(S1)) {
-      return CompletableFuture.failedFuture(new SwitchGoneException("not connected here"));
+  private final class TwoSwitches extends NoSwitches {
+    @Override
+    public SwitchConnectivity connectivity(DatapathId dpid) {
+      return connectivity;
     }
-    int before = questions.getAndIncrement();
-    return CompletableFuture.completedFuture(
-        List.of(
-            new PortCounters(2, 0, 0, 0, 0, -1, -1, -1, -1),
-            new PortCounters(1, before, 0, 1_000_000L * before, 0, 1, 2, 3, 4)));
+
+    @Override
+    public boolean isUnreachable(ReplicaId replica) {
+      return deadReplicas.contains(replica);
+    }
+
+    @Override
+    public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
+      return silent.get()
+          ? new CompletableFuture<>()
+          : completedFuture(
+              new Counters<>(Instant.EPOCH, onSwitches.getOrDefault(dpid, List.of())));
+    }
+
+    /** Only the first switch is connected. It counts for ID 7, and refuses to touch port 2. */
+    @Override
+    public Optional<SwitchChannel> channel(DatapathId dpid) {
+      InvocationHandler answers =
+          (proxy, method, arguments) -> {
+            if (method.getName().equals("origin")) {
+              return Optional.empty();
+            } else if (!method.getName().equals("sendAndConfirm")) {
+              List<Count> parts = List.of(new Count(2, 200), new Count(-1, -1));
+              return completedFuture(List.of(new EntryCounters(7, new Count(5, 500), parts)));
+            }
+            List<?> messages = (List<?>) arguments[0];
+            sent.addAll(messages);
+            boolean refuses =
+                messages.get(0) instanceof SwitchMessage.PortMod mod && mod.port() == 2;
+            return completedFuture(
+                refuses
+                    ? Map.of(0, new SwitchError(7, 0, "BAD_PORT", SwitchError.Kind.BAD_PORT))
+                    : Map.of());
+          };
+      Class<?>[] type = {SwitchChannel.class};
+      return Optional.of(
+              (SwitchChannel) Proxy.newProxyInstance(getClass().getClassLoader(), type, answers))
+          .filter(any -> dpid.equals(S1));
+    }
+
+    /** Simulates port counters: the first switch receives 1 MB between two reads. */
+    @Override
+    public CompletableFuture<List<PortCounters>> portCounters(DatapathId dpid) {
+      if (!dpid.equals(S1)) {
+        return CompletableFuture.failedFuture(new SwitchGoneException("not connected here"));
+      }
+      int before = questions.getAndIncrement();
+      return CompletableFuture.completedFuture(
+          List.of(
+              new PortCounters(2, 0, 0, 0, 0, -1, -1, -1, -1),
+              new PortCounters(1, before, 0, 1_000_000L * before, 0, 1, 2, 3, 4)));
+    }
   }
 
   private static Path directory() {

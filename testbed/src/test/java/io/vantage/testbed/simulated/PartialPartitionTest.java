@@ -8,6 +8,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateKey;
 import io.vantage.server.Controller;
+import io.vantage.server.admin.Administration;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
@@ -168,5 +169,29 @@ class PartialPartitionTest {
 
       assertThat(leaders()).containsExactly(replica(1), replica(2), replica(3));
     }
+  }
+
+  @Test
+  void shouldWarnOperatorsOfTheCutUntilItHeals() {
+    start(3, "off");
+    CompletableFuture<Administration> admin = new CompletableFuture<>();
+    cluster
+        .replica(replica(3))
+        .orElseThrow()
+        .call(
+            0,
+            it ->
+                CompletableFuture.completedFuture(
+                    admin.complete(it.startAdministration(() -> true, List::of))));
+
+    cut("1-2");
+    simulation.sleep(PROMISED);
+    assertThat(admin.join().health.local().warnings())
+        .isNotEmpty()
+        .allMatch(text -> text.contains("r1") && text.contains("r2"));
+
+    cut("");
+    simulation.sleep(PROMISED);
+    assertThat(admin.join().health.local().warnings()).isEmpty();
   }
 }

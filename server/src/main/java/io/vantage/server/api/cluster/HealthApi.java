@@ -19,9 +19,19 @@ public interface HealthApi {
 
   @RequiresRole(Role.ANYONE)
   @Route(
-      value = {"GET /health", "GET health"},
+      value = "GET /health",
       statuses = {200, 503},
       replicated = false)
   @Description("Returns whether this replica is ready")
   HealthResponse getHealth();
+
+  @RequiresRole(Role.ANYONE)
+  @Route(
+      value = "GET health",
+      statuses = {200, 503},
+      replicated = false)
+  @Description("Returns the same as /health")
+  default HealthResponse getHealthOfApi() {
+    return getHealth();
+  }
 }

@@ -61,7 +61,8 @@ public interface CounterApi {
   }
 
   @Route(
-      value = {"GET counters", "GET switches/{dpid}/ports/counters"},
+      value = "GET counters",
+      ofSwitch = "switches/{dpid}/ports/counters",
       waits = true,
       notes = "Works on every replica, whichever one is a switch's master.")
   @Description("Reads the counters of all ports and links, or those of one switch")
@@ -70,7 +71,8 @@ public interface CounterApi {
       @Description(RATES) @Bounds(min = 1, max = 60) Optional<Integer> seconds);
 
   @Route(
-      value = {"GET tables", "GET switches/{dpid}/tables"},
+      value = "GET tables",
+      ofSwitch = "switches/{dpid}/tables",
       waits = true,
       notes =
           "Leaves out tables without rules or lookups, and switches that do not respond within two seconds.")

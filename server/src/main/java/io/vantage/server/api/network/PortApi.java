@@ -82,7 +82,7 @@ public interface PortApi {
       @Description("Queue ID.") int id,
       @Description(Json.WARNINGS) List<String> warnings) {}
 
-  @Route({"GET ports", "GET switches/{dpid}/ports"})
+  @Route(value = "GET ports", ofSwitch = "switches/{dpid}/ports")
   @Description("Lists the ports of all switches or one")
   List<PortResponse> listPorts(Optional<DatapathId> dpid);
 

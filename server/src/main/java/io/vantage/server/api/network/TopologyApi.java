@@ -106,7 +106,7 @@ public interface TopologyApi {
           double latencyMillis,
       @Description("Links of the path, in order.") List<Link> links) {}
 
-  @Route({"GET links", "GET switches/{dpid}/links"})
+  @Route(value = "GET links", ofSwitch = "switches/{dpid}/links")
   @Description("Lists the links of all switches or one")
   List<LinkResponse> listLinks(Optional<DatapathId> dpid);
 
@@ -114,7 +114,7 @@ public interface TopologyApi {
   @Description("Sets the weight or the capacity of the link at a port")
   LinkResponse changeLink(DatapathId dpid, PortNumber port, @Body LinkRequest settings);
 
-  @Route({"GET hosts", "GET switches/{dpid}/hosts"})
+  @Route(value = "GET hosts", ofSwitch = "switches/{dpid}/hosts")
   @Description("Lists the hosts of all switches or one")
   List<HostResponse> listHosts(Optional<DatapathId> dpid);
 

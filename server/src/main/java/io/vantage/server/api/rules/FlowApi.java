@@ -236,7 +236,8 @@ public interface FlowApi {
       @Description(Json.WARNINGS) List<String> warnings) {}
 
   @Route(
-      value = {"GET flows", "GET switches/{dpid}/flows"},
+      value = "GET flows",
+      ofSwitch = "switches/{dpid}/flows",
       large = true,
       notes = "Sorted by switch, table and priority, highest priority first.")
   @Description("Lists the flow rules of all switches or one")
@@ -255,7 +256,8 @@ public interface FlowApi {
           boolean fresh);
 
   @Route(
-      value = {"POST flows", "POST switches/{dpid}/flows"},
+      value = "POST flows",
+      ofSwitch = "switches/{dpid}/flows",
       notes =
           "The rules of a switch are added atomically if they fit into 48 kB. Longer"
               + " lists are added in"

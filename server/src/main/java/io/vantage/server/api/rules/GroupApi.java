@@ -127,7 +127,7 @@ public interface GroupApi {
     }
   }
 
-  @Route({"GET groups", "GET switches/{dpid}/groups"})
+  @Route(value = "GET groups", ofSwitch = "switches/{dpid}/groups")
   @Description("Lists the groups of all switches or one, with their counters")
   List<GroupResponse> listGroups(Optional<DatapathId> dpid, @QueryParameters EntryFilter filter);
 

@@ -86,7 +86,7 @@ public interface MeterApi {
     }
   }
 
-  @Route({"GET meters", "GET switches/{dpid}/meters"})
+  @Route(value = "GET meters", ofSwitch = "switches/{dpid}/meters")
   @Description("Lists the meters of all switches or one, with their counters")
   List<MeterResponse> listMeters(Optional<DatapathId> dpid, @QueryParameters EntryFilter filter);
 

@@ -73,8 +73,14 @@ public final class Document {
     List<Operation> added = new ArrayList<>();
     for (Method javaMethod : api.getDeclaredMethods()) {
       Route route = javaMethod.getAnnotation(Route.class);
-      for (String target : route == null ? new String[0] : route.value()) {
-        added.add(new Operation(tag, javaMethod, target, requestShapes));
+      if (route == null) {
+        continue;
+      }
+      String id = javaMethod.getName();
+      added.add(new Operation(tag, id, javaMethod, route.value(), requestShapes));
+      if (!route.ofSwitch().isEmpty()) {
+        String target = Operation.methodOf(route.value()) + " " + route.ofSwitch();
+        added.add(new Operation(tag, id + "OfSwitch", javaMethod, target, requestShapes));
       }
     }
     added.sort(

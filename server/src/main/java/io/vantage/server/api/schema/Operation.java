@@ -131,7 +131,7 @@ public final class Operation {
    *
    * @param target the HTTP method and the path, as written in the {@link Route}
    */
-  Operation(String tag, Method javaMethod, String target, Shapes requestShapes) {
+  Operation(String tag, String id, Method javaMethod, String target, Shapes requestShapes) {
     this.tag = tag;
     this.javaMethod = javaMethod;
     this.requestShapes = requestShapes;
@@ -139,8 +139,7 @@ public final class Operation {
     this.method = methodOf(target);
     this.path = pathOf(target);
     this.role = roleOf(javaMethod);
-    boolean isFirst = target.equals(route.value()[0]);
-    this.id = javaMethod.getName() + (isFirst ? "" : path.contains("{") ? "OfSwitch" : "OfApi");
+    this.id = id;
     javaMethod.setAccessible(true);
   }
 
@@ -156,7 +155,7 @@ public final class Operation {
 
   /** Returns the lowest role that may call a method with a {@link Route}. */
   public static Role roleOf(Method javaMethod) {
-    boolean reads = methodOf(javaMethod.getAnnotation(Route.class).value()[0]).equals("GET");
+    boolean reads = methodOf(javaMethod.getAnnotation(Route.class).value()).equals("GET");
     return Optional.ofNullable(javaMethod.getAnnotation(RequiresRole.class))
         .map(RequiresRole::value)
         .orElse(reads ? Role.VIEWER : Role.OPERATOR);

@@ -18,11 +18,11 @@ public @interface Route {
   String JSON = "application/json";
   String EVENT_STREAM = "text/event-stream";
 
-  /**
-   * The HTTP method and the path, for example {@code GET switches/{dpid}}. A second path limits the
-   * operation to one switch.
-   */
-  String[] value();
+  /** The HTTP method and the path, for example {@code GET switches/{dpid}}. */
+  String value();
+
+  /** A second path, which limits the operation to one switch. Its ID ends in "OfSwitch". */
+  String ofSwitch() default "";
 
   /** A longer description. */
   String notes() default "";
