@@ -27,7 +27,7 @@ public final class SwitchErrors {
   static final SwitchError BAD_OUT_PORT =
       new SwitchError(2, 4, "OFPET_BAD_ACTION/OFPBAC_BAD_OUT_PORT", Kind.BAD_PORT);
   static final SwitchError MATCH_INCONSISTENT =
-      new SwitchError(2, 10, "OFPET_BAD_ACTION/OFPBAC_MATCH_INCONSISTENT", Kind.OTHER);
+      new SwitchError(2, 10, "OFPET_BAD_ACTION/OFPBAC_MATCH_INCONSISTENT", Kind.MATCH_INCONSISTENT);
   static final SwitchError BAD_TABLE_ID =
       new SwitchError(5, 2, "OFPET_FLOW_MOD_FAILED/OFPFMFC_BAD_TABLE_ID", Kind.OTHER);
   static final SwitchError UNKNOWN_METER =

@@ -26,7 +26,17 @@ public record SwitchError(int type, int code, String text, Kind kind) {
     NOT_FOUND,
     /** The group cannot be deleted, because another group refers to it. */
     GROUP_IN_USE,
+    /** An action needs a header that the match does not require. */
+    MATCH_INCONSISTENT,
     /** Any other error. */
     OTHER
+  }
+
+  /** Returns the text, with advice if the name of the error does not explain it. */
+  public String explanation() {
+    return kind == Kind.MATCH_INCONSISTENT
+        ? text
+            + " (an action needs a header that the match does not require. For example, dec_ttl needs ip, and pop_vlan needs dl_vlan=N or vlan_vid=any)"
+        : text;
   }
 }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Spelling;
+import io.vantage.northbound.InvalidSettingException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -77,7 +78,7 @@ public record SettingLine(List<String> words, Map<String, String> values) {
       try {
         parsed.add(parser.apply(line));
       } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(position + " '" + line + "': " + e.getMessage(), e);
+        throw new InvalidSettingException(position, line, e.getMessage());
       }
     }
     return List.copyOf(parsed);

@@ -320,11 +320,12 @@ public final class AppRuntime implements AutoCloseable {
     Optional<AppFailure> sameType =
         lastFailure
             .filter(before -> thrown.getStackTrace().length == 0 && thrown.getMessage() == null)
-            .filter(before -> before.error().startsWith(thrown.getClass().getName()));
+            .filter(before -> before.type().equals(thrown.getClass().getName()));
     String text = Ascii.truncate(thrown.toString(), MAX_ERROR_LENGTH, " ...");
     return new AppFailure(
         time.clock().instant(),
         during,
+        thrown.getClass().getName(),
         sameType.map(AppFailure::error).orElse(text),
         sameType.map(AppFailure::place).orElseGet(() -> ownStackFrame(thrown)));
   }

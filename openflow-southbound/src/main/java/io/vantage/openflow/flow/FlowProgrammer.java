@@ -383,7 +383,7 @@ public final class FlowProgrammer {
     Report<DesiredKey> report =
         error.isEmpty()
             ? Report.added(key, revision)
-            : Report.failed(key, revision, cause(error.get()), error.get().text());
+            : Report.failed(key, revision, cause(error.get()), error.get().explanation());
     // An earlier answer may have been committed since the rule was sent.
     Optional<? extends DesiredEntry> current =
         key instanceof FlowKey rule ? view.flow(rule) : change.entry();

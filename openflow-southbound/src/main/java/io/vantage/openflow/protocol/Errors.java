@@ -153,6 +153,7 @@ public final class Errors {
       case "OFPGMFC_GROUP_EXISTS", "OFPMMFC_METER_EXISTS" -> Kind.ALREADY_EXISTS;
       case "OFPGMFC_UNKNOWN_GROUP", "OFPMMFC_UNKNOWN_METER" -> Kind.NOT_FOUND;
       case "OFPGMFC_CHAINED_GROUP" -> Kind.GROUP_IN_USE;
+      case "OFPBAC_MATCH_INCONSISTENT" -> Kind.MATCH_INCONSISTENT;
       default -> Kind.OTHER;
     };
   }

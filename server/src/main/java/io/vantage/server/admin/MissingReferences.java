@@ -38,9 +38,6 @@ public final class MissingReferences {
   private static final Set<Field> ARP_COMPATIBLE_FIELDS =
       Set.of(Field.IN_PORT, Field.ETH_SRC, Field.VLAN_VID, Field.VLAN_PCP);
 
-  private static final String INCONSISTENT_HINT =
-      " (an action needs a header that the match does not require. For example, dec_ttl needs ip, and pop_vlan needs dl_vlan=N or vlan_vid=any)";
-
   private final NetworkView view;
   private final Topology topology;
 
@@ -62,9 +59,7 @@ public final class MissingReferences {
     }
     Set<String> missing = missingReferences(entry.rule());
     if (missing.isEmpty()) {
-      return entry.reason().endsWith("MATCH_INCONSISTENT")
-          ? entry.reason() + INCONSISTENT_HINT
-          : entry.reason();
+      return entry.reason();
     }
     String error = entry.reason().isEmpty() ? "" : " (" + entry.reason() + ")";
     return "the switch has no " + String.join(" and no ", missing) + error;

@@ -16,6 +16,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
 import io.vantage.model.Spelling;
+import io.vantage.northbound.InvalidSettingException;
 import io.vantage.runtime.apps.AppSettingsReader;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -81,7 +82,7 @@ public final class JsonSettings implements AppSettingsReader {
       Class<C> type = (Class<C>) defaults.getClass();
       return json.treeToValue(whole, type);
     } catch (JsonMappingException e) {
-      throw new IllegalArgumentException(reason(e, whole), e);
+      throw explain(e, whole);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("settings must be a JSON object", e);
     }
@@ -92,7 +93,7 @@ public final class JsonSettings implements AppSettingsReader {
    */
   private static void refuseNull(Supplier<String> where, JsonNode value, JsonNode byDefault) {
     if (value.isNull() && !byDefault.isNull()) {
-      throw new IllegalArgumentException(where.get() + ": must not be null");
+      throw new InvalidSettingException(where.get(), "must not be null");
     }
     for (int at = 0; value.isArray() && at < value.size(); at++) {
       int index = at;
@@ -103,7 +104,7 @@ public final class JsonSettings implements AppSettingsReader {
   /**
    * Explains an error in terms of settings, because Jackson's own messages refer to Java classes.
    */
-  private static String reason(JsonMappingException problem, JsonNode settings) {
+  private static IllegalArgumentException explain(JsonMappingException problem, JsonNode settings) {
     StringBuilder where = new StringBuilder();
     JsonNode value = settings;
     for (JsonMappingException.Reference step : problem.getPath()) {
@@ -112,7 +113,12 @@ public final class JsonSettings implements AppSettingsReader {
           name == null ? "[" + step.getIndex() + "]" : where.isEmpty() ? name : "." + name);
       value = name == null ? value.path(step.getIndex()) : value.path(name);
     }
-    return (where.isEmpty() ? "" : where + ": ") + rule(problem, value);
+    if (!where.isEmpty()) {
+      return new InvalidSettingException(where.toString(), rule(problem, value));
+    }
+    return problem.getCause() instanceof InvalidSettingException invalid
+        ? invalid
+        : new IllegalArgumentException(rule(problem, value), problem);
   }
 
   private static String rule(JsonMappingException problem, JsonNode value) {

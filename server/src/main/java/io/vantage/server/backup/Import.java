@@ -23,6 +23,7 @@ import io.vantage.model.rule.Meter;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.StateKey;
 import io.vantage.network.store.DesiredState;
+import io.vantage.northbound.InvalidSettingException;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.admin.IntentStore;
@@ -49,8 +50,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Reads a document in the format of {@link Export}, and computes the state that results from
@@ -69,9 +68,6 @@ final class Import {
 
   /** The placeholder for the ID of a new intent during validation. */
   private static final IntentId PLACEHOLDER_ID = new IntentId(IntentId.MAX);
-
-  /** Matches an error message that begins with the path of a setting. */
-  private static final Pattern SETTING = Pattern.compile("((\\w++)[^ :]*+):? (.*)");
 
   private record AppSection(boolean running, Optional<ObjectNode> settings) {}
 
@@ -198,9 +194,8 @@ final class Import {
         configuration.put(Apps.settingsKey(name), requireMaxSize(text));
         stored.get().check(settings);
       } catch (IllegalArgumentException e) {
-        Matcher named = SETTING.matcher(String.valueOf(e.getMessage()));
-        throw named.matches() && settings.has(named.group(2))
-            ? new InvalidFieldException("settings." + named.group(1), named.group(3))
+        throw e instanceof InvalidSettingException invalid
+            ? new InvalidFieldException("settings." + invalid.setting, invalid.problem)
             : new InvalidFieldException("settings", e.getMessage());
       }
     }

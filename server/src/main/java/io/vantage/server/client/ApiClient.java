@@ -214,10 +214,8 @@ public final class ApiClient {
       } catch (IOException e) {
         if (e.getCause() instanceof CertificateException) {
           throw ClientCredentials.untrusted(url, e);
-        } else if (urls.size() == 1
-            && e instanceof SocketTimeoutException
-            && e.getMessage().startsWith("Read")) {
-          throw timedOut(url);
+        } else if (urls.size() == 1 && e.getCause() instanceof ApiException tokenTimeout) {
+          throw tokenTimeout;
         }
         failures.add(url + " (" + e.getMessage() + ")");
       }

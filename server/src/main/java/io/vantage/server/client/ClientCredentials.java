@@ -1,5 +1,6 @@
 package io.vantage.server.client;
 
+import com.google.common.base.Throwables;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.AccessApi;
@@ -10,11 +11,12 @@ import io.vantage.server.security.Pem;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +60,7 @@ public final class ClientCredentials {
       local = new ApiClient(List.of(url), timeout).of(AccessApi.class).getLocal(challenge);
     } catch (ApiException e) {
       if (e.status() == ApiException.TIMEOUT) {
-        throw new SocketTimeoutException("Read timed out");
+        throw new IOException("no response in time", e);
       }
       return Optional.empty(); // The request itself will report that no replica runs there.
     }
@@ -117,7 +119,11 @@ public final class ClientCredentials {
   /** Returns the error for a replica whose certificate has been rejected. */
   static ApiException untrusted(String url, IOException cause) {
     String reason =
-        String.valueOf(cause.getMessage()).contains("PKIX")
+        Throwables.getCausalChain(cause).stream()
+                .anyMatch(
+                    each ->
+                        each instanceof CertPathBuilderException
+                            || each instanceof CertPathValidatorException)
             ? "its authority is unknown, or its certificate has expired. VANTAGE_CA must name the cluster's ca.crt"
             : "its certificate is not for this host. 'vantage certificate issue' adds one";
     return ApiException.forbidden("cannot trust " + url + ": " + reason);

@@ -14,6 +14,7 @@ import com.typesafe.config.ConfigSyntax;
 import io.vantage.seer.elector.SeerSettings;
 import io.vantage.seer.elector.Strategies;
 import io.vantage.server.config.BadConfigurationException;
+import io.vantage.server.config.ConfigProblem;
 import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.Topologies;
@@ -151,8 +152,7 @@ public final class ExperimentFile {
         problems.isEmpty() || !experiments.isEmpty(), Iterables.getLast(problems.values(), ""));
     problems.forEach(
         (file, problem) ->
-            warnings.accept(
-                "warning: skipped " + (problem.contains(file) ? "" : file + ": ") + problem));
+            warnings.accept("warning: skipped " + Path.of(file).getFileName() + ": " + problem));
     return experiments;
   }
 
@@ -361,12 +361,13 @@ public final class ExperimentFile {
     try {
       var unused = SimulatedCluster.settings("r1", replicas, settings, Path.of(""));
     } catch (BadConfigurationException e) {
+      ConfigProblem problem = e.problems().get(0);
       FileValue culprit =
           all.stream()
-              .filter(each -> e.getMessage().contains(each.key()))
+              .filter(each -> ("vantage." + each.key()).startsWith(problem.key()))
               .findFirst()
               .orElse(block);
-      culprit.check(false, "is refused: " + e.getMessage().replace("hardcoded value: ", ""));
+      culprit.check(false, "is refused: " + problem.key() + ": " + problem.rule());
     }
     return settings;
   }

@@ -1,7 +1,5 @@
 package io.vantage.testbed.experiment.plan;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Longs;
@@ -140,14 +138,16 @@ record FileValue(String key, ConfigValue value) {
     try {
       return reader.get();
     } catch (IllegalArgumentException e) {
-      throw e.getMessage().startsWith(where())
+      throw e instanceof LocatedException
           ? e
-          : new IllegalArgumentException(where() + ": " + e.getMessage(), e);
+          : new LocatedException(where() + ": " + e.getMessage(), e);
     }
   }
 
   void check(boolean condition, String rule) {
-    checkArgument(condition, "%s: %s %s", where(), key, rule);
+    if (!condition) {
+      throw new LocatedException("%s: %s %s".formatted(where(), key, rule), null);
+    }
   }
 
   private String where() {
@@ -155,5 +155,12 @@ record FileValue(String key, ConfigValue value) {
     return origin.filename() != null
         ? origin.filename() + ", line " + origin.lineNumber()
         : isDefault() ? "the defaults" : origin.description();
+  }
+
+  /** An error whose message already names the line. */
+  private static final class LocatedException extends IllegalArgumentException {
+    LocatedException(String message, Throwable cause) {
+      super(message, cause);
+    }
   }
 }
