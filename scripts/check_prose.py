@@ -47,7 +47,12 @@ def pages() -> list[Path]:
 def sources() -> list[Path]:
     """Returns the files with the help texts and messages that users see."""
     patterns = [f"{module}/src/main/java/**/*.java" for module in SHIPPED_MODULES]
-    patterns += ["python/src/**/*.py", "mininet-topologies/*.py", "server/src/main/resources/reference.conf"]
+    patterns += [
+        "python/src/**/*.py",
+        "mininet-topologies/*.py",
+        "testbed/mininet/*.py",
+        "server/src/main/resources/reference.conf",
+    ]
     patterns += ["server/src/main/resources/**/*.js"]
     return sorted(file for pattern in patterns for file in HOME.glob(pattern))
 

@@ -20,7 +20,20 @@ from pathlib import Path
 
 import on_emulated_switches as emulated
 import on_openvswitch as real
-from programs import CHECKOUT, BenchmarkError, Etcd, OsKen, Program, PythonApp, TestController, Vantage, VantageOverWan
+from programs import (
+    CHECKOUT,
+    BenchmarkError,
+    Etcd,
+    NotStarted,
+    OsKen,
+    Program,
+    PythonApp,
+    RyuAlone,
+    RyuOnVantage,
+    TestController,
+    Vantage,
+    VantageOverWan,
+)
 
 SIZES = (10, 100, 1_000, 5_000)
 Table = dict[str, dict[str, float]]
@@ -47,6 +60,8 @@ BENCHMARKS = {
             emulated.packet_ins, functools.partial(Vantage, replicas=1, apps="learning-switch"), [TestController()]
         ),
         Benchmark(emulated.python_apps, functools.partial(PythonApp, replicas=1, apps=""), [OsKen()]),
+        Benchmark(real.ryu_apps, functools.partial(RyuOnVantage, apps=""), [RyuAlone()], [(0,), (20,)]),
+        Benchmark(emulated.failover, NotStarted),
         Benchmark(real.rules, peers=[real.Ofctl(), real.Ofctl("--bundle")]),
         Benchmark(
             real.forwarding, peers=[real.FixedRules(), TestController()], variants=[("tree,2,8",), ("fattree,4",)]

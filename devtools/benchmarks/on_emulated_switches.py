@@ -124,3 +124,12 @@ def growth(vantage: Vantage, seconds: float, size: int) -> Figures:
         yield f"{size} switches: CPU time of a new host, ms", cost_millis([f"hosts {n} 1" for n in range(501, 1001)])
         changes = [f"link {1 + i % size} {state}" for i in range(10) for state in ("down", "up")]
         yield f"{size} switches: CPU time of a link that fails or returns, ms", cost_millis(changes)
+
+
+def failover(vantage: Vantage, seconds: float) -> Figures:
+    """the pauses when each of three loaded replicas is killed in turn"""
+    rounds = max(3, round(seconds * 2 / 3))
+    command = [vantage.checkout / "scripts/devtools", "bench-failover", f"--rounds={rounds}"]
+    yield from json.loads(
+        subprocess.run(command, check=True, stdout=subprocess.PIPE, timeout=120 * rounds).stdout
+    ).items()

@@ -17,13 +17,10 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from on_emulated_switches import Figures
-from programs import CHECKOUT, BenchmarkError, Program, TestController, Vantage, VantageOverWan, until
-
-sys.path.append(str(CHECKOUT / "mininet-topologies"))
-
 from cluster import replicas_at
 from emulation import Emulation
+from on_emulated_switches import Figures
+from programs import HERE, BenchmarkError, Program, RyuAlone, TestController, Vantage, VantageOverWan, until
 from topologies import topology
 
 SWITCHES, RULES_PER_SWITCH = 16, 1250
@@ -236,3 +233,20 @@ def repair(vantage: Vantage, _: float) -> Figures:
                 gaps.setdefault(what, []).append(longest_gap(net["h1"], net[target], change))
         for what, millis in gaps.items():
             yield f"longest gap when {what}, ms", statistics.median(millis)
+
+
+def ryu_apps(controller: Vantage | RyuAlone, _: float, millis: int) -> Figures:
+    """a Ryu app behind three replicas, beside os-ken alone"""
+    if os.geteuid():
+        raise BenchmarkError("needs root, for Open vSwitch")
+    controller.spawn(sys.executable, HERE / "delay_relay.py", millis / 1000)
+    replicas = replicas_at(",".join(f"{host}:{6700 if millis else 6653}" for host in controller.hosts))
+
+    def result() -> re.Match[str] | None:
+        return re.search(r"result: ([\d.]+) ms .* (\d+) pairs", (controller.directory / "output.txt").read_text())
+
+    with contextlib.closing(Emulation(topology("single,1"), replicas, "OpenFlow13", False)) as emulation:
+        emulation.start()
+        until("the app's result", result)
+    yield f"Ryu app, switch {millis} ms away: first packet, ms", float(result()[1])
+    yield f"Ryu app, switch {millis} ms away: rules with a packet-out per second", float(result()[2])

@@ -254,6 +254,32 @@ class PythonApp(Vantage):
         until("the Python app", lambda: "my-switch" in self.call("/api/v1/apps"))
 
 
+class RyuAlone(Program):
+    """The app `ryu_rounds.py` on os-ken."""
+
+    name, hosts = "os-ken", HOSTS[:1]
+
+    def start(self) -> None:
+        environment = {**os.environ, "PYTHONPATH": str(CHECKOUT / "python/src")}
+        self.spawn(sys.executable, "-m", "vantage_ryu.manager", HERE / "ryu_rounds.py", env=environment)
+        until(self.name, lambda: listens(HOSTS[0], OPENFLOW_PORT))
+
+
+class RyuOnVantage(Vantage):
+    """The same app behind three replicas."""
+
+    def start(self) -> None:
+        super().start()
+        self.spawn(self.checkout / "vantage", "ryu", HERE / "ryu_rounds.py")
+
+
+class NotStarted(Vantage):
+    """A checkout, for a benchmark that starts its own replicas."""
+
+    def start(self) -> None:
+        """Does nothing."""
+
+
 class Switches(Program):
     """A ring of emulated switches, which `switches.py` plays."""
 

@@ -179,49 +179,6 @@ Module = tuple[str, int]
 """The name of a module, and its lines of Java without comments and blank lines."""
 
 
-def modules() -> None:
-    """Draws the modules before and after ADR 49. The height of a box shows the size of the module."""
-    picture = Picture("modules.svg", 810, 550, "The modules before and after the tools were separated from the product")
-
-    def stack(left: int, top: float, title: str, contents: list[Module], kind: str) -> float:
-        picture.text(left, top, title, "bold")
-        picture.text(left, top + 17, f"{sum(lines for _, lines in contents):,} lines", "small")
-        top += 26
-        for name, lines in contents:
-            height = max(22, round(lines / 170))
-            on = " on" if kind == "leads" else ""
-            picture.box(left, top, 245, height, kind)
-            picture.text(left + 8, top + height / 2 + 5, name, on)
-            picture.text(left + 237, top + height / 2 + 5, f"{lines:,}", "end small" + on)
-            top += height + 4
-        return top
-
-    picture.text(10, 20, "BEFORE", "small")
-    picture.text(295, 20, "AFTER", "small")
-    picture.line(275, 8, 275, 542, "line faint")
-    before = [
-        ("testbed", 11_289),
-        ("simulator", 1_673),
-        ("server", 21_158),
-        ("apps", 7_953),
-        ("seer-election", 4_414),
-        ("openflow-southbound", 8_325),
-        ("controller-core", 18_855),
-    ]
-    product = [
-        ("server", 23_397),
-        ("apps", 8_408),
-        ("seer-election", 4_508),
-        ("openflow-southbound", 7_880),
-        ("controller-core", 19_083),
-    ]
-    stack(10, 44, "A replica's class path", before, "leads")
-    stack(295, 44, "A replica's class path", product, "leads")
-    bottom = stack(555, 44, "Shipped beside it", [("testbed", 7_383), ("simulator", 1_872)], "box")
-    stack(555, bottom + 36, "Not shipped", [("devtools", 3_945), ("switch-fixtures", 627)], "box faint")
-    picture.save()
-
-
 if __name__ == "__main__":
     partitions()
     sequence(
@@ -255,4 +212,3 @@ if __name__ == "__main__":
     )
     seer()
     leader_placement()
-    modules()

@@ -1,12 +1,6 @@
 """Checks that Mininet gets the networks that Vantage reads. TopologiesTest covers the reading itself."""
 
-import sys
-from pathlib import Path
-
 import pytest
-
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-
 from mininet.topo import LinearTopo
 from mininet.topolib import TorusTopo, TreeTopo
 from topologies import TOPOLOGIES, TopologyError, VantageTopo, topology

@@ -1,7 +1,7 @@
 package io.vantage.devtools;
 
 import io.vantage.devtools.bench.BenchFailoverCommand;
-import io.vantage.devtools.bench.BenchTasksCommand;
+import io.vantage.devtools.bench.TaskCostsCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
 import io.vantage.devtools.faults.FindDefectsCommand;
@@ -22,7 +22,7 @@ import picocli.CommandLine.ScopeType;
       FindDefectsCommand.class,
       ReferenceCommand.class,
       BenchFailoverCommand.class,
-      BenchTasksCommand.class
+      TaskCostsCommand.class
     })
 public final class Devtools {
   @Option(

@@ -1,4 +1,7 @@
 package io.vantage.devtools.bench;
+import io.vantage.server.cli.base.ApiOptions;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 import io.vantage.model.DatapathId;
 import io.vantage.server.cli.base.ExitCode;
@@ -27,13 +30,7 @@ import picocli.CommandLine.Option;
  * Measures fail-over times by killing each replica in turn under load. The exit code is 1 if an
  * acknowledged update was lost.
  */
-@Command(
-    name = "bench-failover",
-    description = {
-      "Measures fail-over times under load.",
-      "It starts three replicas with emulated switches, and kills each replica in turn."
-    },
-    footer = {"", "Example:", "  scripts/devtools bench-failover --rounds 6"})
+@Command(name = "bench-failover", hidden = true, description = "Runs 'scripts/bench failover'.")
 public final class BenchFailoverCommand extends LocalCommand {
   private static final int REPLICAS = 3;
   private static final int CLIENTS = 4;
@@ -162,21 +159,10 @@ public final class BenchFailoverCommand extends LocalCommand {
     if (lost > 0 && directory == null) {
       err().println("--dir keeps the files of the replicas");
     }
-    out()
-        .printf(
-            "%d rounds, median and maximum: commands stalled for %s, packet-ins for %s;"
-                + " a killed replica was ready again after %s; %d updates acknowledged, %d lost%n",
-            commandMillis.getTotalCount(),
-            medianAndMax(commandMillis),
-            medianAndMax(packetInMillis),
-            medianAndMax(restartMillis),
-            acknowledged,
-            lost);
-    return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
+    Map<String, Long> figures = new LinkedHashMap<>(); addMedianAndWorst(figures, "pause of changes", commandMillis); addMedianAndWorst(figures, "pause of packet-ins", packetInMillis); addMedianAndWorst(figures, "restart until ready", restartMillis); figures.put("crash: acknowledged changes", (long) acknowledged); figures.put("crash: lost changes", (long) lost); out().println(ApiOptions.toJson(figures));return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  /** Formats the median and the maximum. */
-  private static String medianAndMax(Histogram millis) {
-    return millis.getValueAtPercentile(50) + " and " + millis.getMaxValue() + " ms";
-  }
+  
+
+private static void addMedianAndWorst(Map<String, Long> figures, String name, Histogram millis) { figures.put("crash: " + name + ", median, ms", millis.getValueAtPercentile(50)); figures.put("crash: " + name + ", worst, ms", millis.getMaxValue()); }
 }

@@ -180,7 +180,7 @@ public final class DemoCommand extends LocalCommand {
     }
     Path file = Path.of(topology).toAbsolutePath();
     return new MininetNetwork(
-        HOME.resolve("mininet-topologies"),
+        HOME.resolve("testbed/mininet"),
         Files.isRegularFile(file) ? "zoo," + file : topology,
         cluster.replicas(),
         cluster.replicas().get(0).logFile().resolveSibling("mininet.log"),

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Runs a network of Open vSwitch in Mininet, which needs root. It controls {@code
- * mininet-topologies/scenario.py} by exchanging one JSON object per line.
+ * testbed/mininet/scenario.py} by exchanging one JSON object per line.
  */
 public class MininetNetwork implements LabNetwork {
   private static final ObjectMapper JSON = new ObjectMapper();

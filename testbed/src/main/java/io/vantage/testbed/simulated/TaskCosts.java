@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Provides the CPU time of a replica's tasks for each kind of thread, as measured by {@code
- * scripts/devtools bench-tasks}.
+ * scripts/devtools task-costs}.
  */
 public final class TaskCosts {
   private static final ResourceBundle NANOS =

@@ -37,7 +37,7 @@ final class Laboratory implements AutoCloseable {
     network = Optional.empty();
     Mininet built =
         new Mininet(
-            HOME.resolve("mininet-topologies"),
+            HOME.resolve("testbed/mininet"),
             topology,
             cluster.replicas(),
             protocols,

@@ -9,9 +9,9 @@ import urllib.parse
 import urllib.request
 
 import pytest
-from harness import LAUNCHER, MODULE, REPLICAS, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
+from harness import HOME, LAUNCHER, REPLICAS, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
 
-MONITORING = MODULE.parent / "packaging" / "monitoring"
+MONITORING = HOME / "packaging" / "monitoring"
 
 
 def query(expression: str) -> list[dict]:

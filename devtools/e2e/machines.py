@@ -16,9 +16,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from harness import LAUNCHER, MODULE, eventually
+from harness import HOME, LAUNCHER, eventually
 
-DEPLOY = MODULE.parent / "docs" / "deploy"
+DEPLOY = HOME / "docs" / "deploy"
 REQUEST_SECONDS = 2
 
 

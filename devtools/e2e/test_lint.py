@@ -3,9 +3,9 @@
 import subprocess
 
 import pytest
-from harness import MODULE
+from harness import HOME
 
 
 @pytest.mark.slow
 def test_should_satisfy_the_linters() -> None:
-    subprocess.run([MODULE.parent / "scripts" / "lint"], check=True)
+    subprocess.run([HOME / "scripts" / "lint"], check=True)

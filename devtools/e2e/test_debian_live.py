@@ -9,12 +9,11 @@ from collections.abc import Iterator
 
 import pytest
 from container import Container
-from harness import MODULE
+from harness import HOME
 
 SECONDS = 3600
 pytestmark = [pytest.mark.machines, pytest.mark.timeout(SECONDS)]
 
-HOME = MODULE.parent
 PACKAGES = "dpkg-query --show | wc -l"
 SHOW_FAILURES = "grep -rhs -A 60 -e '<<< ' -e '= FAILURES' */target/surefire-reports/*.txt target/test-results"
 SERVICES = r"find /etc/systemd /etc/rc?.d -type l \( -path '*.wants/*' -o -name 'S*' \) -printf '%f\n'"

@@ -12,9 +12,8 @@ from pathlib import Path
 
 import pytest
 from container import Container
-from harness import LAUNCHER, MODULE
+from harness import HOME, LAUNCHER
 
-HOME = MODULE.parent
 PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
 STUDENT = "runuser -u student --"

@@ -11,7 +11,15 @@ SOURCES = [
     *HOME.glob("packaging/**/*.service"),
     *(
         file
-        for folder in ("python", "scripts", "mininet-topologies", "devtools/benchmarks", "docs")
+        for folder in (
+            "python",
+            "scripts",
+            "mininet-topologies",
+            "testbed/mininet",
+            "devtools/e2e",
+            "devtools/benchmarks",
+            "docs",
+        )
         for file in HOME.glob(f"{folder}/**/*.py")
     ),
 ]

@@ -4,16 +4,12 @@ from __future__ import annotations
 
 import os
 import re
-import sys
 import time
 
 import pytest
 from dummy_switches import PORTS, dummy_switches
-from harness import LAUNCHER, MODULE, controllers, eventually
+from harness import LAUNCHER, controllers, eventually
 from random_rules import LAST_TABLE, Generator
-
-sys.path.insert(0, str(MODULE.parent / "python" / "src"))
-
 from vantage_sdn import Client, VantageError
 
 SEED = int(os.environ.get("VANTAGE_SEED", "1"))

@@ -32,15 +32,15 @@ import picocli.CommandLine.Option;
 
 /** Measures the {@link TaskCosts} that simulated replicas use. */
 @Command(
-    name = "bench-tasks",
+    name = "task-costs",
     description = {
       "Measures the task costs that simulated replicas use.",
       "Three real replicas serve requests in this process. Their CPU time is divided by"
           + " the number of tasks in a simulation of the same load. This takes a minute,"
           + " during which nothing else should run."
     },
-    footer = {"", "Example:", "  scripts/devtools bench-tasks --out task-costs.properties"})
-public final class BenchTasksCommand extends LocalCommand {
+    footer = {"", "Example:", "  scripts/devtools task-costs --out task-costs.properties"})
+public final class TaskCostsCommand extends LocalCommand {
   private static final int REPLICAS = CalibrationLoad.REPLICAS;
   private static final int WARM_UP_SECONDS = 20;
   private static final int SECONDS = 20;
@@ -121,7 +121,7 @@ public final class BenchTasksCommand extends LocalCommand {
   /** Returns the mean CPU time of each kind of task, in the format of a properties file. */
   private static String costs(Map<String, Long> usedNanos, Multiset<String> tasks) {
     StringBuilder costs =
-        new StringBuilder("# Nanoseconds. Written by 'scripts/devtools bench-tasks'.\n");
+        new StringBuilder("# Nanoseconds. Written by 'scripts/devtools task-costs'.\n");
     double totalTasks = 0;
     double totalNanos = 0;
     for (Multiset.Entry<String> kind : tasks.entrySet()) {

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import sys
-
 import pytest
 from harness import (
     LAUNCHER,
-    MODULE,
     LiveTest,
     ScenarioProgram,
     await_paths,
@@ -16,9 +13,6 @@ from harness import (
     kill_replica,
     openvswitch,
 )
-
-sys.path.insert(0, str(MODULE.parent / "python" / "src"))
-
 from vantage_sdn import Client
 
 

@@ -7,7 +7,6 @@ import os
 import random
 import struct
 import subprocess
-import sys
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -16,12 +15,9 @@ from pathlib import Path
 
 import pytest
 from dummy_switches import dummy_switches
-from harness import DEADLINE_SECONDS, LAUNCHER, MODULE, Program, controllers, eventually, kill_replica
+from harness import DEADLINE_SECONDS, LAUNCHER, Program, controllers, eventually, kill_replica
 from scripted_controller import DATAPATH as DP
 from scripted_controller import ScriptedController, messages, ofp
-
-sys.path.insert(0, str(MODULE.parent / "python" / "src"))
-
 from vantage_sdn import Client, VantageError
 
 pytestmark = pytest.mark.slow

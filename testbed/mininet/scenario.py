@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Runs a Mininet network that end-to-end tests and the demo control through stdin and stdout.
 
-    /usr/bin/python3 mininet-topologies/scenario.py --topo internet2 \\
+    /usr/bin/python3 testbed/mininet/scenario.py --topo internet2 \\
         --replicas-at 127.0.0.1:6653,127.0.0.2:6653,127.0.0.3:6653 [--protocols OpenFlow13]
 
 This builds the network for replicas that are already running, then reads one JSON object per line from stdin
@@ -54,7 +54,10 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any, BinaryIO
+
+sys.path.insert(1, str(Path(__file__).resolve().parents[2] / "mininet-topologies"))
 
 from arps import Station, Stopwatch, ask
 from blackouts import BackgroundPings, loss_percent

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import MODULE
+from harness import HOME
 
 EXPERIMENT = """
 topology = abilene, at = [Chicago, Atlanta, Washington], cost = 0, rate = 10, duration = 12s
@@ -18,7 +18,7 @@ events = [{ at = 0s, replica = r1, delay = 150ms }, { at = 1s, fail = [Denver, S
 
 def rows(folder: Path, *options: str) -> dict[str, Any]:
     (folder / "my.conf").write_text(EXPERIMENT)
-    command = [str(MODULE.parent / "vantage"), "experiment", "my.conf", "--json", *options]
+    command = [str(HOME / "vantage"), "experiment", "my.conf", "--json", *options]
     return {row["strategy"]: row for row in json.loads(subprocess.check_output(command, cwd=folder))}
 
 

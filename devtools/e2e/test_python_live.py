@@ -7,8 +7,8 @@ import sys
 
 import pytest
 from harness import (
+    HOME,
     LAUNCHER,
-    MODULE,
     LiveTest,
     Program,
     ScenarioProgram,
@@ -18,8 +18,7 @@ from harness import (
     kill_replica,
 )
 
-PYTHON = MODULE.parent / "python"
-sys.path.insert(0, str(PYTHON / "src"))
+PYTHON = HOME / "python"
 
 from vantage_sdn import Client
 

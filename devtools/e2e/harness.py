@@ -11,7 +11,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
@@ -20,17 +19,15 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-MODULE = Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(MODULE))
-
 import cluster
 import leftovers
 import openvswitch
 
-SCENARIO = str(MODULE / "scenario.py")
-VANTAGE = str(MODULE / "vantage.py")
-FAKE_LAUNCHER = str(MODULE / "tests" / "fake_launcher")
-LAUNCHER = str(MODULE.parent / "vantage")
+HOME = Path(__file__).resolve().parents[2]
+SCENARIO = str(HOME / "testbed/mininet/scenario.py")
+VANTAGE = str(HOME / "mininet-topologies/vantage.py")
+FAKE_LAUNCHER = str(HOME / "mininet-topologies/tests" / "fake_launcher")
+LAUNCHER = str(HOME / "vantage")
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
 DEADLINE_SECONDS = 300
 """Only a defect takes this long, so that a slow machine makes tests slower but does not fail them."""

@@ -3,11 +3,7 @@
 from __future__ import annotations
 
 import struct
-import sys
 import unittest
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 
 import echoes
 from blackouts import Blackout, loss_percent

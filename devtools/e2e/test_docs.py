@@ -6,13 +6,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-import pytest
-from harness import LAUNCHER, MODULE
-
-HOME = MODULE.parent
-sys.path.insert(0, str(HOME / "scripts"))
-
 import check_prose
+import pytest
+from harness import HOME, LAUNCHER
 
 pytestmark = pytest.mark.slow
 

@@ -4,7 +4,7 @@ import json
 import subprocess
 
 import pytest
-from harness import MODULE
+from harness import HOME
 
 SEED = "2"
 """This seed first cuts two replicas apart, and then restarts the switches."""
@@ -13,7 +13,7 @@ SEED = "2"
 @pytest.mark.alone
 def test_should_keep_the_guarantees_while_real_faults_last() -> None:
     command = [
-        MODULE.parent / "scripts" / "devtools",
+        HOME / "scripts" / "devtools",
         "fault-test",
         "--live",
         "--faults",

@@ -15,7 +15,7 @@ import unittest.mock
 from pathlib import Path
 
 import pytest
-from harness import LAUNCHER, MODULE, eventually, listening
+from harness import HOME, LAUNCHER, eventually, listening
 from machines import DEPLOY, Machine, Updates, run
 from namespaces import own_network
 from openvswitch import ensure_open_vswitch, vsctl
@@ -83,7 +83,7 @@ class SeveralMachinesTest(unittest.TestCase):
         url = f"{machine.address}:8181"
         self.assertIn("r3", run(f"{LAUNCHER} replicas --url {url}"))
         app = f"import vantage_sdn as v; a = v.App('far', 'https://{url}'); a.on_host(print); a.run()"
-        environment = {**os.environ, "PYTHONPATH": str(MODULE.parent / "python" / "src")}
+        environment = {**os.environ, "PYTHONPATH": str(HOME / "python" / "src")}
         with subprocess.Popen([sys.executable, "-c", app], env=environment) as process:
             try:
                 eventually(lambda: "'far'" in str(machine.ask("/api/v1/apps")), "the app", 60)

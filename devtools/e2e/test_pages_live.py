@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import pytest
-from harness import MODULE, eventually, remains
-
-sys.path.insert(0, str(MODULE.parent / "scripts"))
-
 import openvswitch
+import pytest
 import run_pages
+from harness import eventually, remains
 
 
 @pytest.fixture

@@ -8,21 +8,17 @@ import itertools
 import os
 import re
 import subprocess
-import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, MODULE, await_convergence, controllers, eventually, kill_replica, openvswitch
+from harness import HOME, LAUNCHER, await_convergence, controllers, eventually, kill_replica, openvswitch
 from test_forwarding_live import network, ofctl
 
 # isort: split
 from mininet.topo import Topo
-
-sys.path.insert(0, str(MODULE.parent / "python" / "src"))
-
 from vantage_sdn import Client, VantageError
 
 pytestmark = pytest.mark.slow
@@ -221,7 +217,7 @@ def exabgp(configuration: Path, **settings: str) -> Iterator[None]:
     environment = {
         f"exabgp_{key}": value for key, value in {"daemon_user": "root", "api_cli": "false", **settings}.items()
     }
-    environment["PYTHONPATH"] = str(MODULE.parent / "python" / "src")
+    environment["PYTHONPATH"] = str(HOME / "python" / "src")
     process = subprocess.Popen(["exabgp", str(configuration)], env={**os.environ, **environment})
     try:
         yield
@@ -243,7 +239,7 @@ def test_should_follow_a_bgp_peer_and_take_many_routes(net, tmp_path):
     )
     assert not pings(net["h1"], "10.9.0.1")
     with exabgp(tmp_path / "peer.conf", tcp_bind="127.0.0.2", tcp_port="1790", api_ack="false"):
-        with exabgp(MODULE.parent / "python" / "examples" / "exabgp.conf"):
+        with exabgp(HOME / "python" / "examples" / "exabgp.conf"):
             eventually(lambda: pings(net["h1"], "10.9.0.1"), "the announced route carries pings", SECONDS)
             with commands.open("a") as more:
                 more.write("withdraw route 10.9.0.0/16 next-hop 10.0.3.3\n")
