@@ -18,9 +18,9 @@ from harness import (
     kill_replica,
 )
 
-PYTHON = HOME / "python"
-
 from vantage_sdn import Client
+
+PYTHON = HOME / "python"
 
 
 @pytest.mark.slow

@@ -243,7 +243,7 @@ class ArchitectureTest {
 
     assertThat(actual)
         .as(
-            "unless only names have changed, raise PeerFrame.VERSION; then copy %s to %s",
+            "If you have only added a call or changed names, copy %s to %s. Any other change also needs a higher PeerFrame.VERSION, which rules out a rolling upgrade, so prefer a new call",
             actual, pinned)
         .hasSameTextualContentAs(pinned);
   }

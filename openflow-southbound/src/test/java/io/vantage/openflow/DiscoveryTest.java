@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

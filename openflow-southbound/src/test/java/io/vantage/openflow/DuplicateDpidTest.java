@@ -3,10 +3,10 @@ package io.vantage.openflow;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

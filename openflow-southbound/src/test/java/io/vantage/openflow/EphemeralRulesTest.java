@@ -3,10 +3,10 @@ package io.vantage.openflow;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.vantage.openflow;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FailureCause;
@@ -16,8 +18,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.flow.FlowReconciler;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.Stage;
@@ -14,8 +16,6 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.flow.BaseRules;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.List;

@@ -4,6 +4,8 @@ import static io.vantage.openflow.FlowTest.rule;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowKey;
@@ -15,8 +17,6 @@ import io.vantage.network.Egress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,12 +3,12 @@ package io.vantage.openflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.HashSet;

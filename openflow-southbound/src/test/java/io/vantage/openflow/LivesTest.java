@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.rule.Action;
@@ -16,7 +17,6 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

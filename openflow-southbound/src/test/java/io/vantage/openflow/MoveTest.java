@@ -4,13 +4,13 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkEvent.MoveEnded;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.SwitchMove.Phase;
 import io.vantage.network.maintenance.MoveRequest;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel.Role;
 import java.time.Duration;
 import java.util.List;

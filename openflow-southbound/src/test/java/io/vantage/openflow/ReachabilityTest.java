@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.openflow.fake.Scenario;
 import io.vantage.openflow.reachability.SwitchRelays;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static io.vantage.openflow.FlowTest.rule;
 import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import io.vantage.southbound.SwitchMessage;

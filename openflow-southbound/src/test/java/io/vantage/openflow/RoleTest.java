@@ -4,12 +4,12 @@ import static io.vantage.openflow.fake.Scenario.BASE_RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import io.vantage.southbound.SwitchChannel.Role;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;

@@ -8,6 +8,7 @@ import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.security.ProtectionDomain;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ final class Rewriter implements ClassFileTransformer {
           "net/bytebuddy/",
           "com/esotericsoftware/minlog/",
           "org/junit/",
+          "org/jacoco/",
           "org/apache/maven/");
 
   /** The tags of constant pool entries (JVM specification, section 4.4). */
@@ -222,7 +224,10 @@ final class Rewriter implements ClassFileTransformer {
    */
   private static byte[] original(ClassLoader loader, String name, byte[] passed) {
     try (InputStream file = loader.getResourceAsStream(name + ".class")) {
-      return file == null ? passed : file.readAllBytes();
+      // The JVM would refuse a file without the method that the agent for coverage has added.
+      boolean isInstrumented =
+          new String(passed, StandardCharsets.ISO_8859_1).contains("$jacocoInit");
+      return file == null || isInstrumented ? passed : file.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

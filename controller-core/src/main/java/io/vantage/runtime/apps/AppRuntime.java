@@ -99,7 +99,7 @@ public final class AppRuntime implements AutoCloseable {
   /** Records an exception that a remote app has reported. */
   void recordRemoteFailure(String during, String error) {
     failures.increment();
-    lastFailure = Optional.of(new AppFailure(time.clock().instant(), during, error, ""));
+    lastFailure = Optional.of(new AppFailure(time.clock().instant(), during, "", error, ""));
     log.warn("app {} failed on {}: {}", name, during, error);
   }
 

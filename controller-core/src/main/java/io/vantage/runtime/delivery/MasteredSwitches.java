@@ -30,7 +30,7 @@ public final class MasteredSwitches {
   }
 
   /** Returns whether no replica is known that could handle the switch's packets now. */
-  boolean lacksLeader(DatapathId dpid) {
+  public boolean lacksLeader(DatapathId dpid) {
     return active(dpid).isEmpty() && masters.remote(dpid).isEmpty();
   }
 

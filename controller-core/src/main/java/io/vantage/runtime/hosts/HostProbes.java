@@ -170,13 +170,14 @@ public final class HostProbes {
 
   /**
    * Finds the addresses that a host has given up, after another host has claimed them. In a planned
-   * takeover the old owner may still answer for a moment, so it is probed a second time.
+   * takeover the old owner may still answer for a moment, so it is probed a second time. So is an
+   * owner whose switch is between two masters, because no probe has reached it.
    */
   CompletableFuture<Set<InetAddress>> releasedAddresses(Host host, Set<InetAddress> addresses) {
     return unansweredAddresses(host, addresses)
         .thenCompose(
             gone -> {
-              if (gone.containsAll(addresses)) {
+              if (gone.containsAll(addresses) && !switches.lacksLeader(host.location().dpid())) {
                 return CompletableFuture.completedFuture(gone);
               }
               CompletableFuture<Set<InetAddress>> later = new CompletableFuture<>();

@@ -93,6 +93,10 @@ class HostLearningTest {
     learn(B, address, 2);
 
     time.advance(MOMENT);
+    assertThat(network.view().topology().host(A, 0).orElseThrow().addresses())
+        .as("the owner could not be probed, so it gets a second chance")
+        .containsExactly(address);
+    time.advance(Duration.ofSeconds(1));
     assertThat(network.view().topology().host(A, 0).orElseThrow().addresses()).isEmpty();
     assertThat(network.view().topology().host(B, 0).orElseThrow().addresses())
         .containsExactly(address);
@@ -109,7 +113,7 @@ class HostLearningTest {
 
     addresses.forEach(address -> learn(B, address, 2));
 
-    time.advance(MOMENT.multipliedBy(3));
+    time.advance(MOMENT.multipliedBy(3).plusSeconds(1));
     assertThat(network.view().topology().host(A, 0).orElseThrow().addresses()).isEmpty();
     assertThat(network.view().topology().host(B, 0).orElseThrow().addresses())
         .containsExactlyInAnyOrderElementsOf(addresses);

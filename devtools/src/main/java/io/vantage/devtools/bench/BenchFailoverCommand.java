@@ -1,9 +1,7 @@
 package io.vantage.devtools.bench;
-import io.vantage.server.cli.base.ApiOptions;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 import io.vantage.model.DatapathId;
+import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.LocalClusterPlan;
@@ -18,7 +16,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -159,10 +159,18 @@ public final class BenchFailoverCommand extends LocalCommand {
     if (lost > 0 && directory == null) {
       err().println("--dir keeps the files of the replicas");
     }
-    Map<String, Long> figures = new LinkedHashMap<>(); addMedianAndWorst(figures, "pause of changes", commandMillis); addMedianAndWorst(figures, "pause of packet-ins", packetInMillis); addMedianAndWorst(figures, "restart until ready", restartMillis); figures.put("crash: acknowledged changes", (long) acknowledged); figures.put("crash: lost changes", (long) lost); out().println(ApiOptions.toJson(figures));return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
+    Map<String, Long> figures = new LinkedHashMap<>();
+    addMedianAndWorst(figures, "pause of changes", commandMillis);
+    addMedianAndWorst(figures, "pause of packet-ins", packetInMillis);
+    addMedianAndWorst(figures, "restart until ready", restartMillis);
+    figures.put("crash: acknowledged changes", (long) acknowledged);
+    figures.put("crash: lost changes", (long) lost);
+    out().println(ApiOptions.toJson(figures));
+    return lost == 0 ? ExitCode.OK : ExitCode.FAILED;
   }
 
-  
-
-private static void addMedianAndWorst(Map<String, Long> figures, String name, Histogram millis) { figures.put("crash: " + name + ", median, ms", millis.getValueAtPercentile(50)); figures.put("crash: " + name + ", worst, ms", millis.getMaxValue()); }
+  private static void addMedianAndWorst(Map<String, Long> figures, String name, Histogram millis) {
+    figures.put("crash: " + name + ", median, ms", millis.getValueAtPercentile(50));
+    figures.put("crash: " + name + ", worst, ms", millis.getMaxValue());
+  }
 }

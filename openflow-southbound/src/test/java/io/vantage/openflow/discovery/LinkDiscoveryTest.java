@@ -2,11 +2,11 @@ package io.vantage.openflow.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.LinkMedium;
 import io.vantage.network.NetworkEvent;
 import io.vantage.openflow.fake.Scenario;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

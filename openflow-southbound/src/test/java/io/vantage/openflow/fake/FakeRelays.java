@@ -1,11 +1,11 @@
 package io.vantage.openflow.fake;
 
 import io.vantage.cluster.ReplicaId;
+import io.vantage.datapath.simulated.SimulatedChannel;
+import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.DatapathId;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.reachability.SwitchRelays;
-import io.vantage.openflow.simulated.SimulatedChannel;
-import io.vantage.openflow.simulated.SimulatedSwitch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

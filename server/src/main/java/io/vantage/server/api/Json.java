@@ -40,10 +40,11 @@ import java.util.function.Function;
 /** Reads and writes the JSON of the API, including the types of the network model. Thread-safe. */
 public final class Json {
   /** The description of a field with warnings about a change. */
-  static final String WARNINGS =
+  public static final String WARNINGS =
       "Why the change may have no effect, for example because a port does not exist yet.";
 
-  static final String OWNER = "Name of the app or client that owns the item, by default 'rest'.";
+  public static final String OWNER =
+      "Name of the app or client that owns the item, by default 'rest'.";
 
   /** The maximum length of an owner's name, which every rule stores. */
   public static final int MAX_OWNER = 64;

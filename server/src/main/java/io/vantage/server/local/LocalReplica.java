@@ -112,14 +112,20 @@ public record LocalReplica(int number, Path directory) {
    */
   public boolean stop(Duration timeout) {
     signalAndWait(ProcessHandle::destroy, timeout);
-    return !kill();
+    boolean wasKilled = kill();
+    pidFile().delete();
+    return !wasKilled;
+  }
+
+  /** Returns whether the process has ended in another way than by {@link #stop}. */
+  public boolean hasDied() {
+    return Files.exists(pidFile().path()) && process().isEmpty();
   }
 
   /** Kills the process with SIGKILL, and returns whether it was running. */
   public boolean kill() {
     boolean running = process().isPresent();
     signalAndWait(ProcessHandle::destroyForcibly, Duration.ofSeconds(10));
-    pidFile().delete();
     return running;
   }
 

@@ -104,7 +104,7 @@ final class ClusterStatusCommand implements Runnable {
     Optional<Long> pid = replica.process().map(ProcessHandle::pid);
     return new Row(
         replica.id(),
-        pid.isEmpty() ? "stopped" : "not ready",
+        pid.isPresent() ? "not ready" : replica.hasDied() ? "dead" : "stopped",
         pid,
         replica.url(),
         replica.data().toString(),

@@ -1,7 +1,6 @@
-package io.vantage.openflow.simulated;
+package io.vantage.datapath.simulated;
 
 import io.vantage.cluster.OverloadedException;
-import io.vantage.datapath.simulated.PlainChannel;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.openflow.protocol.Errors;

@@ -1,8 +1,6 @@
-package io.vantage.openflow.simulated;
+package io.vantage.datapath.simulated;
 
 import io.vantage.datapath.SwitchErrors;
-import io.vantage.datapath.simulated.PlainChannel;
-import io.vantage.datapath.simulated.PlainSwitch;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
