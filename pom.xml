@@ -60,6 +60,7 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.6</snakeyaml.version>
+    <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
     <asm.version>9.10.1</asm.version>
@@ -328,6 +329,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars</groupId>
+        <artifactId>swagger-ui</artifactId>
+        <version>${swagger-ui.version}</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>

@@ -205,10 +205,13 @@ final class Browser implements AutoCloseable {
     return requests;
   }
 
-  /** Exceptions that no code of a page has caught. */
+  /**
+   * Exceptions that no code of a page has caught, and violations of its content security policy.
+   */
   List<String> exceptions() {
     for (LogEntry entry : driver.manage().logs().get(LogType.BROWSER)) {
-      if (entry.getMessage().contains("Uncaught")) {
+      if (entry.getMessage().contains("Uncaught")
+          || entry.getMessage().contains("Content Security Policy")) {
         exceptions.add(entry.getMessage());
       }
     }

@@ -7,15 +7,27 @@ import io.javalin.http.NotFoundResponse;
 import io.javalin.security.RouteRole;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves the web UI at {@code /}, and its files below {@code /page/}. This class is thread-safe.
+ * Serves the web UI at {@code /}, and its files and libraries below {@code /page/}. This class is
+ * thread-safe.
  */
 public final class WebUi {
   private static final String FOLDER = "/io/vantage/server/page/";
-  private static final Pattern FILE = Pattern.compile("[a-z]+\\.(html|css|json|js|svg)");
+  private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(html|css|json|js|svg)");
+  private static final String SWAGGER_UI = webJarFolder("org.webjars", "swagger-ui");
+
+  /** The folder of each file that comes from a library. */
+  private static final Map<String, String> LIBRARY_FOLDERS =
+      Map.of("swagger-ui-bundle.js", SWAGGER_UI, "swagger-ui.css", SWAGGER_UI);
+
+  /** The approximate memory that a stream from a jar occupies, whatever the size of the file. */
+  private static final int STREAM_BYTES = 64 << 10;
 
   /**
    * The content security policy. It allows only the web UI's own scripts, but connections to any
@@ -38,14 +50,27 @@ public final class WebUi {
     routes.get("/page/{file}", context -> serve(context, context.pathParam("file")), anyone);
   }
 
-  private static void serve(Context context, String name) throws IOException {
-    Matcher file = FILE.matcher(name);
-    try (InputStream in = file.matches() ? WebUi.class.getResourceAsStream(FOLDER + name) : null) {
-      if (in == null) {
-        throw new NotFoundResponse();
-      }
-      context.result(in.readAllBytes());
+  /** Returns the folder of a WebJar, whose name contains the version. */
+  private static String webJarFolder(String group, String name) {
+    try (InputStream in =
+        WebUi.class.getResourceAsStream(
+            "/META-INF/maven/" + group + "/" + name + "/pom.properties")) {
+      Properties artifact = new Properties();
+      artifact.load(in);
+      return "/META-INF/resources/webjars/" + name + "/" + artifact.getProperty("version") + "/";
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+  }
+
+  private static void serve(Context context, String name) {
+    Matcher file = FILE.matcher(name);
+    String folder = LIBRARY_FOLDERS.getOrDefault(name, FOLDER);
+    InputStream content = file.matches() ? WebUi.class.getResourceAsStream(folder + name) : null;
+    if (content == null) {
+      throw new NotFoundResponse();
+    }
+    Transfers.stream(context, content, STREAM_BYTES);
     context.contentType(ContentType.mimeTypeByExtension(file.group(1)));
     context.header("Content-Security-Policy", CONTENT_SECURITY_POLICY);
     context.header("X-Content-Type-Options", "nosniff");

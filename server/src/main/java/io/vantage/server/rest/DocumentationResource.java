@@ -16,8 +16,8 @@ record DocumentationResource(Supplier<ObjectNode> document, Context http)
   public RawResponse getDocs() {
     http.header(
         "Content-Security-Policy",
-        "default-src 'none'; connect-src 'self'; script-src 'unsafe-inline';"
-            + " style-src 'unsafe-inline'; base-uri 'none'; frame-ancestors 'none'");
+        "default-src 'none'; connect-src 'self'; script-src 'self'; style-src 'self';"
+            + " img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
     try {
       return new RawResponse(
           "text/html; charset=utf-8", Resources.toByteArray(getClass().getResource("docs.html")));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class WebUiTest {
   private static final Pattern LINKED =
-      Pattern.compile("(?:src=|href=|from |fetch\\()\"(?:/page|\\.)(/[a-z]+\\.[a-z]+)\"");
+      Pattern.compile("(?:src=|href=|from |fetch\\()\"(?:/page|\\.)(/[a-z-]+\\.[a-z]+)\"");
 
   private TestApi api;
 
@@ -42,6 +42,7 @@ class WebUiTest {
     Set<String> seen = new HashSet<>();
     Deque<String> texts = new ArrayDeque<>();
     texts.add(page.body().asText());
+    texts.add(api.send("GET", "/api/v1/docs", "").body().asText());
     while (!texts.isEmpty()) {
       for (var found : LINKED.matcher(texts.remove()).results().toList()) {
         if (seen.add(found.group(1))) {
@@ -51,7 +52,8 @@ class WebUiTest {
         }
       }
     }
-    assertThat(seen).contains("/main.js", "/style.css", "/icon.svg", "/spread.js");
+    assertThat(seen)
+        .contains("/main.js", "/style.css", "/icon.svg", "/spread.js", "/swagger-ui-bundle.js");
   }
 
   @Test

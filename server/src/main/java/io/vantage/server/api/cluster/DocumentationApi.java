@@ -12,7 +12,7 @@ import io.vantage.server.api.schema.Route;
 public interface DocumentationApi {
   @RequiresRole(Role.ANYONE)
   @Route(value = "GET docs", produces = "text/html", replicated = false)
-  @Description("Returns this documentation as an interactive page")
+  @Description("Returns this documentation in Swagger UI")
   RawResponse getDocs();
 
   @RequiresRole(Role.ANYONE)
