@@ -60,6 +60,7 @@
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.6</snakeyaml.version>
+    <d3.version>7.9.0</d3.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
@@ -334,6 +335,18 @@
         <groupId>org.webjars</groupId>
         <artifactId>swagger-ui</artifactId>
         <version>${swagger-ui.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>d3</artifactId>
+        <version>${d3.version}</version>
+        <!-- d3.min.js already contains all modules of D3. -->
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>

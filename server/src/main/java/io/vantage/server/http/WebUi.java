@@ -19,12 +19,14 @@ import java.util.regex.Pattern;
  */
 public final class WebUi {
   private static final String FOLDER = "/io/vantage/server/page/";
-  private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(html|css|json|js|svg)");
+  private static final Pattern FILE =
+      Pattern.compile("[a-z0-9-]+(?:\\.min)?\\.(html|css|json|js|svg)");
   private static final String SWAGGER_UI = webJarFolder("org.webjars", "swagger-ui");
+  private static final String D3 = webJarFolder("org.webjars.npm", "d3") + "dist/";
 
   /** The folder of each file that comes from a library. */
   private static final Map<String, String> LIBRARY_FOLDERS =
-      Map.of("swagger-ui-bundle.js", SWAGGER_UI, "swagger-ui.css", SWAGGER_UI);
+      Map.of("swagger-ui-bundle.js", SWAGGER_UI, "swagger-ui.css", SWAGGER_UI, "d3.min.js", D3);
 
   /** The approximate memory that a stream from a jar occupies, whatever the size of the file. */
   private static final int STREAM_BYTES = 64 << 10;

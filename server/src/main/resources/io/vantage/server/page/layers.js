@@ -1,4 +1,6 @@
-// Draws trees and fat trees in layers, with the switches of the hosts at the bottom.
+// Lays out trees and fat trees in layers, with the edge switches at the bottom.
+//
+// The library dagre is not used, because it tears pods apart and needs many seconds for a fat tree of 500 switches.
 
 const WIDTH = 1000;
 const LAYER_HEIGHT = 200;

@@ -1,10 +1,18 @@
-// Computes a graph layout, always the same one for the same graph.
-// Uses hop counts to some pivots (Pivot MDS), then a short spring relaxation.
+// Lays out any graph with d3-force. The same graph always gets the same layout.
+//
+// The simulation starts from positions that reflect the hop counts between nodes (Pivot MDS, by Brandes and Pich).
+// From D3's own starting positions, it needs five times as many steps and still leaves rings and grids tangled.
 
 const MAX_PIVOTS = 24;
 const POWER_STEPS = 60;
-const RELAX_STEPS = 120;
-const REPULSION_RANGE = 3;
+/** The link length for which D3's default forces are tuned. */
+const LINK_LENGTH = 30;
+/** A larger graph gets fewer steps of the simulation, so that 2,000 switches take about a second. */
+const MAX_SMALL_GRAPH_NODES = 100;
+const SMALL_GRAPH_STEPS = 300;
+const LARGE_GRAPH_STEPS = 60;
+/** The share of their strength that the forces have left in the last step. */
+const FINAL_ALPHA = 0.01;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 
 function hopsFrom(start, neighbours) {
@@ -78,55 +86,18 @@ function scaled(points, edges) {
   });
 }
 
-/** Visits every pair of points that are closer than REPULSION_RANGE. */
-function nearPairs(points, visit) {
-  const cells = new Map();
-  points.forEach(([x, y], i) => {
-    const key = `${Math.floor(x / REPULSION_RANGE)},${Math.floor(y / REPULSION_RANGE)}`;
-    cells.has(key) ? cells.get(key).push(i) : cells.set(key, [i]);
-  });
-  for (const [key, members] of cells) {
-    const [column, row] = key.split(",").map(Number);
-    for (const [right, down] of [[0, 0], [1, 0], [-1, 1], [0, 1], [1, 1]]) {
-      const others = cells.get(`${column + right},${row + down}`) ?? [];
-      for (const a of members) {
-        for (const b of others) {
-          if (right !== 0 || down !== 0 || a < b) visit(a, b);
-        }
-      }
-    }
-  }
-}
-
-function relax(points, edges) {
-  for (let step = 0; step < RELAX_STEPS; step++) {
-    const heat = 0.25 * (1 - step / RELAX_STEPS);
-    const forces = points.map(() => [0, 0]);
-    const push = (a, b, strength, dx, dy) => {
-      forces[a][0] += strength * dx;
-      forces[a][1] += strength * dy;
-      forces[b][0] -= strength * dx;
-      forces[b][1] -= strength * dy;
-    };
-    nearPairs(points, (a, b) => {
-      const dx = points[a][0] - points[b][0];
-      const dy = points[a][1] - points[b][1];
-      const distance = Math.hypot(dx, dy) || 0.01;
-      if (distance < REPULSION_RANGE) push(a, b, (0.5 * (1 - distance / REPULSION_RANGE)) / (distance * distance), dx, dy);
-    });
-    for (const [a, b] of edges) {
-      const dx = points[b][0] - points[a][0];
-      const dy = points[b][1] - points[a][1];
-      const distance = Math.hypot(dx, dy) || 0.01;
-      push(a, b, (0.5 * (distance - 1)) / distance, dx, dy);
-    }
-    points.forEach((point, i) => {
-      const length = Math.hypot(...forces[i]) || 1;
-      const move = Math.min(length, heat) / length;
-      point[0] += forces[i][0] * move;
-      point[1] += forces[i][1] * move;
-    });
-  }
+/** Returns the points after a simulation in which nodes repel each other and links act as springs. */
+function simulateForces(points, edges) {
+  const { forceLink, forceManyBody, forceSimulation } = globalThis.d3;
+  const nodes = points.map(([x, y]) => ({ x: x * LINK_LENGTH, y: y * LINK_LENGTH }));
+  const steps = nodes.length <= MAX_SMALL_GRAPH_NODES ? SMALL_GRAPH_STEPS : LARGE_GRAPH_STEPS;
+  forceSimulation(nodes)
+    .stop()
+    .alphaDecay(1 - FINAL_ALPHA ** (1 / steps))
+    .force("links", forceLink(edges.map(([source, target]) => ({ source, target }))).distance(LINK_LENGTH))
+    .force("repulsion", forceManyBody())
+    .tick(steps);
+  return nodes.map(({ x, y }) => [x / LINK_LENGTH, y / LINK_LENGTH]);
 }
 
 /** Returns a position for every node. Links are pairs of IDs. Self-links are ignored. */
@@ -146,7 +117,6 @@ export function spread(ids, links) {
   const rows = centred(pivotHops(neighbours));
   const axes = directions(rows, 2);
   const raw = ids.map((_, node) => axes.map(axis => axis.reduce((sum, each, i) => sum + each * rows[i][node], 0)));
-  const points = scaled(raw, edges);
-  relax(points, edges);
+  const points = simulateForces(scaled(raw, edges), edges);
   return new Map(ids.map((id, i) => [id, points[i]]));
 }

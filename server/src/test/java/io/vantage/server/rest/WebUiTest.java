@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class WebUiTest {
   private static final Pattern LINKED =
-      Pattern.compile("(?:src=|href=|from |fetch\\()\"(?:/page|\\.)(/[a-z-]+\\.[a-z]+)\"");
+      Pattern.compile("(?:src=|href=|from |fetch\\()\"(?:/page|\\.)(/[a-z0-9.-]+\\.[a-z]+)\"");
 
   private TestApi api;
 
@@ -53,7 +53,13 @@ class WebUiTest {
       }
     }
     assertThat(seen)
-        .contains("/main.js", "/style.css", "/icon.svg", "/spread.js", "/swagger-ui-bundle.js");
+        .contains(
+            "/main.js",
+            "/style.css",
+            "/icon.svg",
+            "/spread.js",
+            "/d3.min.js",
+            "/swagger-ui-bundle.js");
   }
 
   @Test
