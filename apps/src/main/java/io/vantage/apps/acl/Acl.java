@@ -1,6 +1,6 @@
 package io.vantage.apps.acl;
 
-import static com.google.common.base.Preconditions.checkArgument;
+import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
@@ -56,9 +56,10 @@ public final class Acl implements App {
 
     public Settings {
       var unused = parse(rules);
-      checkArgument(
+      checkSetting(
           EDGE.equals(switches) || ALL.equals(switches),
-          "switches: must be edge or all, not %s",
+          "switches",
+          "must be edge or all, not %s",
           switches);
       rules = List.copyOf(rules);
     }

@@ -1,6 +1,6 @@
 package io.vantage.apps.forwarding;
 
-import static com.google.common.base.Preconditions.checkArgument;
+import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.support.SettingLine;
@@ -34,9 +34,10 @@ public final class Forwarding implements App {
     public static final Settings DEFAULT = new Settings(true, "hops", 20_000);
 
     public Settings {
-      checkArgument(
+      checkSetting(
           List.of("hops", "latency", "weight").contains(metric),
-          "metric must be hops, latency or weight, not '%s'",
+          "metric",
+          "must be hops, latency or weight, not '%s'",
           metric);
       SettingLine.requireWithin("maxRules", maxRules, 0, 1_000_000);
     }

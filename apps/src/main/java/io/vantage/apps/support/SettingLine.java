@@ -1,6 +1,7 @@
 package io.vantage.apps.support;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -69,16 +70,16 @@ public record SettingLine(List<String> words, Map<String, String> values) {
    */
   public static <T> List<T> parseAll(
       String setting, List<String> lines, int max, Function<String, T> parser) {
-    checkArgument(lines != null, "%s: must be a list of strings", setting);
-    checkArgument(lines.size() <= max, "%s: at most %s lines, not %s", setting, max, lines.size());
+    checkSetting(lines != null, setting, "must be a list of strings");
+    checkSetting(lines.size() <= max, setting, "at most %s lines, not %s", max, lines.size());
     List<T> parsed = new ArrayList<>();
     for (String line : lines) {
       String position = setting + "[" + parsed.size() + "]";
-      checkArgument(line != null, "%s: must be a string", position);
+      checkSetting(line != null, position, "must be a string");
       try {
         parsed.add(parser.apply(line));
       } catch (IllegalArgumentException e) {
-        throw new InvalidSettingException(position, line, e.getMessage());
+        throw new InvalidSettingException(position, "'" + line + "': " + e.getMessage(), e);
       }
     }
     return List.copyOf(parsed);
@@ -143,8 +144,8 @@ public record SettingLine(List<String> words, Map<String, String> values) {
 
   /** Rejects a number that is out of range. */
   public static void requireWithin(String setting, int value, int min, int max) {
-    checkArgument(
-        value >= min && value <= max, "%s must be from %s to %s, got %s", setting, min, max, value);
+    checkSetting(
+        value >= min && value <= max, setting, "must be from %s to %s, got %s", min, max, value);
   }
 
   /**

@@ -356,10 +356,10 @@ class AclTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "edge | permit src=10.0.0.1 | rules[0] 'permit src=10.0.0.1': must say allow, allow reply or deny",
+        "edge | permit src=10.0.0.1 | rules[0]: 'permit src=10.0.0.1': must say allow, allow reply or deny",
         "edge | src=10.0.0.1        | must say allow, allow reply or deny, not ''",
         "edge | allow deny          | must say allow, allow reply or deny, not 'allow deny'",
-        "edge | deny to=10.0.0.1    | rules[0] 'deny to=10.0.0.1': unknown key 'to'",
+        "edge | deny to=10.0.0.1    | rules[0]: 'deny to=10.0.0.1': unknown key 'to'",
         "some | deny                | switches: must be edge or all, not some"
       })
   void shouldRefuseSettingsThatItCannotRead(String switches, String rule, String reason) {

@@ -326,7 +326,7 @@ class BalancerTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "to=10.0.0.1                              | services[0] 'to=10.0.0.1': dst must be an IPv4",
+        "to=10.0.0.1                              | services[0]: 'to=10.0.0.1': dst must be an IPv4",
         "dst=10.0.0.0/24 to=10.0.0.1              | dst must be an IPv4 address",
         "dst=10.0.0.100                           | to is missing",
         "dst=10.0.0.100 to=10.0.0.1*0             | a weight must be from 1 to 64, not '0'",

@@ -52,7 +52,7 @@ class DhcpSettingsTest {
           10.0.0.0/24 | 10.0.0.5 | 10.0.0.9 | ''         | ''       | ''    | 60 | server must be an IPv4 address
           10.0.0.0/24 | 10.0.0.5 | 10.0.0.9 | 10.0.0.1   | 10.0.0.9 | ''    | 60 | router must not be between first and last
           10.0.0.0/24 | 10.0.0.5 | 10.0.0.9 | 10.0.0.1   | ''       | dns.x | 60 | dns must be an IPv4 address, got 'dns.x'
-          10.0.0.0/24 | 10.0.0.5 | 10.0.0.9 | 10.0.0.1   | ''       | ''    | 9  | leaseSeconds must be from 10
+          10.0.0.0/24 | 10.0.0.5 | 10.0.0.9 | 10.0.0.1   | ''       | ''    | 9  | leaseSeconds: must be from 10
           ''          | 10.0.0.5 | ''       | ''         | ''       | ''    | 60 | need a subnet
           """)
   void shouldSayWhatIsWrong(

@@ -193,7 +193,7 @@ class LimitsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "host=10.0.0.1               | limits[0] 'host=10.0.0.1': kbps is missing",
+        "host=10.0.0.1               | limits[0]: 'host=10.0.0.1': kbps is missing",
         "host=10.0.0.1 kbps=0        | kbps must be a whole number from 1 to 100000000, not 0",
         "host=10.0.0.0/24 kbps=1     | For a prefix, write ip=",
         "host=::1 kbps=1.5           | kbps must be a whole number from 1 to 100000000, not 1.5",

@@ -151,7 +151,7 @@ class MirrorTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "port=1 to=3               | mirrors[0] 'port=1 to=3': switch is missing",
+        "port=1 to=3               | mirrors[0]: 'port=1 to=3': switch is missing",
         "switch=1 port=1           | to is missing",
         "switch=1 to=3             | must have port or at least one of dport, dst, host",
         "switch=1 port=3 to=3      | : 'port=' and 'to=' must differ",

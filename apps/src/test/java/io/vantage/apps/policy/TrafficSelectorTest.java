@@ -151,7 +151,7 @@ class TrafficSelectorTest {
 
     assertThatThrownBy(
             () -> SettingLine.parseAll("rules", List.of("src=10.0.0.1", "dport=1"), 5, reader))
-        .hasMessageStartingWith("rules[1] 'dport=1': sport and dport need");
+        .hasMessageStartingWith("rules[1]: 'dport=1': sport and dport need");
     assertThatThrownBy(() -> SettingLine.parseAll("rules", List.of("", "", ""), 2, reader))
         .hasMessage("rules: at most 2 lines, not 3");
     assertThatThrownBy(

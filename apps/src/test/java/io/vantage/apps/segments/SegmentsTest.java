@@ -463,7 +463,7 @@ class SegmentsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "ports=1/1                  | segments[1] 'ports=1/1': must have one word without '='",
+        "ports=1/1                  | segments[1]: 'ports=1/1': must have one word without '='",
         "labs                       | must have ports, trunks or hosts",
         "labs ports=1               | ports: '1' is not a port. Use SWITCH/PORT, such as 1/3",
         "labs ports=x/1             | ports: 'x' is not a datapath id",

@@ -139,9 +139,9 @@ class StatisticsTest {
   @Test
   void shouldSayWhatIsWrongWithSettings() {
     assertThatThrownBy(() -> new StatisticsSettings(0, 1, 1, 1, 1))
-        .hasMessage("pollSeconds must be from 1 to 3600, got 0");
+        .hasMessage("pollSeconds: must be from 1 to 3600, got 0");
     assertThatThrownBy(() -> new StatisticsSettings(1, 101, 1, 1, 1))
-        .hasMessage("utilisationPercent must be from 0 to 100, got 101");
+        .hasMessage("utilisationPercent: must be from 0 to 100, got 101");
     assertThatThrownBy(() -> new StatisticsSettings(1, 1, 1, 101, 1))
         .hasMessage("flaps must be from 0 to 100, got 101");
   }

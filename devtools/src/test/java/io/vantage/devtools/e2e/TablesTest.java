@@ -125,7 +125,7 @@ class TablesTest {
     awaitText("error-text", "10.0.0.300");
     fill("text", "priority=777,ip,nw_dst=10.9.9.9,actions=group:99");
     save();
-    awaitText("error-text", "group");
+    awaitText("error-text", "^(?!.*vantage flow remove).*group");
     browser.press(Keys.ESCAPE);
     awaitText("alarm-count", "1 alarm");
     awaitText("history", "alarm at s1: the switch has refused the rule");
@@ -141,7 +141,7 @@ class TablesTest {
     press("Change");
     fill("text", "priority=777,ip,nw_dst=10.9.9.8,actions=group:99");
     save();
-    awaitText("error-text", "group");
+    awaitText("error-text", "^(?!.*vantage flow remove).*group");
     awaitText("listing-rows", "^(?!.*group:99).*10.9.9.8 actions=drop.*added");
     fill(
         "text",
@@ -214,6 +214,9 @@ class TablesTest {
     browser.click("#views [href='#table=routes']");
     browser.click("#listing-add button");
     fill("prefix", "10.8.0.0/16");
+    fill("via", "10.6.0.2");
+    save();
+    awaitText("form-error", "^the next hop 10.6.0.2 is unreachable");
     fill("via", "10.7.0.2");
     save();
     awaitText("listing-rows", "10.7.0.0.16.*10.8.0.0.16");

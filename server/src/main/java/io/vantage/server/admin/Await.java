@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import com.google.common.collect.Maps;
+import io.vantage.northbound.InvalidSettingException;
 import io.vantage.cluster.FeatureLevelTooLowException;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.OverloadedException;
@@ -104,6 +106,8 @@ public final class Await {
         || cause instanceof TooFewReplicasException
         || cause instanceof SwitchGoneException) {
       return ApiException.unavailable(message);
+    } else if (cause instanceof InvalidSettingException invalid) {
+      return ApiException.badRequest(invalid.path(), invalid.rule());
     } else if (cause instanceof IllegalArgumentException) {
       return ApiException.badRequest("body", message);
     }

@@ -9,6 +9,7 @@ import io.vantage.network.Confirmations;
 import io.vantage.network.NetworkView;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.schema.FieldError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -54,14 +55,15 @@ final class FlowConfirmation {
     refused.ifPresent(
         entry -> {
           FlowRule rule = entry.rule();
-          throw ApiException.conflict(
-              "switch %s refused the rule with priority %s and match '%s': %s%s"
+          String refusal =
+              "switch %s refused the rule with priority %s and match '%s': %s"
                   .formatted(
                       rule.dpid(),
                       rule.priority(),
                       MatchText.text(rule.match()),
-                      new MissingReferences(view).reason(entry),
-                      rule.hasTimeout() ? "" : ". " + removalHint(rule)));
+                      new MissingReferences(view).reason(entry));
+          String detail = rule.hasTimeout() ? refusal : refusal + ". " + removalHint(rule);
+          throw new ApiException(409, detail, List.of(new FieldError("body", refusal)));
         });
   }
 

@@ -121,7 +121,9 @@ public final class ApiException extends RuntimeException {
     return status;
   }
 
-  /** Returns the invalid parts of the request, if the status is 400. */
+  /**
+   * Returns the invalid parts of the request, if the status is 400 or a switch has refused a rule.
+   */
   public List<FieldError> errors() {
     return errors;
   }

@@ -14,5 +14,6 @@ public record ProblemDetails(
     @Description("The HTTP status.") @Bounds(min = 400, max = 599) int status,
     @Description("What is wrong with this request.") String detail,
     @Description("Path of the request.") String instance,
-    @Description("All invalid parts of the request, if the status is 400.")
+    @Description(
+            "All invalid parts of the request, if the status is 400 or a switch has refused a rule.")
         Optional<List<FieldError>> errors) {}

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
+import io.vantage.northbound.InvalidSettingException;
 import io.vantage.model.Spelling;
 import io.vantage.northbound.InvalidSettingException;
 import io.vantage.runtime.apps.AppSettingsReader;
@@ -114,7 +115,7 @@ public final class JsonSettings implements AppSettingsReader {
       value = name == null ? value.path(step.getIndex()) : value.path(name);
     }
     if (!where.isEmpty()) {
-      return new InvalidSettingException(where.toString(), rule(problem, value));
+      return new InvalidSettingException(where.toString(), rule(problem, value), problem);
     }
     return problem.getCause() instanceof InvalidSettingException invalid
         ? invalid

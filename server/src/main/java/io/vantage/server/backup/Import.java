@@ -195,7 +195,7 @@ final class Import {
         stored.get().check(settings);
       } catch (IllegalArgumentException e) {
         throw e instanceof InvalidSettingException invalid
-            ? new InvalidFieldException("settings." + invalid.setting, invalid.problem)
+            ? new InvalidFieldException("settings." + invalid.path(), invalid.rule())
             : new InvalidFieldException("settings", e.getMessage());
       }
     }

@@ -2,10 +2,17 @@
 
 const API = "/api/v1/";
 
+/** The field names with which the API refers to the whole input. They mean nothing to the user. */
+const WHOLE_INPUT = ["body", "query", "rule"];
+
+export function describeFieldError({ field, rule }) {
+  return WHOLE_INPUT.includes(field) ? rule : `${field}: ${rule}`;
+}
+
 /** An error response, with the message of its problem document. */
 export class ApiError extends Error {
   constructor(status, problem) {
-    const rules = (problem.errors ?? []).map(error => `${error.field}: ${error.rule}`);
+    const rules = (problem.errors ?? []).map(describeFieldError);
     super(rules.join("; ") || (problem.detail ?? `HTTP status ${status}`));
     this.status = status;
     /** The invalid fields of the request, each as {field, rule}. */

@@ -1,7 +1,7 @@
 // The forms for changes. An error appears beside the field that has caused it.
 
 import { announce } from "./actions.js";
-import { ApiError, change, read } from "./api.js";
+import { ApiError, change, describeFieldError, read } from "./api.js";
 import { byId, element } from "./dom.js";
 
 function control({ name, value = "", choices, lines }) {
@@ -12,13 +12,21 @@ function control({ name, value = "", choices, lines }) {
   return lines ? element("textarea", { ...plain, rows: lines }, value) : element("input", { ...plain, value: String(value) });
 }
 
-/** Shows each error beside the field whose name it starts with, and any other beside the last field. */
+/** Returns whether the path of a field error, such as subnets[1], refers to a field or to a part of it. */
+function isWithin(path, apiPath) {
+  return path === apiPath || path.startsWith(`${apiPath}[`) || path.startsWith(`${apiPath}.`);
+}
+
+/** Shows each field error beside its field. Other errors appear beside the main field, or else at the end of the form. */
 function showErrors(fields, failure) {
-  const errors = failure?.fields?.length ? failure.fields.map(({ field, rule }) => [field, rule])
-    : failure ? [["", failure instanceof ApiError ? failure.message : `the replica does not answer (${failure.message})`]] : [];
-  const fieldOf = texts => fields.find(({ name, alias = name }) => texts.some(text => new RegExp(`^(${alias})\\b`).test(text))) ?? fields.at(-1);
+  const message = failure instanceof ApiError ? failure.message : `the replica does not answer (${failure.message})`;
+  const errors = (failure.fields?.length ? failure.fields : [{ field: "body", rule: message }]).map(error => {
+    const field = fields.find(({ name, apiPath = name }) => isWithin(error.field, apiPath));
+    return field ? { field, text: error.rule } : { field: fields.find(each => each.isMain), text: describeFieldError(error) };
+  });
+  byId("form-error").textContent = errors.filter(error => !error.field).map(error => error.text).join(". ");
   for (const field of fields) {
-    const own = errors.filter(error => fieldOf(error) === field).map(([name, rule]) => (name.startsWith("line") ? `${name}: ${rule}` : rule));
+    const own = errors.filter(error => error.field === field).map(error => error.text);
     byId(`error-${field.name}`).textContent = own.join(". ");
     byId(`field-${field.name}`).ariaInvalid = own.length > 0 ? "true" : null;
   }
@@ -28,8 +36,8 @@ function showErrors(fields, failure) {
 /**
  * Opens a form, which stays open until its change has succeeded.
  *
- * @param fields each as {name, label, value, hint}. `choices` makes a menu, `lines` a text area, and `alias` is a pattern
- *     for the API's names of the field.
+ * @param fields each as {name, label, value, hint}. `choices` makes a menu, and `lines` a text area. `apiPath` is the
+ *     field's path in errors of the API, by default its name. The field with `isMain` also shows errors that name no field.
  * @param submit gets the values by name, and returns the message to announce
  */
 function openForm(title, fields, submit) {
@@ -54,6 +62,7 @@ function openForm(title, fields, submit) {
       element("p", { class: "note" }, field.hint ?? ""),
       element("p", { id: `error-${field.name}`, class: "bad", role: "alert" }),
     ]),
+    element("p", { id: "form-error", class: "bad", role: "alert" }),
     element("div", { class: "row" }, button, element("button", { type: "button", onclick: () => dialog.close() }, "Cancel"))));
   dialog.showModal();
 }
@@ -62,15 +71,14 @@ function openForm(title, fields, submit) {
 export function editRule(network, dpid, old) {
   const switches = [...network.switches.values()].filter(({ id }) => !old || id === dpid).map(({ id, name }) => [id, name]);
   openForm(old ? "Change a rule" : "Add rules", [
-    { name: "switch", label: "Switch", alias: "dpid", value: dpid, choices: switches },
-    { name: "text", label: "Rule", lines: 4, value: old?.text,
+    { name: "switch", label: "Switch", apiPath: "dpid", value: dpid, choices: switches },
+    { name: "text", label: "Rule", lines: 4, isMain: true, value: old?.text,
       hint: "In the syntax of ovs-ofctl, such as table=5,priority=200,ip,nw_dst=10.0.0.2,actions=output:2. A rule that forwards belongs in table 5." },
   ], async ({ switch: id, text }) => {
     const add = (rule, query) => change("POST", `switches/${id}/flows/text?wait=ADDED${query}`, { text: rule, owner: old?.owner || "web" });
     const { warnings } = await add(text, old ? `&replace=${encodeURIComponent(old.text)}` : "").catch(async failure => {
       // A rule that the switch has refused may have displaced the old one, which worked.
       if (failure.status === 409 && old?.state === "ADDED") await add(old.text, "");
-      failure.message = failure.message.replace(/ It stays listed.*/, ""); // That advice is for the command line.
       throw failure;
     });
     return [`${network.nameOf(id)} has confirmed the rule`, ...warnings].join(". Warning: ");
@@ -79,14 +87,14 @@ export function editRule(network, dpid, old) {
 
 export function addIntent(network) {
   openForm("Add an intent between two hosts", [
-    { name: "name", label: "Name", alias: "intent" },
+    { name: "name", label: "Name", apiPath: "intent" },
     { name: "a", label: "One host", hint: "Its name, such as h1, or its IP or MAC address." },
     { name: "b", label: "Other host" },
     { name: "protect", label: "Keep a backup path ready", value: false },
     { name: "metric", label: "Best path by", choices: ["hops", "latency", "free-capacity", "weight"].map(each => [each, each]) },
   ], async ({ name, a, b, ...options }) => {
     if ((await read("intents")).intents.some(({ id }) => id === name)) {
-      throw new ApiError(409, { detail: `intent ${name} exists already. Choose another name` });
+      throw new ApiError(409, { errors: [{ field: "intent", rule: `intent ${name} exists already. Choose another name` }] });
     }
     const body = { type: "host-to-host", a: network.findHost(a)?.mac ?? a, b: network.findHost(b)?.mac ?? b, ...options };
     const { id } = await (name ? change("PUT", `intents/${encodeURIComponent(name)}`, body) : change("POST", "intents", body));
@@ -96,8 +104,8 @@ export function addIntent(network) {
 
 export function addRoute() {
   openForm("Add a route", [
-    { name: "prefix", label: "Destination", hint: "Such as 10.8.0.0/16." },
-    { name: "via", label: "Next hop", hint: "An address in one of the subnets of the app router." },
+    { name: "prefix", label: "Destination", apiPath: "add[0].prefix", hint: "Such as 10.8.0.0/16." },
+    { name: "via", label: "Next hop", apiPath: "add[0].via", hint: "An address in one of the subnets of the app router." },
   ], async route => {
     await change("POST", "routes", { add: [route] });
     return `added the route to ${route.prefix}`;

@@ -16,19 +16,33 @@ export function record(text, { isFailure = false, millisAgo = 0 } = {}) {
   return node;
 }
 
+/**
+ * Returns the alarms that have no counterpart among the others. Alarms have no ID, and their messages can change. So
+ * equal alarms are paired first, and the rest are paired by kind, switch and port.
+ */
+function unpaired(alarms, others) {
+  const candidates = [...others];
+  const takeCounterpart = (alarm, keys) => {
+    const index = candidates.findIndex(other => keys.every(key => other[key] === alarm[key]));
+    if (index >= 0) candidates.splice(index, 1);
+    return index >= 0;
+  };
+  return alarms
+    .filter(alarm => !takeCounterpart(alarm, Object.keys(alarm)))
+    .filter(alarm => !takeCounterpart(alarm, ["kind", "dpid", "port"]));
+}
+
 /** Records each alarm when it is raised, and when it ends. */
 export function followAlarms(network) {
-  let before = new Map();
+  let before = [];
   network.addEventListener("alarms", () => {
-    const keyOf = ({ dpid, port, kind, message }) => [kind, dpid ?? message.slice(0, 20), port].join();
-    const now = new Map(network.alarms.map(alarm => [keyOf(alarm), alarm]));
-    for (const [key, alarm] of now) {
+    for (const alarm of unpaired(network.alarms, before)) {
       const millisAgo = alarm.since ? Math.max(0, Date.now() - Date.parse(alarm.since)) : 0;
-      if (!before.has(key)) record(`alarm at ${network.placeOf(alarm)}: ${alarm.message}`, { isFailure: true, millisAgo });
+      record(`alarm at ${network.placeOf(alarm)}: ${alarm.message}`, { isFailure: true, millisAgo });
     }
-    for (const [key, alarm] of before) {
-      if (!now.has(key)) record(`the alarm "${alarm.kind}" at ${network.placeOf(alarm)} has ended`);
+    for (const alarm of unpaired(before, network.alarms)) {
+      record(`the alarm "${alarm.kind}" at ${network.placeOf(alarm)} has ended`);
     }
-    before = now;
+    before = network.alarms;
   });
 }

@@ -126,9 +126,9 @@ export class Listing {
     const heads = columns.map(([head]) => element("button",
       { type: "button", "data-key": `sort ${head}`, onclick: () => setTimeout(() => this.#choose({ sort: sort === head ? `-${head}` : head })) },
       head + (sort === head ? " ▲" : sort === `-${head}` ? " ▼" : "")));
-    const cell = (value, [, , format = String]) => (value == null || value === "" ? "" : format(value));
+    const cell = (value, item, [, , format = String]) => (value == null || value === "" ? "" : format(value, item));
     const built = table(capital(this.#address.get("table")), [...heads, ...(buttons ? [element("span", { class: "unseen" }, "changes")] : [])],
-      page.map(({ item, values }) => [...values.map((value, i) => cell(value, columns[i])), ...(buttons ? [element("div", { class: "row" }, buttons(item))] : [])]));
+      page.map(({ item, values }) => [...values.map((value, i) => cell(value, item, columns[i])), ...(buttons ? [element("div", { class: "row" }, buttons(item))] : [])]));
     built.querySelectorAll("tbody tr").forEach(row => columns.forEach(([head], i) => { row.cells[i].dataset.head = head; }));
     return built;
   }

@@ -9,14 +9,20 @@ import { addIntent, addRoute, configureApp, editRule } from "./forms.js";
 
 const READ_MILLIS = 60000;
 const STALE_MILLIS = 30000;
-const GOOD = /^(added|installed|up|connected|running|ready|active)$/;
-const BAD = /^(failed|down|not |refused)/;
+const STATE_CLASSES = { added: "good", installed: "good", running: "good", failed: "bad", refused: "bad" };
 
 const list = async (name, query = "") => (await read(name + query, READ_MILLIS))[name];
 const keyOf = flow => flow.dpid + flow.text;
 const code = text => element("code", {}, text);
-const state = text => element("span", { class: `state ${GOOD.test(text) ? "good" : BAD.test(text) ? "bad" : ""}` }, text);
-const entryState = ({ state: word, reason }) => word.toLowerCase().replace("_", " ") + (reason ? `: ${reason}` : "");
+const entryState = ({ state, reason }) => state.toLowerCase().replace("_", " ") + (reason ? `: ${reason}` : "");
+const entryClass = ({ state }) => STATE_CLASSES[state.toLowerCase()] ?? "";
+const stateColumn = (textOf, classOf) => ["state", textOf, (text, item) => element("span", { class: `state ${classOf(item)}` }, text)];
+const goodIf = flag => item => (item[flag] ? "good" : "bad");
+
+function appClass(app) {
+  const classes = Object.values(app.replicas).map(entryClass);
+  return classes.includes("bad") ? "bad" : classes.includes("") ? "" : "good";
+}
 
 function button(text, key, onclick) {
   return element("button", { type: "button", class: "change", "data-key": `${text} ${key}`, "aria-label": `${text} ${key}`,
@@ -38,7 +44,8 @@ function withRates(flows, before) {
  * Returns the tables by name. Each has these parts:
  *
  * - `load` returns the items, given the previous ones.
- * - `columns` are lists of a heading, a function from an item to a text or number, and optionally one that formats that.
+ * - `columns` are lists of a heading, a function from an item to a text or number, and optionally a formatter,
+ *   which gets that value and the item.
  * - `buttons` returns the changes for an item, and `add` has the text and the action of the button for a new item.
  */
 export function defineTables(network) {
@@ -63,22 +70,22 @@ export function defineTables(network) {
   return {
     switches: {
       load: () => [...network.switches.values()],
-      columns: [["switch", sw => sw.name, toMap], ["datapath ID", sw => sw.id, code], ["state", sw => (sw.connected ? "connected" : "not connected"), state],
+      columns: [["switch", sw => sw.name, toMap], ["datapath ID", sw => sw.id, code], stateColumn(sw => (sw.connected ? "connected" : "not connected"), goodIf("connected")),
         ["master", sw => network.leaderOf(sw)], ["partition", sw => sw.partition], ["OpenFlow", sw => sw.openflow], ["ports", sw => sw.ports],
         ["software", sw => `${sw.hardware} ${sw.software}`]],
     },
     ports: {
       load: () => [...network.ports.values()].filter(port => port.up || port.port !== "local"),
-      columns: [switchColumn, ["port", port => port.port], ["name", port => port.name], ["state", port => (port.up ? "up" : "down"), state],
+      columns: [switchColumn, ["port", port => port.port], ["name", port => port.name], stateColumn(port => (port.up ? "up" : "down"), goodIf("up")),
         ["leads to", port => [...peerOf(port), ...hostsAt(port).map(host => network.hostName(host))].join(", ")],
-        ...["received", "sent"].map(way => [way, port => network.counters.rate(port, way), bits])],
+        ...["received", "sent"].map(way => [way, port => network.counters.rate(port, way), rate => bits(rate)])],
       buttons: port => [button(port.up ? "Disable" : "Enable", network.placeOf(port), self => send(self,
         `${network.placeOf(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
     },
     links: {
       load: async () => (await list("links")).map(link => ({ ...link, dpid: link.from.dpid })),
       columns: [["from", link => network.placeOf(link.from)], ["to", link => network.placeOf(link.to)], ["latency", link => link.latencyMillis, millis],
-        ["load", link => network.counters.between(link.from, link.to), bits], ["capacity", link => link.capacityMbps, mbps => bits(1e6 * mbps)],
+        ["load", link => network.counters.between(link.from, link.to), rate => bits(rate)], ["capacity", link => link.capacityMbps, mbps => bits(1e6 * mbps)],
         ["weight", link => link.weight]],
     },
     hosts: {
@@ -89,7 +96,7 @@ export function defineTables(network) {
     rules: {
       load: async before => withRates((await list("flows", "?all=true")).filter(flow => !isGone(flow)), before),
       columns: [switchColumn, ["table", flow => flow.table], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
-        ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], ["state", entryState, state],
+        ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], stateColumn(entryState, entryClass),
         ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
       add: ["Add rule", dpid => editRule(network, dpid)],
       buttons: flow => (["core", "forwarding", "fragments", "requests"].includes(flow.owner) ? [] : [
@@ -100,12 +107,12 @@ export function defineTables(network) {
       load: () => list("groups"),
       columns: [switchColumn, ["group", group => group.id, String], ["type", group => group.type],
         ["buckets", group => [...new Set(group.buckets.map(bucket => `[${bucket.actions}]`))].join(" "), code],
-        ["owner", group => group.owner], ["state", entryState, state], ["packets", group => group.packets]],
+        ["owner", group => group.owner], stateColumn(entryState, entryClass), ["packets", group => group.packets]],
     },
     meters: {
       load: () => list("meters"),
       columns: [switchColumn, ["meter", meter => meter.id, String], ["rate", meter => meter.rate], ["unit", meter => meter.unit], ["owner", meter => meter.owner],
-        ["state", entryState, state], ["packets", meter => meter.packets], ["dropped", meter => meter.droppedPackets]],
+        stateColumn(entryState, entryClass), ["packets", meter => meter.packets], ["dropped", meter => meter.droppedPackets]],
     },
     intents: {
       load: () => list("intents"),
@@ -113,14 +120,14 @@ export function defineTables(network) {
         ["connects", ({ a, b, ingress = [], egress = [] }) =>
           (a ? [a, b].map(mac => network.hostNamed(mac)) : [...ingress, ...egress].map(port => network.placeOf(port))).join(", ")],
         ["path", ({ paths: [path] }) => path && [path.from, ...path.links.map(link => link.to)].map(name).join(" → ")],
-        ["state", entryState, state]],
+        stateColumn(entryState, entryClass)],
       add: ["Add intent", () => addIntent(network)],
       buttons: ({ id }) => [button("Remove", id, self => send(self, `removing the intent ${id}`, "DELETE", `intents/${encodeURIComponent(id)}`))],
     },
     routes: {
       load: () => list("routes"),
       columns: [["prefix", route => route.prefix], ["via", route => route.via], ["origin", route => route.origin],
-        ["state", route => (route.active ? "active" : "not in use"), state]],
+        stateColumn(route => (route.active ? "active" : "not in use"), goodIf("active"))],
       add: ["Add route", addRoute],
       buttons: ({ prefix, origin }) => (origin !== "dynamic" ? [] :
         [button("Remove", prefix, self => send(self, `removed the route to ${prefix}`, "POST", "routes", { withdraw: [prefix] }))]),
@@ -128,12 +135,12 @@ export function defineTables(network) {
     apps: {
       load: () => list("apps"),
       columns: [["app", app => app.name], ["version", app => app.version || "built in"],
-        ["state", app => [...new Set(Object.values(app.replicas).map(entryState))].join(", "), state], ["warnings", app => app.warnings.join(". ")]],
+        stateColumn(app => [...new Set(Object.values(app.replicas).map(entryState))].join(", "), appClass), ["warnings", app => app.warnings.join(". ")]],
       buttons: app => [button("Settings", app.name, () => configureApp(app.name)), appButton(app)],
     },
     replicas: {
       load: () => network.members,
-      columns: [["replica", member => member.id], ["state", member => (member.ready ? "ready" : `not ready: ${member.reasons.join(", ")}`), state],
+      columns: [["replica", member => member.id], stateColumn(member => (member.ready ? "ready" : `not ready: ${member.reasons.join(", ")}`), goodIf("ready")),
         ["leads", leadership], ["address", member => member.url]],
       buttons: ({ id, drained }) => [button(drained ? "Undrain" : "Drain", id, self =>
         send(self, drained ? `${id} may lead again` : `${id} hands over its partitions`, drained ? "DELETE" : "PUT", `replicas/${id}/drain`))],

@@ -53,7 +53,7 @@ export class Tracer {
     const asked = ++this.#requestCount;
     const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#query[i]]));
     const trace = await read(`trace?${query}`, 15000).catch(failure =>
-      ({ failure: failure instanceof ApiError ? failure.message.replace(/^query: /, "") : "the replica does not answer" }));
+      ({ failure: failure instanceof ApiError ? failure.message : "the replica does not answer" }));
     if (asked === this.#requestCount) {
       this.#trace = trace;
       this.#show();
@@ -72,7 +72,8 @@ export class Tracer {
       const { packet, reply } = trace[rules];
       const way = reply?.arrives === false ? reply : packet;
       this.route = this.#routeOf(way, way === reply);
-      const data = [trace, rules, this.route.hosts, this.route.switches.map(id => this.#network.nameOf(id))];
+      const data = [trace, rules, this.#hasPortDown(way.hops.at(-1)?.dpid),
+        this.route.hosts, this.route.switches.map(id => this.#network.nameOf(id))];
       fill(byId("trace-verdict"), data, () => this.#verdict(trace, rules, way));
       fill(byId("trace-result"), data, () => [
         element("div", { class: "choice", role: "group", "aria-label": "Rules" }, Object.keys(RULES).map(name => this.#button(name, rules))),
@@ -104,7 +105,12 @@ export class Tracer {
       : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
     return element("div", { class: `verdict ${works ? "good" : "bad"}` },
       element("strong", {}, title), element("p", {}, this.#named(way.reason)), differs,
-      way.reason.includes("is down") ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
+      !works && this.#hasPortDown(last?.dpid) ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
+  }
+
+  /** Returns whether a numbered port of a switch is down. Without a datapath ID, it checks all switches. */
+  #hasPortDown(dpid) {
+    return [...this.#network.ports.values()].some(port => !port.up && Number.isInteger(port.port) && (!dpid || port.dpid === dpid));
   }
 
   /** Replaces the datapath IDs in a sentence with names. */

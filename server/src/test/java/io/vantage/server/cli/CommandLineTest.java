@@ -119,7 +119,7 @@ class CommandLineTest {
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err())
         .startsWith(
-            "vantage app settings: rules[0] 'deny dst=10.0.0.300': dst: '10.0.0.300' is not")
+            "vantage app settings: rules[0]: 'deny dst=10.0.0.300': dst: '10.0.0.300' is not")
         .contains("is not an IP address");
   }
 

@@ -54,7 +54,7 @@ public final class CliException extends RuntimeException {
     if (e instanceof ApiException failed) {
       int exitCode = ExitCode.ofStatus(failed.status());
       return Optional.of(
-          failed.errors().isEmpty()
+          failed.status() != 400 || failed.errors().isEmpty()
               ? new CliException(exitCode, failed.getMessage())
               : new CliException(exitCode, failed.errors()));
     } else if (e instanceof InvalidFieldException invalid) {
