@@ -2,7 +2,7 @@
 
 import { requestEmulator, ApiError, change } from "./api.js";
 import { byId } from "./dom.js";
-import { record } from "./history.js";
+import { record } from "./timeline.js";
 
 /** Shows a message in the live region; failures are announced immediately. */
 export function announce(text, isFailure = false, mark = isFailure ? "Failed: " : "") {

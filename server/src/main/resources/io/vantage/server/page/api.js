@@ -31,12 +31,12 @@ export async function request(path, options, deadlineMillis) {
   const sent = token();
   const headers = { Authorization: `Bearer ${sent}`, ...options.headers };
   const signal = options.signal ?? AbortSignal.timeout(deadlineMillis);
-  const answer = await fetch(API + path, { ...options, headers, signal, cache: "no-store" });
-  if (answer.status === 401 && sent === token()) dispatchEvent(new Event("unauthorized"));
-  if (!answer.ok) {
-    throw new ApiError(answer.status, await answer.json().catch(() => ({})));
+  const response = await fetch(API + path, { ...options, headers, signal, cache: "no-store" });
+  if (response.status === 401 && sent === token()) dispatchEvent(new Event("unauthorized"));
+  if (!response.ok) {
+    throw new ApiError(response.status, await response.json().catch(() => ({})));
   }
-  return answer;
+  return response;
 }
 
 export async function read(path, deadlineMillis = 4000) {

@@ -2,15 +2,15 @@
 
 import { moveLeader, setApp } from "./actions.js";
 import { byId, count, element, fill, table } from "./dom.js";
-import { UNKNOWN_STYLE, sign } from "./palette.js";
+import { UNKNOWN_STYLE, replicaSymbol } from "./replica-styles.js";
 
 /** Returns a button that shows a replica's symbol and name, and selects the replica. */
-export function replicaButton(id, looks, select) {
+export function replicaButton(id, styles, select) {
   if (!id) {
-    return element("span", { class: "tag" }, sign(UNKNOWN_STYLE), "none");
+    return element("span", { class: "tag" }, replicaSymbol(UNKNOWN_STYLE), "none");
   }
   return element("button", { type: "button", class: "tag", "data-key": `replica ${id}`, onclick: () => select({ kind: "replica", id }) },
-    sign(looks.get(id) ?? UNKNOWN_STYLE), id);
+    replicaSymbol(styles.get(id) ?? UNKNOWN_STYLE), id);
 }
 
 function health({ reachable, ready, reasons }) {
@@ -23,11 +23,11 @@ export function leadership({ leads, drained }) {
   return `${leads.join(", ") || "nothing"}${drained ? " (drained)" : ""}`;
 }
 
-export function showReplicas(container, network, looks, select) {
-  const rows = network.members.map(({ id, reachable, ready, reasons, url, leads, drained }) => ({ id, reachable, ready, reasons, url, leads, drained }));
+export function showReplicas(container, network, styles, select) {
+  const rows = network.replicas.map(({ id, reachable, ready, reasons, url, leads, drained }) => ({ id, reachable, ready, reasons, url, leads, drained }));
   fill(container, [rows, network.self], () => table("Replicas", ["replica", "health", "leads", "page"],
     rows.map(row => [
-      replicaButton(row.id, looks, select),
+      replicaButton(row.id, styles, select),
       health(row),
       leadership(row),
       row.id === network.self ? "this one" : row.url ? element("a", { href: `${row.url}/`, "data-key": row.url }, row.url.replace("http://", "")) : "unknown",
@@ -35,7 +35,7 @@ export function showReplicas(container, network, looks, select) {
 }
 
 export function showAlarms(container, network) {
-  const rows = network.alarms.map(alarm => [network.placeOf(alarm), alarm.message]);
+  const rows = network.alarms.map(alarm => [network.locationName(alarm), alarm.message]);
   Object.assign(byId("alarm-count"), { hidden: rows.length === 0, textContent: `! ${count(rows.length, "alarm")}` });
   fill(container, rows, () => rows.length === 0 ? "none" : table("Alarms", ["place", "alarm"], rows));
 }
@@ -48,27 +48,27 @@ export function isInUse(partition) {
 let showsUnused = false;
 
 /** Shows the leader of each partition in use, with buttons to move it to another replica. */
-export function showPartitions(container, network, looks) {
+export function showPartitions(container, network, styles) {
   const rows = network.partitions.map(({ id, leader, switches }) => ({ id, leader, switches }));
-  const members = network.members.map(({ id, reachable }) => ({ id, reachable }));
+  const replicas = network.replicas.map(({ id, reachable }) => ({ id, reachable }));
   const unused = rows.filter(row => !isInUse(row)).length;
   const toggle = () => {
     showsUnused = !showsUnused;
-    showPartitions(container, network, looks);
+    showPartitions(container, network, styles);
   };
-  fill(container, [rows, members, showsUnused], () => [
-    table("Leaders of partitions", ["partition", ...members.map(each => each.id), "switches"],
-      rows.filter(row => showsUnused || isInUse(row)).map(row => [row.id, ...members.map(member => leaderButton(row, member, looks)), row.switches])),
+  fill(container, [rows, replicas, showsUnused], () => [
+    table("Leaders of partitions", ["partition", ...replicas.map(each => each.id), "switches"],
+      rows.filter(row => showsUnused || isInUse(row)).map(row => [row.id, ...replicas.map(replica => leaderButton(row, replica, styles)), row.switches])),
     unused === 0 ? [] : element("button", { type: "button", class: "plain", "data-key": "unused", onclick: toggle },
       `${showsUnused ? "Hide" : "Show"} ${count(unused, "partition")} without switches`),
   ]);
 }
 
-function leaderButton(partition, { id, reachable }, looks) {
+function leaderButton(partition, { id, reachable }, styles) {
   const key = { type: "button", "data-key": `${partition.id} ${id}` };
   if (partition.leader === id) {
     return element("button", { ...key, class: "leads", "aria-disabled": "true", "aria-label": `${id} leads ${partition.id}` },
-      sign(looks.get(id)), "leads");
+      replicaSymbol(styles.get(id)), "leads");
   }
   return element("button", {
     ...key,

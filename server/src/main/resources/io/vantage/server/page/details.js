@@ -37,15 +37,15 @@ export class Details {
   #timer = null;
 
   /**
-   * @param looks returns the styles of the replicas
+   * @param styles returns the styles of the replicas
    * @param setEnd sets an endpoint of the path, "from" or "to", to a name
    */
-  constructor(network, looks, select, setEnd) {
+  constructor(network, styles, select, setEnd) {
     this.#network = network;
-    this.#replicaStyles = looks;
+    this.#replicaStyles = styles;
     this.#select = select;
     this.#setEnd = setEnd;
-    ["cluster", "members", "structure", "counters", "seer"].forEach(type => network.addEventListener(type, () => this.#render()));
+    ["cluster", "replicas", "structure", "counters", "seer"].forEach(type => network.addEventListener(type, () => this.#render()));
   }
 
   show(chosen) {
@@ -108,7 +108,7 @@ export class Details {
   #switchData(id) {
     const sw = this.#network.switches.get(id);
     if (!sw) return null;
-    const channels = this.#network.members.map(member => [member.id, this.#network.delayOf(id, member.id) ?? null]);
+    const channels = this.#network.replicas.map(replica => [replica.id, this.#network.delayOf(id, replica.id) ?? null]);
     const hosts = this.#network.hosts.filter(host => host.location.dpid === id);
     const packetIns = this.#network.packetInsOf(sw)?.toFixed(1);
     return { sw, leader: this.#network.leaderOf(sw), channels, hosts, packetIns };
@@ -218,10 +218,10 @@ export class Details {
   }
 
   #replicaData(id) {
-    const member = this.#network.members.find(each => each.id === id);
-    if (!member) return null;
+    const replica = this.#network.replicas.find(each => each.id === id);
+    if (!replica) return null;
     const measured = this.#network.seer?.replicas.find(each => each.id === id);
-    const { reachable, ready, reasons, url, leads, drained } = member;
+    const { reachable, ready, reasons, url, leads, drained } = replica;
     const load = measured && [measured.cpu, measured.memory].map(share => (share == null ? null : Math.round(share * 20) * 5));
     const switches = [...this.#network.switches.values()].filter(sw => this.#network.leaderOf(sw) === id).length;
     return { reachable, ready, reasons, url, leads, drained, switches, load, delays: measured?.replicaRttMs ?? {} };

@@ -18,7 +18,7 @@ function release() {
 addEventListener("pointerdown", event => (pressed = event.target), true);
 addEventListener("pointerup", release, true);
 addEventListener("pointercancel", release, true);
-addEventListener("pointermove", event => event.buttons === 0 && release(), true); // A menu swallows the pointerup.
+addEventListener("pointermove", event => event.buttons === 0 && release(), true); // An open <select> sends no pointerup event.
 
 function make(node, attributes, children) {
   for (const [key, value] of Object.entries(attributes)) {

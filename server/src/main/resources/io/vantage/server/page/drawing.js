@@ -1,9 +1,9 @@
 // Draws the scene. Does not handle input.
 
 import { LEVELS } from "./counters.js";
-import { along } from "./room.js";
+import { along } from "./label-space.js";
 import { arrange, selectedChannels } from "./scene.js";
-import { drawSigns, trace } from "./signs.js";
+import { drawSymbols, addShape } from "./switch-symbols.js";
 
 const PART = 16;
 const MANY_LINKS = 300;
@@ -141,7 +141,7 @@ function drawChannels(context, scene, { selected, channels, route }) {
   const led = replica => scene.nodes.filter(node => channels && route.switches.length === 0 && node.leader === replica.id);
   for (const replica of scene.replicas) {
     const lines = (isChosen ? selectedChannels(scene, replica, selected) : led(replica)).map(node => [node.at, replica.at]);
-    stroke(context, lines, replica.look.colour, isChosen ? 2 : 1.2, { dashes: [2, 5], alpha: isChosen ? 1 : 0.4 });
+    stroke(context, lines, replica.style.colour, isChosen ? 2 : 1.2, { dashes: [2, 5], alpha: isChosen ? 1 : 0.4 });
   }
 }
 
@@ -164,11 +164,11 @@ function ring(context, [x, y], radius, colour) {
 function drawSwitches(context, { nodes, byId }, view, { selected, route }, colours) {
   const groups = new Map();
   nodes.filter(({ at: [x, y] }) => touches([[x - 20, y - 20], [x + 20, y + 20]], view))
-    .forEach(node => groups.has(node.look) ? groups.get(node.look).push(node) : groups.set(node.look, [node]));
-  for (const [look, members] of groups) {
+    .forEach(node => groups.has(node.style) ? groups.get(node.style).push(node) : groups.set(node.style, [node]));
+  for (const [style, group] of groups) {
     for (const isConnected of [true, false]) {
-      const points = members.filter(node => node.connected === isConnected).map(node => node.at);
-      drawSigns(context, points, look, isConnected, view.radius, colours);
+      const points = group.filter(node => node.connected === isConnected).map(node => node.at);
+      drawSymbols(context, points, style, isConnected, view.radius, colours);
     }
   }
   route.switches.forEach(id => byId.has(id) && ring(context, byId.get(id).at, view.radius * 1.2 + 1, colours.path));
@@ -183,34 +183,34 @@ function drawBox(context, [x, y], [width, height], fill, edge, edgeWidth) {
   paint(context, fill, edge, edgeWidth);
 }
 
-function drawReplica(context, { id, at: [x, y], size, text, font, look, reachable }, { selected }, colours) {
+function drawReplica(context, { id, at: [x, y], size, text, font, style, reachable }, { selected }, colours) {
   const isChosen = selected?.kind === "replica" && selected.id === id;
   context.setLineDash(reachable === false ? [4, 3] : []);
-  drawBox(context, [x, y], size, colours.panel, isChosen ? colours.accent : look.colour, isChosen ? 4 : size[1] / 11);
+  drawBox(context, [x, y], size, colours.panel, isChosen ? colours.accent : style.colour, isChosen ? 4 : size[1] / 11);
   context.setLineDash([]);
   context.beginPath();
-  trace(context, look.shape, size[1] / 4.4, [x - size[0] / 2 + 0.55 * size[1], y]);
-  context.fillStyle = look.colour;
+  addShape(context, style.shape, size[1] / 4.4, [x - size[0] / 2 + 0.55 * size[1], y]);
+  context.fillStyle = style.colour;
   context.fill();
   Object.assign(context, { font, fillStyle: colours.text });
   context.fillText(text, x + 0.34 * size[1], y + 1);
 }
 
 function drawLabel(context, { kind, text, font, at, size, colour, host }, { selected, route }, colours) {
-  let ink = colours.text;
+  let textColour = colours.text;
   context.font = font;
   if (kind === "host") {
     const mark = host.isDown ? colours.bad : host.id === selected?.id ? colours.accent : route.hosts.includes(host.id) && colours.path;
     const isTarget = host.id === route.target;
     drawBox(context, at, size, mark || colours.panel, isTarget ? colours.path : mark || colours.link, isTarget ? 2.5 : 1);
-    ink = mark ? colours.background : colours.soft;
+    textColour = mark ? colours.background : colours.soft;
   } else if (kind === "delay") {
     drawBox(context, at, size, colours.panel, colour, 1.5);
   } else {
     Object.assign(context, { strokeStyle: colours.background, lineWidth: 3.5 });
     context.strokeText(text, at[0], at[1] + 0.5);
-    ink = { load: colours.rate, latency: colours.soft }[kind] ?? ink;
+    textColour = { load: colours.rate, latency: colours.soft }[kind] ?? textColour;
   }
-  context.fillStyle = ink;
+  context.fillStyle = textColour;
   context.fillText(text, at[0], at[1] + 0.5);
 }

@@ -24,10 +24,10 @@ function pause(millis) {
  * @param onNoneFound called after each round in which none answered
  */
 export async function findAnother(network, goTo, onNoneFound) {
-  const others = network.members.filter(member => member.url && member.url !== location.origin && member.id !== network.self);
-  const ready = others.filter(member => member.ready).map(member => member.url);
+  const others = network.replicas.filter(replica => replica.url && replica.url !== location.origin && replica.id !== network.self);
+  const ready = others.filter(replica => replica.ready).map(replica => replica.url);
   for (let wait = 500; network.lost; wait = Math.min(2 * wait, MAX_BACKOFF_MILLIS)) {
-    const found = (await first(ready)) ?? (await first(others.map(member => member.url)));
+    const found = (await first(ready)) ?? (await first(others.map(replica => replica.url)));
     if (found && network.lost) {
       goTo(found);
       return;

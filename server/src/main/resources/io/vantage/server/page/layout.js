@@ -1,19 +1,19 @@
 // Computes positions on the map, from geographic locations if they are known, and otherwise from the shape of the network.
 
-import { point } from "./changes.js";
-import { project } from "./earth.js";
-import { inLayers } from "./layers.js";
-import { spread } from "./spread.js";
+import { forceLayout } from "./force-layout.js";
+import { project } from "./geography.js";
+import { layeredLayout } from "./layered-layout.js";
+import { point } from "./topology-changes.js";
 
 const STORAGE_KEY = "vantage.positions";
-const KNOWN_SHARE = 0.8;
+const MIN_SHARE_WITH_LOCATION = 0.8;
 
 function mean(points) {
   return [0, 1].map(axis => points.reduce((sum, each) => sum + each[axis], 0) / points.length);
 }
 
-/** Returns the switches with a working port that has no link, so that a host can be there. */
-function accessSwitches({ links, ports, switches }) {
+/** Returns the switches with a working port that has no link, because a host may be attached to such a port. */
+function edgeSwitches({ links, ports, switches }) {
   const linked = new Set(links.flatMap(({ a, b }) => [point(a), point(b)]));
   const free = [...ports.values()].filter(port => port.up && Number.isInteger(port.port) && !linked.has(point(port)));
   return [...new Set(free.map(port => port.dpid))].filter(id => switches.has(id));
@@ -29,21 +29,21 @@ export class Layout {
   /** Updates the positions for the current network. */
   update(network) {
     const ids = [...network.switches.keys()];
-    const known = ids.filter(id => network.places.has(id));
-    this.geographic = ids.length > 0 && known.length >= KNOWN_SHARE * ids.length;
-    this.positions = this.geographic ? onEarth(ids, network) : this.#spread(ids, network);
-    this.box = around([...this.positions.values()]);
+    const known = ids.filter(id => network.locations.has(id));
+    this.geographic = ids.length > 0 && known.length >= MIN_SHARE_WITH_LOCATION * ids.length;
+    this.positions = this.geographic ? geographicPositions(ids, network) : this.#graphPositions(ids, network);
+    this.box = boundingBox([...this.positions.values()]);
     this.#putReplicas(network);
   }
 
-  #spread(ids, network) {
+  #graphPositions(ids, network) {
     const links = network.links.map(link => [link.a.dpid, link.b.dpid]);
     const names = links.map(ends => ends.join("-"));
     const before = new Set(this.#stored.links);
     const isNew = ids.some(id => !(id in this.#stored.at)) || names.some(name => !before.has(name));
     if (isNew) {
       const dragged = this.#stored.dragged.filter(id => network.switches.has(id));
-      const at = Object.fromEntries(inLayers(ids, links, accessSwitches(network)) ?? spread(ids, links));
+      const at = Object.fromEntries(layeredLayout(ids, links, edgeSwitches(network)) ?? forceLayout(ids, links));
       dragged.forEach(id => { at[id] = this.#stored.at[id]; });
       this.#stored = { at, links: names, dragged };
       write(this.#stored);
@@ -55,12 +55,12 @@ export class Layout {
   #putReplicas(network) {
     const { left, top, right, bottom } = this.box;
     const above = top - 0.14 * (bottom - top);
-    network.members.forEach(({ id }, number) => {
-      const place = network.places.get(id);
-      const inRow = left + ((right - left) * (number + 0.5)) / network.members.length;
-      this.positions.set(id, this.geographic && place ? project(place) : [inRow, above]);
+    network.replicas.forEach(({ id }, number) => {
+      const location = network.locations.get(id);
+      const inRow = left + ((right - left) * (number + 0.5)) / network.replicas.length;
+      this.positions.set(id, this.geographic && location ? project(location) : [inRow, above]);
     });
-    this.box = around([...this.positions.values()]);
+    this.box = boundingBox([...this.positions.values()]);
   }
 
   /** Moves a switch permanently. This has no effect in a geographic layout. */
@@ -81,14 +81,14 @@ export class Layout {
 }
 
 /** Returns geographic positions. A switch without a location is placed between its neighbours. */
-function onEarth(ids, network) {
+function geographicPositions(ids, network) {
   const at = new Map();
-  ids.filter(id => network.places.has(id)).forEach(id => at.set(id, project(network.places.get(id))));
+  ids.filter(id => network.locations.has(id)).forEach(id => at.set(id, project(network.locations.get(id))));
   const middle = mean([...at.values()]);
   ids.filter(id => !at.has(id)).forEach((id, number) => {
     const near = network.links
       .flatMap(({ a, b }) => (a.dpid === id ? [b.dpid] : b.dpid === id ? [a.dpid] : []))
-      .filter(other => network.places.has(other))
+      .filter(other => network.locations.has(other))
       .map(other => at.get(other));
     const [x, y] = near.length > 0 ? mean(near) : middle;
     at.set(id, [x + 0.6 * Math.cos(number), y + 0.6 * Math.sin(number)]);
@@ -96,7 +96,7 @@ function onEarth(ids, network) {
   return at;
 }
 
-function around(points) {
+function boundingBox(points) {
   const xs = points.map(each => each[0]);
   const ys = points.map(each => each[1]);
   return points.length === 0
@@ -106,17 +106,17 @@ function around(points) {
 
 function read() {
   try {
-    const kept = JSON.parse(localStorage.getItem(STORAGE_KEY));
-    if (kept?.at && kept.links && kept.dragged) return kept;
+    const stored = JSON.parse(localStorage.getItem(STORAGE_KEY));
+    if (stored?.at && stored.links && stored.dragged) return stored;
   } catch (unreadable) {
     console.debug(unreadable);
   }
   return { at: {}, links: [], dragged: [] };
 }
 
-function write(kept) {
+function write(stored) {
   try {
-    localStorage.setItem(STORAGE_KEY, JSON.stringify(kept));
+    localStorage.setItem(STORAGE_KEY, JSON.stringify(stored));
   } catch (full) {
     console.debug(full);
   }

@@ -9,8 +9,8 @@ function ask(problem = "") {
 }
 
 async function open(link) {
-  const answer = await request("session", { method: "POST", headers: { Authorization: `Bearer ${link}` } }, 30000);
-  setToken((await answer.json()).token);
+  const response = await request("session", { method: "POST", headers: { Authorization: `Bearer ${link}` } }, 30000);
+  setToken((await response.json()).token);
 }
 
 async function adopt(other) {

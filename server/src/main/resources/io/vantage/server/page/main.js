@@ -6,44 +6,44 @@ import { isInUse, showAlarms, showApps, showPartitions, showReplicas } from "./c
 import { loadLegend } from "./counters.js";
 import { Details } from "./details.js";
 import { byId, element, fill } from "./dom.js";
-import { readOutlines } from "./earth.js";
 import { findAnother } from "./failover.js";
-import { followAlarms } from "./history.js";
+import { readOutlines } from "./geography.js";
 import { Layout } from "./layout.js";
-import { Listing } from "./listing.js";
 import { logIn } from "./login.js";
 import { NetworkMap } from "./map.js";
 import { Network } from "./network.js";
-import { looks as looksOf, sign } from "./palette.js";
 import { PathFinder } from "./path.js";
 import { Rates } from "./rates.js";
+import { assignStyles, replicaSymbol } from "./replica-styles.js";
 import { Search } from "./search.js";
 import { SeerView } from "./seer.js";
+import { TableView } from "./table-view.js";
+import { followAlarms } from "./timeline.js";
 import { Tracer } from "./trace.js";
-import { showWideArea } from "./wan.js";
+import { showWanEmulator } from "./wan.js";
 
 const FEW_SWITCHES = 60;
 const TABS = ["details", "trace", "cluster", "seer", "timeline"];
 
 const network = new Network();
 const layout = new Layout();
-let looks = new Map();
+let styles = new Map();
 let selected = null;
 const address = new URLSearchParams(location.hash.slice(1));
 const map = new NetworkMap(byId("map"), layout, select);
 const path = new PathFinder(network, () => {
   showRoute();
-  remember({ from: byId("path-from").value, to: byId("path-to").value });
+  saveInUrl({ from: byId("path-from").value, to: byId("path-to").value });
 });
 const tracer = new Tracer(network, () => {
   showRoute();
-  remember({ trace: tracer.question.join(" ") });
+  saveInUrl({ trace: tracer.query.join(" ") });
 });
-const details = new Details(network, () => looks, select, (end, name) => path.set(end, name));
-const listing = new Listing(network, address, remember);
-new SeerView(network, () => looks, select);
+const details = new Details(network, () => styles, select, (end, name) => path.set(end, name));
+const tableView = new TableView(network, address, saveInUrl);
+new SeerView(network, () => styles, select);
 
-function remember(values) {
+function saveInUrl(values) {
   Object.entries(values).forEach(([key, value]) => (value ? address.set(key, value) : address.delete(key)));
   history.replaceState(null, "", `#${address}`);
 }
@@ -63,15 +63,15 @@ function select(chosen) {
     showTab("details");
   }
   details.show(chosen);
-  byId("chosen").textContent = chosen ? spoken(chosen) : "";
-  remember({ chosen: chosen && `${chosen.kind} ${chosen.id}` });
+  byId("chosen").textContent = chosen ? describeSelection(chosen) : "";
+  saveInUrl({ chosen: chosen && `${chosen.kind} ${chosen.id}` });
   if (before !== document.body && !(before.isConnected && before.checkVisibility())) {
     byId("details").focus();
   }
 }
 
 /** Describes the selection for screen readers. */
-function spoken({ kind, id }) {
+function describeSelection({ kind, id }) {
   const sw = kind === "switch" && network.switches.get(id);
   return sw ? `switch ${sw.name}, led by ${network.leaderOf(sw) ?? "no replica"}` : `${kind} ${id}`;
 }
@@ -83,7 +83,7 @@ function showTab(name) {
     byId(`tab-${tab}`).tabIndex = isShown ? 0 : -1;
     byId(`panel-${tab}`).hidden = !isShown;
   }
-  remember({ tab: name });
+  saveInUrl({ tab: name });
   showRoute();
   tracer.refresh();
 }
@@ -113,7 +113,7 @@ function startTheme() {
   const current = () => address.get("theme") ?? (system.matches ? "dark" : "light");
   system.addEventListener("change", () => setTheme(current()));
   byId("theme").addEventListener("click", () => {
-    remember({ theme: current() === "dark" ? "light" : "dark" });
+    saveInUrl({ theme: current() === "dark" ? "light" : "dark" });
     setTheme(current());
   });
   setTheme(current());
@@ -127,7 +127,7 @@ function startMapControls() {
   byId("fit").addEventListener("click", () => map.fit());
   byId("spread").addEventListener("click", () => {
     layout.reset(network);
-    map.show(network, looks);
+    map.show(network, styles);
   });
   for (const name of ["hosts", "names", "channels"]) {
     byId(`show-${name}`).addEventListener("change", event => map.set({ [name]: event.currentTarget.checked }));
@@ -147,15 +147,15 @@ async function exportCounters(event) {
 }
 
 function showCluster() {
-  looks = looksOf(network.members.map(member => member.id));
+  styles = assignStyles(network.replicas.map(replica => replica.id));
   fill(byId("self"), [network.self, network.ready, network.lost], () => [
-    sign(looks.get(network.self)), element("span", {}, `${network.self} ${network.ready ? "is ready" : "is not ready"}`)]);
+    replicaSymbol(styles.get(network.self)), element("span", {}, `${network.self} ${network.ready ? "is ready" : "is not ready"}`)]);
   const used = network.partitions.filter(isInUse).map(({ id }) => id);
-  const members = network.members.map(({ id, reachable, leads }) => [id, reachable, leads.filter(each => used.includes(each))]);
-  fill(byId("legend"), members, () => members.map(([id, reachable, leads]) => element("li", {}, sign(looks.get(id)),
+  const replicas = network.replicas.map(({ id, reachable, leads }) => [id, reachable, leads.filter(each => used.includes(each))]);
+  fill(byId("legend"), replicas, () => replicas.map(([id, reachable, leads]) => element("li", {}, replicaSymbol(styles.get(id)),
     reachable === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
-  showReplicas(byId("replicas"), network, looks, select);
-  showPartitions(byId("partitions"), network, looks);
+  showReplicas(byId("replicas"), network, styles, select);
+  showPartitions(byId("partitions"), network, styles);
   showMap();
 }
 
@@ -163,11 +163,11 @@ let drawn = "";
 
 /** Redraws the map only if what it shows has changed. */
 function showMap() {
-  const state = JSON.stringify([network.members.map(({ id, reachable }) => [id, reachable]), network.partitions.map(({ leader }) => leader)]);
+  const state = JSON.stringify([network.replicas.map(({ id, reachable }) => [id, reachable]), network.partitions.map(({ leader }) => leader)]);
   if (state !== drawn) {
     drawn = state;
     layout.update(network);
-    map.show(network, looks);
+    map.show(network, styles);
   }
 }
 
@@ -203,13 +203,13 @@ function onLost() {
 function onLink() {
   const target = new URLSearchParams(location.hash.slice(1));
   if (target.has("login") || target.has("token")) return; // The page is being reloaded.
-  listing.go(target);
+  tableView.go(target);
   const [kind, id] = (target.get("chosen") ?? "").split(" ");
   if (id && id !== selected?.id) select({ kind, id });
 }
 
 function start() {
-  listing.go(new URLSearchParams(address));
+  tableView.go(new URLSearchParams(address));
   addEventListener("hashchange", onLink);
   followAlarms(network);
   startTabs();
@@ -217,12 +217,12 @@ function start() {
   new Search(network, select);
   new Rates(network);
   network.addEventListener("cluster", showCluster);
-  network.addEventListener("members", showCluster);
+  network.addEventListener("replicas", showCluster);
   network.addEventListener("alarms", () => showAlarms(byId("alarms"), network));
   network.addEventListener("structure", showStructure);
   network.addEventListener("counters", () => map.showLoad(network.counters));
   network.addEventListener("apps", () => showApps(byId("apps"), network));
-  network.addEventListener("wan", () => showWideArea(network, looks, select));
+  network.addEventListener("wan", () => showWanEmulator(network, styles, select));
   network.addEventListener("seer", () => selected && map.set({}));
   network.addEventListener("lost", onLost);
   network.addEventListener("found", () => announce(`${network.self} answers again`));
@@ -242,7 +242,7 @@ function start() {
 function announceFailover() {
   if (address.has("left")) {
     announce(`${address.get("left")} did not answer. This is now the page of ${network.self}`);
-    remember({ left: "" });
+    saveInUrl({ left: "" });
   }
 }
 

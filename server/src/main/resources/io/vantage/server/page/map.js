@@ -61,8 +61,8 @@ export class NetworkMap {
   }
 
   /** Shows the current network. */
-  show(network, looks) {
-    this.#scene = makeScene(network, this.#layout, looks);
+  show(network, styles) {
+    this.#scene = makeScene(network, this.#layout, styles);
     const { nodes, hosts } = this.#scene;
     const down = network.lostLinks.length === 0 ? "" : ` and ${network.lostLinks.length} down`;
     this.#canvas.setAttribute("aria-label",

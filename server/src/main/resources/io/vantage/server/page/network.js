@@ -1,9 +1,9 @@
 // The data of the web UI. It is read from the replica, and read again when an event reports a change.
 
 import { requestEmulator, ApiError, follow, read, readText } from "./api.js";
-import { changes, lostLinks, point } from "./changes.js";
 import { Counters } from "./counters.js";
-import { readPlaces } from "./places.js";
+import { readLocations } from "./locations.js";
+import { changes, lostLinks, point } from "./topology-changes.js";
 
 const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
@@ -35,11 +35,11 @@ function merged(links) {
   return [...all.values()];
 }
 
-/** Dispatches the events "cluster", "members", "alarms", "structure", "counters", "seer", "apps", "intents", "wan", "lost" and "found". */
+/** Dispatches the events "cluster", "replicas", "alarms", "structure", "counters", "seer", "apps", "intents", "wan", "lost" and "found". */
 export class Network extends EventTarget {
   self = "";
   ready = false;
-  members = [];
+  replicas = [];
   alarms = [];
   partitions = [];
   switches = new Map();
@@ -51,17 +51,17 @@ export class Network extends EventTarget {
   changes = [];
   counters = new Counters();
   hosts = [];
-  places = new Map();
+  locations = new Map();
   seer = null;
   apps = [];
   intents = [];
   /** The emulated network, or null in a real network. */
   wan = null;
   wanUrl = undefined;
-  answerMillis = null;
+  responseMillis = null;
   lost = false;
   #failures = 0;
-  #replicas = [];
+  #membership = [];
   #reports = new Map();
   #structureText = "";
   #structureReads = 0;
@@ -69,21 +69,21 @@ export class Network extends EventTarget {
   #due = null;
 
   start() {
-    this.#again(1000, () => this.#readCluster());
-    this.#again(1500, () => this.#readMembers());
-    this.#again(2000, () => this.#readAlarms());
-    this.#again(STRUCTURE_MILLIS, () => this.#readStructure());
-    this.#again(2000, () => this.#readCounters());
-    this.#again(1000, () => this.#readSeer());
-    this.#again(2000, () => this.readApps());
-    this.#again(2000, () => this.#readIntents());
-    this.#again(2000, () => this.#readWan());
+    this.#poll(1000, () => this.#readCluster());
+    this.#poll(1500, () => this.#readReplicas());
+    this.#poll(2000, () => this.#readAlarms());
+    this.#poll(STRUCTURE_MILLIS, () => this.#readStructure());
+    this.#poll(2000, () => this.#readCounters());
+    this.#poll(1000, () => this.#readSeer());
+    this.#poll(2000, () => this.readApps());
+    this.#poll(2000, () => this.#readIntents());
+    this.#poll(2000, () => this.#readWan());
     this.#followEvents();
     addEventListener("pageshow", event => event.persisted && this.#followEvents());
   }
 
   async #followEvents() {
-    // A page that the browser keeps for its back button would hold one of the six connections to the replica.
+    // Browsers allow six connections to a server. A page that is cached for the back button must not keep one open.
     const hidden = new AbortController();
     addEventListener("pagehide", () => hidden.abort(), { signal: hidden.signal });
     const failure = await follow(`events?types=${EVENTS.join(",")}`, hidden.signal,
@@ -96,13 +96,13 @@ export class Network extends EventTarget {
   }
 
   /** Runs a task periodically until it returns false. Errors do not stop it. */
-  async #again(periodMillis, task) {
+  async #poll(periodMillis, task) {
     try {
       if ((await task()) === false) return;
     } catch (failure) {
       console.debug(failure);
     }
-    setTimeout(() => this.#again(periodMillis, task), periodMillis);
+    setTimeout(() => this.#poll(periodMillis, task), periodMillis);
   }
 
   #dispatch(type) {
@@ -117,17 +117,17 @@ export class Network extends EventTarget {
     const start = performance.now();
     try {
       const cluster = await read("cluster", 2500);
-      this.answerMillis = performance.now() - start;
+      this.responseMillis = performance.now() - start;
       this.self = cluster.replica;
       this.ready = cluster.ready;
       this.wanUrl = cluster.wanUrl;
       this.partitions = cluster.partitions;
-      this.#replicas = cluster.replicas;
-      this.#joinMembers();
+      this.#membership = cluster.replicas;
+      this.#mergeReplicaReports();
       this.#onResponse();
       this.#dispatch("cluster");
     } catch (failure) {
-      this.answerMillis = null;
+      this.responseMillis = null;
       if (failure instanceof ApiError) {
         this.#onResponse();
       } else if (++this.#failures === LOST_AFTER_FAILURES) {
@@ -139,11 +139,11 @@ export class Network extends EventTarget {
   }
 
   /** Reads the health of all replicas. An unreachable replica delays this by a second, and keeps its last known URL. */
-  async #readMembers() {
-    const { members } = await read("members");
-    members.forEach(member => this.#reports.set(member.id, { ...member, url: member.url ?? this.#reports.get(member.id)?.url }));
-    this.#joinMembers();
-    if (this.self !== "") this.#dispatch("members");
+  async #readReplicas() {
+    const response = await read("members");
+    response.members.forEach(replica => this.#reports.set(replica.id, { ...replica, url: replica.url ?? this.#reports.get(replica.id)?.url }));
+    this.#mergeReplicaReports();
+    if (this.self !== "") this.#dispatch("replicas");
   }
 
   async #readAlarms() {
@@ -151,8 +151,8 @@ export class Network extends EventTarget {
     this.#dispatch("alarms");
   }
 
-  #joinMembers() {
-    this.members = this.#replicas.map(({ id, leads, drained }) => ({ ...(this.#reports.get(id) ?? NO_REPORT), id, leads, drained }));
+  #mergeReplicaReports() {
+    this.replicas = this.#membership.map(({ id, leads, drained }) => ({ ...(this.#reports.get(id) ?? NO_REPORT), id, leads, drained }));
   }
 
   #onResponse() {
@@ -185,10 +185,10 @@ export class Network extends EventTarget {
 
   #takeStructure({ switches, links, hosts }, { ports }, { configuration }) {
     const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports, switches: this.switches };
-    this.places = readPlaces(configuration, this.wan);
+    this.locations = readLocations(configuration, this.wan);
     this.ports = new Map(ports.map(port => [point(port), port]));
     this.switches = new Map(switches.map(sw =>
-      [sw.id, { ...sw, name: this.places.get(sw.id)?.name ?? plainName(sw.id) }]));
+      [sw.id, { ...sw, name: this.locations.get(sw.id)?.name ?? plainName(sw.id) }]));
     // A lagging replica may know a link before the switch at its other end.
     this.links = merged(links.filter(({ from, to }) => this.switches.has(from.dpid) && this.switches.has(to.dpid)));
     this.hosts = hosts;
@@ -259,7 +259,7 @@ export class Network extends EventTarget {
   }
 
   /** Returns where an alarm is: the cluster, a switch or a port. */
-  placeOf({ dpid, port }) {
+  locationName({ dpid, port }) {
     return dpid ? `${this.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "the cluster";
   }
 

@@ -52,7 +52,7 @@ export class Rates {
     this.#add("commits", before && Math.max(0, (1000 * (total - before.total)) / (now - before.now)));
     this.#add("packets", packets ? packets.reduce((sum, each) => sum + (each ?? 0), 0) : null);
     this.#add("commit-time", mean((measured?.partitions ?? []).map(partition => partition.measuredMs).filter(each => each != null)));
-    this.#add("answer-time", this.#network.answerMillis);
+    this.#add("answer-time", this.#network.responseMillis);
   }
 
   #add(id, value) {

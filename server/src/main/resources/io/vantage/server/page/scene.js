@@ -1,8 +1,8 @@
 // Computes what the map shows, and where on the screen. It does not draw.
 
 import { bits, levelOf } from "./counters.js";
-import { UNKNOWN_STYLE } from "./palette.js";
-import { Room, along, around, gapTo, toward } from "./room.js";
+import { LabelSpace, along, around, gapTo, toward } from "./label-space.js";
+import { UNKNOWN_STYLE } from "./replica-styles.js";
 
 const FONTS = {
   replica: "700 13px system-ui, sans-serif",
@@ -16,18 +16,18 @@ const FULL_RADIUS = 11;
 const FEW_SWITCHES = 150;
 
 /** Creates the scene. Call this whenever the network has changed. */
-export function makeScene(network, layout, looks) {
+export function makeScene(network, layout, styles) {
   const nodes = [...network.switches.values()].map(sw => {
     const leader = network.leaderOf(sw);
     const [x, y] = layout.positions.get(sw.id);
-    return { id: sw.id, kind: "switch", x, y, leader, look: looks.get(leader) ?? UNKNOWN_STYLE, name: sw.name, connected: sw.connected };
+    return { id: sw.id, kind: "switch", x, y, leader, style: styles.get(leader) ?? UNKNOWN_STYLE, name: sw.name, connected: sw.connected };
   });
   const byId = new Map(nodes.map(node => [node.id, node]));
   const edges = [...network.links, ...network.lostLinks].map(link =>
     ({ kind: "link", id: link.key, link, isDown: link.directions === 0, a: byId.get(link.a.dpid), b: byId.get(link.b.dpid) }));
-  const replicas = network.members.filter(({ id }) => layout.positions.has(id)).map(member => {
-    const [x, y] = layout.positions.get(member.id);
-    return { id: member.id, kind: "replica", x, y, look: looks.get(member.id), reachable: member.reachable };
+  const replicas = network.replicas.filter(({ id }) => layout.positions.has(id)).map(replica => {
+    const [x, y] = layout.positions.get(replica.id);
+    return { id: replica.id, kind: "replica", x, y, style: styles.get(replica.id), reachable: replica.reachable };
   });
   const scene = { nodes, byId, edges, replicas, hosts: makeHosts(network, byId, edges) };
   setLoad(scene, network.counters);
@@ -37,12 +37,12 @@ export function makeScene(network, layout, looks) {
 /** Sets the load of each link to that of its busier direction. Returns whether the map must be redrawn. */
 export function setLoad({ edges, hosts }, counters) {
   let isNew = false;
-  const set = (thing, there = 0, back = 0) => {
-    const rate = thing.isDown ? 0 : Math.max(there, back);
+  const set = (item, there = 0, back = 0) => {
+    const rate = item.isDown ? 0 : Math.max(there, back);
     const level = levelOf(rate);
     const load = level.from === 0 ? { level, rate: 0 } : { level, rate, text: bits(rate, 2), isBack: back > there };
-    isNew ||= ["level", "text", "isBack"].some(key => load[key] !== thing.load?.[key]);
-    thing.load = load;
+    isNew ||= ["level", "text", "isBack"].some(key => load[key] !== item.load?.[key]);
+    item.load = load;
   };
   edges.forEach(edge => set(edge, counters.between(edge.link.a, edge.link.b), counters.between(edge.link.b, edge.link.a)));
   hosts.forEach(host => set(host, counters.rate(host.port, "sent"), counters.rate(host.port, "received")));
@@ -86,47 +86,47 @@ export function selectedChannels(scene, replica, selected) {
  * @param widthOf returns the width of a text in a font
  */
 export function arrange(scene, view, options, widthOf) {
-  const room = new Room(view);
+  const space = new LabelSpace(view);
   const labels = [];
   const label = (kind, text, [font, padding, height], centres, more = {}) => {
     const size = [widthOf(text, font) + padding, height];
-    const at = room.place(size, centres(size));
+    const at = space.place(size, centres(size));
     if (at) labels.push({ kind, text, font, at, size, ...more });
     return at;
   };
-  const visible = placeSwitches(scene, view, room);
+  const visible = placeSwitches(scene, view, space);
   const end = scene.byId.get(options.route.lostAt);
   if (end) {
     const side = Math.max(12, 1.4 * view.radius);
     labels.push({ kind: "end", at: [end.at[0] + view.radius, end.at[1] - view.radius], size: [side, side] });
-    room.take(labels[0].at, labels[0].size);
+    space.take(labels[0].at, labels[0].size);
   }
-  placeReplicas(scene, view, room, widthOf);
+  placeReplicas(scene, view, space, widthOf);
   labelDelays(scene, view, options, label);
   const hasNames = options.names && view.radius >= NAMES_FROM_RADIUS;
-  const [first, rest] = [true, false].map(wanted => things => things.filter(thing => matters(thing, options) === wanted));
-  placeHosts(first(scene.hosts), view, options, room, hasNames && label);
+  const [first, rest] = [true, false].map(wanted => items => items.filter(item => isImportant(item, options) === wanted));
+  placeHosts(first(scene.hosts), view, options, space, hasNames && label);
   if (hasNames) labelSwitches([...first(visible), ...rest(visible)], view, label);
   if (hasNames && options.route.switches.length === 0) labelLoad(scene, label);
-  placeHosts(rest(scene.hosts), view, options, room, hasNames && view.radius >= FULL_RADIUS && label);
+  placeHosts(rest(scene.hosts), view, options, space, hasNames && view.radius >= FULL_RADIUS && label);
   return labels;
 }
 
 /** Returns whether a switch or host is selected, on the route, busy or down. */
-function matters({ id, load, isDown }, { selected, route }) {
+function isImportant({ id, load, isDown }, { selected, route }) {
   const isBusy = load?.rate > 0 && route.switches.length === 0;
   return [selected?.id, route.target, ...route.switches, ...route.hosts].includes(id) || isBusy || isDown === true;
 }
 
 /** Returns the visible switches. */
-function placeSwitches({ nodes, edges }, view, room) {
+function placeSwitches({ nodes, edges }, view, space) {
   nodes.forEach(node => { node.at = view.toScreen(node.x, node.y); });
   if (nodes.length <= FEW_SWITCHES) {
     separate(nodes.map(node => node.at), 2.5 * view.radius);
-    edges.forEach(({ a, b, load }) => room.avoidLine(a.at, b.at, load.level.width));
+    edges.forEach(({ a, b, load }) => space.avoidLine(a.at, b.at, load.level.width));
   }
-  const visible = nodes.filter(node => room.shows(node.at));
-  visible.forEach(node => room.take(node.at, [2.2 * view.radius, 2.2 * view.radius]));
+  const visible = nodes.filter(node => space.shows(node.at));
+  visible.forEach(node => space.take(node.at, [2.2 * view.radius, 2.2 * view.radius]));
   return visible;
 }
 
@@ -144,14 +144,14 @@ function separate(points, distance) {
 }
 
 /** Places each replica next to the switch at its location, above the switch if possible. */
-function placeReplicas({ replicas }, { toScreen, radius }, room, widthOf) {
+function placeReplicas({ replicas }, { toScreen, radius }, space, widthOf) {
   for (const replica of replicas) {
     replica.text = replica.reachable === false ? `${replica.id} ✕` : replica.id;
     replica.font = radius < FULL_RADIUS ? FONTS.small : FONTS.replica;
     const height = radius < FULL_RADIUS ? 18 : 26;
     replica.size = [widthOf(replica.text, replica.font) + 1.35 * height, height];
     const centres = [4, 16, 30].flatMap(gap => around(toScreen(replica.x, replica.y), 1.1 * radius + gap, replica.size, -Math.PI / 2));
-    replica.at = room.place(replica.size, centres) ?? centres[0];
+    replica.at = space.place(replica.size, centres) ?? centres[0];
   }
 }
 
@@ -165,7 +165,7 @@ function labelDelays(scene, { radius }, { selected, delayOf }, label) {
       const onLine = () => [45, 60, 75, 95, 120, 150].filter(away => away < length / 2).map(away => toward(own, shared, away));
       const rings = [4, 16, 28, 44].map(gap => size => around(own, radius + gap, size, Math.PI / 2));
       if (delay !== undefined) {
-        [onLine, ...rings].some(centres => label("delay", `${delay.toFixed(1)} ms`, [FONTS.small, 10, 17], centres, { colour: replica.look.colour }));
+        [onLine, ...rings].some(centres => label("delay", `${delay.toFixed(1)} ms`, [FONTS.small, 10, 17], centres, { colour: replica.style.colour }));
       }
     }
   }
@@ -198,18 +198,18 @@ function labelSwitches(nodes, { radius }, label) {
 }
 
 /** Shows each host as its name, or as a dot if there is no space for the name. */
-function placeHosts(hosts, { radius, spacing }, options, room, label) {
+function placeHosts(hosts, { radius, spacing }, options, space, label) {
   const near = 1.1 * radius + Math.max(5, Math.min(22, 0.07 * spacing));
   for (const host of hosts) {
-    const isShown = options.hosts && radius >= HOSTS_FROM_RADIUS && room.shows(host.node.at);
-    const crossesNothing = centre => room.isFree(toward(host.node.at, centre, 1.56 * radius + 2), [2, 2]);
+    const isShown = options.hosts && radius >= HOSTS_FROM_RADIUS && space.shows(host.node.at);
+    const crossesNothing = centre => space.isFree(toward(host.node.at, centre, 1.56 * radius + 2), [2, 2]);
     const centres = size => [near, near + 10].flatMap(distance => around(host.node.at, distance, size, host.angle)).filter(crossesNothing);
     host.at = isShown && label && label("host", host.name, [FONTS.small, 8, 14], centres, { host });
-    if (host.at) room.avoidLine(host.node.at, host.at, 4);
+    if (host.at) space.avoidLine(host.node.at, host.at, 4);
     host.isDot = isShown && !host.at;
     if (host.isDot) {
       const dots = around(host.node.at, 1.1 * radius + 3, [6, 6], host.angle);
-      host.at = radius < NAMES_FROM_RADIUS ? dots[0] : room.place([6, 6], dots);
+      host.at = radius < NAMES_FROM_RADIUS ? dots[0] : space.place([6, 6], dots);
     }
   }
 }

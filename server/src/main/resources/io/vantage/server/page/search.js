@@ -29,7 +29,7 @@ export class Search {
   #all() {
     const network = this.#network;
     return [
-      ...network.members.map(({ id }) => ({ kind: "replica", id, text: id })),
+      ...network.replicas.map(({ id }) => ({ kind: "replica", id, text: id })),
       ...[...network.switches.values()].map(({ id, name }) => ({ kind: "switch", id, text: `${name} · ${id}` })),
       ...network.hosts.map(host => ({ kind: "host", id: host.mac,
         text: `${[host.name, ...host.addresses, host.mac].filter(Boolean).join(" · ")} at ${network.nameOf(host.location.dpid)}` })),

@@ -4,9 +4,9 @@ import { chooseStrategy } from "./actions.js";
 import { read } from "./api.js";
 import { isInUse, replicaButton } from "./cluster.js";
 import { byId, count, element, fill, millis, svg, table } from "./dom.js";
-import { record } from "./history.js";
-import { UNKNOWN_STYLE } from "./palette.js";
-import { Timeline } from "./timeline.js";
+import { LeaderChart } from "./leader-chart.js";
+import { UNKNOWN_STYLE } from "./replica-styles.js";
+import { record } from "./timeline.js";
 
 const PERIOD_MILLIS = 2000;
 const MAX_PARTITIONS = 16;
@@ -18,13 +18,13 @@ export class SeerView {
   #replicaStyles;
   #select;
   #explanations = [];
-  #timeline = new Timeline();
+  #leaderChart = new LeaderChart();
   /** The moves that are in the timeline, each as {key, at, node}. */
   #recorded = [];
 
-  constructor(network, looks, select) {
+  constructor(network, styles, select) {
     this.#network = network;
-    this.#replicaStyles = looks;
+    this.#replicaStyles = styles;
     this.#select = select;
     network.addEventListener("seer", () => this.#showStrategy());
     network.addEventListener("seer", () => this.#load(), { once: true });
@@ -37,8 +37,8 @@ export class SeerView {
   async #load() {
     const used = new Set(this.#network.partitions.filter(isInUse).map(({ id }) => id));
     const partitions = (this.#network.seer?.partitions ?? []).filter(({ id }) => used.has(id)).slice(0, MAX_PARTITIONS);
-    const answers = await Promise.allSettled(partitions.map(({ id }) => read(`seer/partitions/${encodeURIComponent(id)}`)));
-    this.#explanations = answers.filter(answer => answer.status === "fulfilled").map(answer => answer.value);
+    const results = await Promise.allSettled(partitions.map(({ id }) => read(`seer/partitions/${encodeURIComponent(id)}`)));
+    this.#explanations = results.filter(result => result.status === "fulfilled").map(result => result.value);
     this.#render();
     setTimeout(() => this.#load(), PERIOD_MILLIS);
   }
@@ -57,10 +57,10 @@ export class SeerView {
     const moves = explanations
       .flatMap(({ id, moves: made }) => made.map(move => ({ id, ...move })))
       .sort((a, b) => a.msAgo - b.msAgo);
-    this.#timeline.add(explanations, this.#network.wan);
+    this.#leaderChart.add(explanations, this.#network.wan);
     fill(byId("candidates"), explanations.map(({ moves, decidedMsAgo, ...rest }) => rest), () =>
       explanations.flatMap(explanation => this.#partition(explanation)));
-    byId("timeline").replaceChildren(...this.#timeline.picture(explanations, this.#replicaStyles()));
+    byId("timeline").replaceChildren(...this.#leaderChart.picture(explanations, this.#replicaStyles()));
     this.#recordMoves(moves);
   }
 
@@ -73,15 +73,15 @@ export class SeerView {
       replica === leader ? `leader, measured ${millis(measuredMs)}` : "",
       note,
     ]);
-    const native = this.#timeline.native(id);
-    const instead = baselineLeader === leader || native == null ? "" : ` Expected with ${baselineLeader} still leading: ${millis(native)}.`;
+    const native = this.#leaderChart.native(id);
+    const baseline = baselineLeader === leader || native == null ? "" : ` Expected with ${baselineLeader} still leading: ${millis(native)}.`;
     const harmless = medianErrorPercent > 50 && measuredMs > predictedMs
       ? " That is common on a busy machine, and does no harm as long as all replicas are slowed alike." : "";
     const error = medianErrorPercent == null ? "" : ` Predictions were off by ${medianErrorPercent.toFixed(0)} % (median).${harmless}`;
     return [
       element("h3", {}, id),
       element("p", {}, `${decision.kind === "stay" ? "Stays" : `${decision.kind}s to ${decision.to}`}: ${decision.reason || "no reason given"}. `
-        + `Measured ${millis(measuredMs)}, predicted ${millis(predictedMs)}.${instead}${error}`),
+        + `Measured ${millis(measuredMs)}, predicted ${millis(predictedMs)}.${baseline}${error}`),
       table(`Candidates for ${id}`, ["replica", "predicted", "now", "note"], rows),
     ];
   }
@@ -92,7 +92,7 @@ export class SeerView {
       const [key, at] = [[id, from, to].join(), performance.now() - msAgo];
       const known = this.#recorded.find(each => each.key === key && Math.abs(each.at - at) < SAME_MOVE_MILLIS);
       const entry = known ?? { key, at, node: record("", { millisAgo: msAgo }) };
-      const [before, after] = this.#timeline.around(id, at);
+      const [before, after] = this.#leaderChart.around(id, at);
       const effect = before != null ? ` The response time was ${millis(before)} before, and ${millis(after)} after.`
         : expectedGainMs != null ? ` It expected to gain ${millis(expectedGainMs)}.` : "";
       entry.node.textContent = `SEER moved ${id} from ${from} to ${to}: ${reason}.${effect}`
@@ -110,7 +110,7 @@ function describeSavings(record) {
   return `${count(moves, "move")} so far, ${failedMoves} failed.${saved}`;
 }
 
-function bar(share, look) {
+function bar(share, style) {
   return svg("svg", { viewBox: "0 0 80 10", class: "share", "aria-hidden": "true" },
-    svg("rect", { width: Math.max(1, 80 * share), height: 10, fill: look.colour }));
+    svg("rect", { width: Math.max(1, 80 * share), height: 10, fill: style.colour }));
 }

@@ -35,7 +35,7 @@ export class Tracer {
   }
 
   /** Returns the sender, the receiver and the traffic, or an empty list before the first trace. */
-  get question() {
+  get query() {
     return this.#query ?? [];
   }
 
@@ -50,11 +50,11 @@ export class Tracer {
   async refresh() {
     clearTimeout(this.#timer);
     if (!this.#query || byId("panel-trace").hidden) return;
-    const asked = ++this.#requestCount;
+    const requestNumber = ++this.#requestCount;
     const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#query[i]]));
     const trace = await read(`trace?${query}`, 15000).catch(failure =>
       ({ failure: failure instanceof ApiError ? failure.message : "the replica does not answer" }));
-    if (asked === this.#requestCount) {
+    if (requestNumber === this.#requestCount) {
       this.#trace = trace;
       this.#show();
       this.#timer = setTimeout(() => this.refresh(), PERIOD_MILLIS);
@@ -84,9 +84,9 @@ export class Tracer {
     this.#changed();
   }
 
-  #routeOf({ hops, arrives }, isAnswer) {
+  #routeOf({ hops, arrives }, isReply) {
     const ends = this.#query.slice(0, 2).map(name => this.#network.findHost(name)?.mac);
-    const [sender, receiver] = isAnswer ? ends.reverse() : ends;
+    const [sender, receiver] = isReply ? ends.reverse() : ends;
     return {
       links: new Set(hops.slice(1).flatMap(hop => this.#network.linksAt(hop).map(link => link.key))),
       switches: hops.map(hop => hop.dpid),
@@ -104,7 +104,7 @@ export class Tracer {
     const differs = trace.desired.works === trace.onSwitches.works ? []
       : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
     return element("div", { class: `verdict ${works ? "good" : "bad"}` },
-      element("strong", {}, title), element("p", {}, this.#named(way.reason)), differs,
+      element("strong", {}, title), element("p", {}, this.#withSwitchNames(way.reason)), differs,
       !works && this.#hasPortDown(last?.dpid) ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
   }
 
@@ -114,7 +114,7 @@ export class Tracer {
   }
 
   /** Replaces the datapath IDs in a sentence with names. */
-  #named(text) {
+  #withSwitchNames(text) {
     return text
       .replace(/(?:port )?\b([0-9a-f]{16})\/(\d+)/g, "$1 port $2")
       .replace(/\b[0-9a-f]{16}\b/g, id => this.#network.nameOf(id))

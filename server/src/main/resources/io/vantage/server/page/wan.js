@@ -4,7 +4,7 @@ import { delayReplica, healNetwork } from "./actions.js";
 import { replicaButton } from "./cluster.js";
 import { byId, element, fill, table } from "./dom.js";
 
-export function showWideArea(network, looks, select) {
+export function showWanEmulator(network, styles, select) {
   const { topology, replicas } = network.wan;
   const andRead = async change => {
     await change;
@@ -13,7 +13,7 @@ export function showWideArea(network, looks, select) {
   byId("wan-part").hidden = false;
   fill(byId("wan"), [topology, replicas], () => [
     table("Delays of the emulated network", ["replica", "site", "added", "change"], replicas.map(({ id, site, extraMs }) => [
-      replicaButton(id, looks, select), site, `${extraMs} ms`,
+      replicaButton(id, styles, select), site, `${extraMs} ms`,
       form(id, extraMs, (button, millis) => andRead(delayReplica(network.wanUrl, button, id, millis)))])),
     element("button", { type: "button", "data-key": "wan heal", onclick: event => andRead(healNetwork(network.wanUrl, event.currentTarget)) },
       "Remove all disturbances"),

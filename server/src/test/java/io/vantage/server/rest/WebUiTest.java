@@ -57,7 +57,7 @@ class WebUiTest {
             "/main.js",
             "/style.css",
             "/icon.svg",
-            "/spread.js",
+            "/force-layout.js",
             "/d3.min.js",
             "/swagger-ui-bundle.js");
   }

@@ -8,7 +8,7 @@ const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#d55e00", "#56b4e9
 const SHAPES = [[0, 0], [4, 1 / 8], [3, -1 / 4], [4, 0], [5, -1 / 4], [6, 0]];
 
 /** The style of an unknown leader. */
-export const UNKNOWN_STYLE = { colour: "#9aa0a6", ink: "#000000", shape: 0, label: "?" };
+export const UNKNOWN_STYLE = { colour: "#9aa0a6", textColour: "#000000", shape: 0, label: "?" };
 
 function brightness(colour) {
   const [red, green, blue] = [1, 3, 5]
@@ -18,12 +18,12 @@ function brightness(colour) {
 }
 
 /** Returns the style of each replica, by name. */
-export function looks(ids) {
+export function assignStyles(ids) {
   return new Map(ids.map((id, number) => {
     const colour = COLOURS[number % COLOURS.length];
     return [id, {
       colour,
-      ink: brightness(colour) > 0.18 ? "#000000" : "#ffffff",
+      textColour: brightness(colour) > 0.18 ? "#000000" : "#ffffff",
       shape: number % SHAPES.length,
       label: id.length <= 3 ? id : String.fromCharCode(65 + (number % 26)),
     }];
@@ -41,10 +41,10 @@ export function corners(shape, radius) {
 }
 
 /** Returns a replica's symbol for use in text, next to its name. */
-export function sign(look) {
-  const points = corners(look.shape, 9);
+export function replicaSymbol(style) {
+  const points = corners(style.shape, 9);
   const shape = points.length === 0
-    ? svg("circle", { r: 9.5, fill: look.colour })
-    : svg("polygon", { points: points.map(point => point.join(",")).join(" "), fill: look.colour });
-  return svg("svg", { class: "sign", viewBox: "-13 -13 26 26", "aria-hidden": "true" }, shape);
+    ? svg("circle", { r: 9.5, fill: style.colour })
+    : svg("polygon", { points: points.map(point => point.join(",")).join(" "), fill: style.colour });
+  return svg("svg", { class: "symbol", viewBox: "-13 -13 26 26", "aria-hidden": "true" }, shape);
 }

@@ -1,7 +1,7 @@
-// Shows one table in place of the map. Only one page of rows is in the document, so that 100,000 items stay quick.
+// Shows one table in place of the map. Only one page of rows is in the document, so that it stays fast with 100,000 items.
 
 import { byId, count, element, fill, table } from "./dom.js";
-import { defineTables } from "./tables.js";
+import { defineTables } from "./table-definitions.js";
 
 const PAGE_ROWS = 100;
 const PERIOD_MILLIS = 1000;
@@ -13,11 +13,11 @@ const ORDER = new Intl.Collator("en", { numeric: true });
 const capital = text => text[0].toUpperCase() + text.slice(1);
 const compare = (a, b) => (typeof a === "number" || typeof b === "number" ? (Number(a) || 0) - (Number(b) || 0) : ORDER.compare(a ?? "", b ?? ""));
 
-export class Listing {
+export class TableView {
   #network;
   #tables;
   #address;
-  #remember;
+  #saveInUrl;
   #rows = null;
   #problem = "";
   #page = 0;
@@ -26,13 +26,13 @@ export class Listing {
 
   /**
    * @param address the parameters in the URL, of which this class uses "table", "switch", "search" and "sort"
-   * @param remember changes some of those parameters
+   * @param saveInUrl changes some of those parameters
    */
-  constructor(network, address, remember) {
+  constructor(network, address, saveInUrl) {
     this.#network = network;
     this.#tables = defineTables(network);
     this.#address = address;
-    this.#remember = remember;
+    this.#saveInUrl = saveInUrl;
     byId("listing-search").addEventListener("input", event => this.#choose({ search: event.target.value }));
     byId("listing-rows").addEventListener("click", event => event.target.closest(".change") && this.#loadIn(300));
     byId("form").addEventListener("close", () => this.#loadIn(0));
@@ -44,7 +44,7 @@ export class Listing {
 
   /** Follows a link within the web UI, whose parameters replace those of the current table. */
   go(parameters) {
-    this.#remember(Object.fromEntries(KEYS.map(key => [key, parameters.get(key)])));
+    this.#saveInUrl(Object.fromEntries(KEYS.map(key => [key, parameters.get(key)])));
     const name = this.#table ? this.#address.get("table") : "";
     byId("views").replaceChildren(...["", ...Object.keys(this.#tables)].map(each =>
       element("a", { href: `#table=${each}`, "aria-current": each === name && "page" }, capital(each || "map"))));
@@ -61,7 +61,7 @@ export class Listing {
   }
 
   #choose(parameters, page = 0) {
-    this.#remember(parameters);
+    this.#saveInUrl(parameters);
     this.#page = page;
     this.#render();
   }

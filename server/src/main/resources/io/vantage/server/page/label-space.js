@@ -60,7 +60,7 @@ class Boxes {
 }
 
 /** Tracks which parts of the screen are occupied in one frame. */
-export class Room {
+export class LabelSpace {
   #taken = new Boxes();
   #lines = new Boxes();
   #view;
@@ -82,6 +82,7 @@ export class Room {
     this.#taken.add(box(centre, size));
   }
 
+  /** Marks a line that labels should cover as little as possible. */
   avoidLine(from, to, width) {
     const steps = Math.min(300, Math.hypot(to[0] - from[0], to[1] - from[1]) / LINE_STEP);
     for (let step = 1; step < steps; step++) {

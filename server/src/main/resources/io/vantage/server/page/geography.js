@@ -11,7 +11,7 @@ export function project({ latitude, longitude }) {
 
 /** Returns the outlines with their bounding boxes. They are loaded once, and the result is empty if that fails. */
 export function readOutlines() {
-  outlines ??= fetch("/page/outlines.json").then(answer => answer.json()).then(lines => lines.map(outline)).catch(failure => {
+  outlines ??= fetch("/page/outlines.json").then(response => response.json()).then(lines => lines.map(outline)).catch(failure => {
     console.debug(failure);
     outlines = null;
     return [];

@@ -101,7 +101,7 @@ function simulateForces(points, edges) {
 }
 
 /** Returns a position for every node. Links are pairs of IDs. Self-links are ignored. */
-export function spread(ids, links) {
+export function forceLayout(ids, links) {
   if (ids.length < 3) {
     return new Map(ids.map((id, i) => [id, [i, 0]]));
   }

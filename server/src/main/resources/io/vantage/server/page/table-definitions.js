@@ -52,7 +52,7 @@ export function defineTables(network) {
   const name = item => network.nameOf(item.dpid);
   const toMap = text => element("a", { href: `#chosen=switch+${[...network.switches.values()].find(sw => sw.name === text)?.id}` }, text);
   const switchColumn = ["switch", name, toMap];
-  const peerOf = port => network.linksAt(port).map(({ a, b }) => network.placeOf(a.dpid === port.dpid ? b : a));
+  const peerOf = port => network.linksAt(port).map(({ a, b }) => network.locationName(a.dpid === port.dpid ? b : a));
   const hostsAt = port => network.hosts.filter(({ location }) => location.dpid === port.dpid && location.port === port.port);
   // The last reading of a switch can still have a rule that the user has just removed. It is listed without an owner.
   const justRemoved = new Set();
@@ -79,12 +79,12 @@ export function defineTables(network) {
       columns: [switchColumn, ["port", port => port.port], ["name", port => port.name], stateColumn(port => (port.up ? "up" : "down"), goodIf("up")),
         ["leads to", port => [...peerOf(port), ...hostsAt(port).map(host => network.hostName(host))].join(", ")],
         ...["received", "sent"].map(way => [way, port => network.counters.rate(port, way), rate => bits(rate)])],
-      buttons: port => [button(port.up ? "Disable" : "Enable", network.placeOf(port), self => send(self,
-        `${network.placeOf(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
+      buttons: port => [button(port.up ? "Disable" : "Enable", network.locationName(port), self => send(self,
+        `${network.locationName(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
     },
     links: {
       load: async () => (await list("links")).map(link => ({ ...link, dpid: link.from.dpid })),
-      columns: [["from", link => network.placeOf(link.from)], ["to", link => network.placeOf(link.to)], ["latency", link => link.latencyMillis, millis],
+      columns: [["from", link => network.locationName(link.from)], ["to", link => network.locationName(link.to)], ["latency", link => link.latencyMillis, millis],
         ["load", link => network.counters.between(link.from, link.to), rate => bits(rate)], ["capacity", link => link.capacityMbps, mbps => bits(1e6 * mbps)],
         ["weight", link => link.weight]],
     },
@@ -118,7 +118,7 @@ export function defineTables(network) {
       load: () => list("intents"),
       columns: [["intent", intent => intent.id], ["type", intent => intent.type],
         ["connects", ({ a, b, ingress = [], egress = [] }) =>
-          (a ? [a, b].map(mac => network.hostNamed(mac)) : [...ingress, ...egress].map(port => network.placeOf(port))).join(", ")],
+          (a ? [a, b].map(mac => network.hostNamed(mac)) : [...ingress, ...egress].map(port => network.locationName(port))).join(", ")],
         ["path", ({ paths: [path] }) => path && [path.from, ...path.links.map(link => link.to)].map(name).join(" → ")],
         stateColumn(entryState, entryClass)],
       add: ["Add intent", () => addIntent(network)],
@@ -139,15 +139,15 @@ export function defineTables(network) {
       buttons: app => [button("Settings", app.name, () => configureApp(app.name)), appButton(app)],
     },
     replicas: {
-      load: () => network.members,
-      columns: [["replica", member => member.id], stateColumn(member => (member.ready ? "ready" : `not ready: ${member.reasons.join(", ")}`), goodIf("ready")),
-        ["leads", leadership], ["address", member => member.url]],
+      load: () => network.replicas,
+      columns: [["replica", replica => replica.id], stateColumn(replica => (replica.ready ? "ready" : `not ready: ${replica.reasons.join(", ")}`), goodIf("ready")),
+        ["leads", leadership], ["address", replica => replica.url]],
       buttons: ({ id, drained }) => [button(drained ? "Undrain" : "Drain", id, self =>
         send(self, drained ? `${id} may lead again` : `${id} hands over its partitions`, drained ? "DELETE" : "PUT", `replicas/${id}/drain`))],
     },
     alarms: {
       load: () => network.alarms,
-      columns: [["place", alarm => network.placeOf(alarm)], ["alarm", alarm => alarm.kind], ["details", alarm => alarm.message]],
+      columns: [["place", alarm => network.locationName(alarm)], ["alarm", alarm => alarm.kind], ["details", alarm => alarm.message]],
       buttons: ({ kind, dpid }) => (kind === "refused" ? [element("a", { href: `#table=rules&switch=${dpid}&sort=-state` }, "Show rules")] : []),
     },
   };

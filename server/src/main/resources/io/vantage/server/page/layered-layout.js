@@ -30,16 +30,16 @@ function treeHeights(ids, links, neighbours) {
  * Returns the position of each switch, or null if the network has no layers.
  *
  * @param links pairs of IDs
- * @param access the switches that have ports for hosts
+ * @param edgeSwitches the switches that have ports for hosts
  */
-export function inLayers(ids, links, access) {
+export function layeredLayout(ids, links, edgeSwitches) {
   if (links.length < 2) return null;
   const neighbours = new Map(ids.map(id => [id, []]));
   for (const [a, b] of links) {
     neighbours.get(a).push(b);
     neighbours.get(b).push(a);
   }
-  const aboveHosts = distances(access, neighbours);
+  const aboveHosts = distances(edgeSwitches, neighbours);
   const isLayered = aboveHosts.size === ids.length && links.every(([a, b]) => aboveHosts.get(a) !== aboveHosts.get(b));
   const height = isLayered ? aboveHosts : treeHeights(ids, links, neighbours);
   if (!height) return null;
