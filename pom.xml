@@ -35,7 +35,7 @@
     <!-- The time of every entry in the jars: the same sources and JDK give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Given by the design: see docs/adr for what binds these versions together. -->
+    <!-- Atomix needs Kryo 4. It and OpenFlowJava are built for Netty 4.1. -->
     <atomix.version>3.1.12</atomix.version>
     <openflowjava.version>0.17.3</openflowjava.version>
     <netty.version>4.1.140.Final</netty.version>
@@ -47,28 +47,28 @@
     <auto-service.version>1.1.1</auto-service.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-text.version>1.15.0</commons-text.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <config.version>1.4.10</config.version>
     <ejml.version>0.46.1</ejml.version>
     <commonmark.version>0.33.0</commonmark.version>
     <commons-math.version>3.6.1</commons-math.version>
-    <jackson.version>2.22.4</jackson.version>
-    <javalin.version>7.2.3</javalin.version>
+    <jackson.version>2.23.1</jackson.version>
+    <javalin.version>7.3.0</javalin.version>
     <jgrapht.version>1.5.3</jgrapht.version>
-    <pcollections.version>4.0.2</pcollections.version>
-    <logback.version>1.5.38</logback.version>
+    <pcollections.version>5.0.0</pcollections.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <d3.version>7.9.0</d3.version>
     <swagger-ui.version>5.36.0</swagger-ui.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <asm.version>9.10.1</asm.version>
-    <byte-buddy.version>1.18.14</byte-buddy.version>
-    <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- More than one where tests wait, or take long. -->
     <test.processes>1</test.processes>
@@ -76,9 +76,9 @@
     <test.clusters>1</test.clusters>
     <test.timeout>15m</test.timeout>
     <junit.version>5.14.4</junit.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
-    <swagger-parser.version>2.1.48</swagger-parser.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -91,6 +91,7 @@
     <jvm.coverage/>
   </properties>
 
+  <!-- The exclusions are jars that Vantage never loads. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -167,20 +168,13 @@
 
       <dependency>
         <groupId>io.atomix</groupId>
-        <artifactId>atomix</artifactId>
-        <version>${atomix.version}</version>
-        <exclusions>
-          <exclusion>
-            <groupId>io.netty</groupId>
-            <artifactId>netty-transport-native-epoll</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>io.atomix</groupId>
         <artifactId>atomix-raft</artifactId>
         <version>${atomix.version}</version>
         <exclusions>
+          <exclusion>
+            <groupId>io.github.classgraph</groupId>
+            <artifactId>classgraph</artifactId>
+          </exclusion>
           <exclusion>
             <groupId>io.netty</groupId>
             <artifactId>netty-transport-native-epoll</artifactId>
@@ -211,6 +205,16 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jspecify</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-observation</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.auto.service</groupId>
@@ -222,6 +226,24 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jspecify</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.typesafe</groupId>
@@ -232,6 +254,24 @@
         <groupId>org.opendaylight.openflowplugin.openflowjava</groupId>
         <artifactId>openflow-protocol-impl</artifactId>
         <version>${openflowjava.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.opendaylight.infrautils</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-classes-epoll</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.eclipse.jdt</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>tech.pantheon.triemap</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.ejml</groupId>
@@ -257,11 +297,27 @@
         <groupId>org.jgrapht</groupId>
         <artifactId>jgrapht-core</artifactId>
         <version>${jgrapht.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apfloat</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
         <version>${javalin.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.eclipse.jetty.ee10</groupId>
+            <artifactId>jetty-ee10-annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -20,10 +20,6 @@
   <dependencies>
     <dependency>
       <groupId>io.atomix</groupId>
-      <artifactId>atomix</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.atomix</groupId>
       <artifactId>atomix-raft</artifactId>
     </dependency>
     <dependency>

@@ -17,7 +17,6 @@ from harness import (
     eventually,
     kill_replica,
 )
-
 from vantage_sdn import Client
 
 PYTHON = HOME / "python"

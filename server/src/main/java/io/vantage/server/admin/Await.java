@@ -1,7 +1,5 @@
 package io.vantage.server.admin;
 
-import com.google.common.collect.Maps;
-import io.vantage.northbound.InvalidSettingException;
 import io.vantage.cluster.FeatureLevelTooLowException;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.OverloadedException;
@@ -9,6 +7,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.UnknownSwitchException;
+import io.vantage.northbound.InvalidSettingException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.TooFewReplicasException;
 import io.vantage.server.switches.RefusedException;

@@ -15,7 +15,6 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Primitives;
-import io.vantage.northbound.InvalidSettingException;
 import io.vantage.model.Spelling;
 import io.vantage.northbound.InvalidSettingException;
 import io.vantage.runtime.apps.AppSettingsReader;
