@@ -278,7 +278,7 @@ class RouterTest {
   void shouldRefuseWrongSettingsWithTheLine(
       String subnets, String routes, String forwards, String reason) {
     assertThatThrownBy(() -> configure(subnets, routes, forwards))
-        .hasMessageContainingAll("[0] '", reason);
+        .hasMessageContainingAll("[0]: '", reason);
   }
 
   @Test

@@ -143,6 +143,6 @@ class StatisticsTest {
     assertThatThrownBy(() -> new StatisticsSettings(1, 101, 1, 1, 1))
         .hasMessage("utilisationPercent: must be from 0 to 100, got 101");
     assertThatThrownBy(() -> new StatisticsSettings(1, 1, 1, 101, 1))
-        .hasMessage("flaps must be from 0 to 100, got 101");
+        .hasMessage("flaps: must be from 0 to 100, got 101");
   }
 }
