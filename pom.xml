@@ -68,7 +68,8 @@
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.1</awaitility.version>
+    <!-- Later versions create a kind of thread pool that the simulator lacks. -->
+    <awaitility.version>4.3.0</awaitility.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <!-- More than one where tests wait, or take long. -->
     <test.processes>1</test.processes>

@@ -10,10 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -35,21 +34,27 @@ public final class Async {
   }
 
   /**
-   * Returns a thread pool whose threads end when they are idle. It rejects new tasks while {@code
-   * maxWaiting} tasks are queued. Prefer it to the default executor of futures, which starts a
-   * thread for each task on a machine with two cores.
+   * Returns a thread pool. It rejects new tasks while {@code maxWaiting} tasks are queued. Prefer
+   * it to the default executor of futures, which starts a thread for each task on a machine with
+   * two cores.
    */
   public static Executor workers(String name, int threads, int maxWaiting) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(maxWaiting),
-            task -> daemon(name, task));
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    // The simulator replaces the pools of Executors, which have no bound of their own.
+    Executor pool = Executors.newFixedThreadPool(threads, task -> daemon(name, task));
+    Semaphore room = new Semaphore(threads + maxWaiting);
+    return task -> {
+      if (!room.tryAcquire()) {
+        throw new RejectedExecutionException(maxWaiting + " tasks already wait for " + name);
+      }
+      pool.execute(
+          () -> {
+            try {
+              task.run();
+            } finally {
+              room.release();
+            }
+          });
+    };
   }
 
   /** Runs a task, unless the executor has stopped. */
