@@ -23,7 +23,7 @@ from typing import Any
 
 from leftovers import CLUSTER_STOP_DEADLINE_SECONDS, LEDGER
 from mininet.log import info
-from mininet.node import Controller
+from mininet.node import Controller, Switch
 
 LAUNCHER = Path(__file__).resolve().parent.parent / "vantage"
 OPENFLOW_PORT = 6653
@@ -281,6 +281,25 @@ def store_locations(ip: str, switches: Any) -> None:
         changed = [key for key in ours | (desired.keys() - stored.keys()) if stored.get(key) != desired.get(key)]
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(store, changed))
+
+
+def declare_hosts(ip: str, switches: Any) -> None:
+    """Passes on the names of the hosts at these switches, in place of those of an earlier network.
+
+    A host's further interfaces go by their own names. Errors are ignored, because the network works without names.
+    """
+    hosts = []
+    for switch in switches:
+        for near in filter(lambda interface: interface.link, switch.intfList()):
+            far = near.link.intf2 if near is near.link.intf1 else near.link.intf1
+            name = far.node.name if far is far.node.defaultIntf() else far.name
+            if not isinstance(far.node, Switch) and far.MAC() and re.fullmatch(r"[A-Za-z][\w.-]{0,39}", name):
+                address = {"address": far.IP()} if far.IP() not in (None, "0.0.0.0") else {}
+                hosts.append(
+                    {"name": name, "mac": far.MAC(), "port": f"0x{switch.dpid}/{switch.ports[near]}", **address}
+                )
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError, http.client.HTTPException):
+        request(ip, "names/hosts", "PUT", json.dumps(hosts).encode())
 
 
 def _list(ip: str, kind: str) -> list[dict[str, Any]]:

@@ -85,6 +85,9 @@ class VantageCluster(_cluster.VantageCluster):
 class VantageSwitch(_network.VantageSwitch):
     """Wraps the switch, so that mn shows its errors in one line."""
 
+    _declared_at = None
+    """The address of the replica that was given the names of the hosts."""
+
     __init__ = _one_line(_network.VantageSwitch.__init__)
 
     @classmethod
@@ -111,7 +114,16 @@ class VantageSwitch(_network.VantageSwitch):
                 _warn(f"*** Continuing anyway: {missing}\n")
             else:
                 _cluster.store_locations(address, switches)
+            _cluster.declare_hosts(address, switches)
+            cls._declared_at = address
         return started
+
+    @classmethod
+    def batchShutdown(cls, switches, **options):
+        """Stops all switches. A cluster that keeps running forgets the names of their hosts."""
+        if cls._declared_at:
+            _cluster.declare_hosts(cls._declared_at, [])
+        return super().batchShutdown(switches, **options)
 
 
 VantageLink = _links.VantageLink

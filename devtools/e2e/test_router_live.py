@@ -188,7 +188,7 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_pat
     towards_s3 = [port.tx_bytes for port in Client().counters(1) if port.port in (3, 4)]
     assert min(towards_s3) > 200_000, "the connections use both paths"
 
-    assert "The packet gets through" in (trace := command("trace", "10.0.1.1", "10.0.2.2")) and "dec_ttl" in trace
+    assert "\n10.0.1.1 can reach" in (trace := command("trace", "10.0.1.1", "10.0.2.2")) and "dec_ttl" in trace
     assert "no route" in command("trace", "10.0.1.1", "192.0.2.1")
     for bad, why in [
         ({"subnets": [*SUBNETS, "10.0.0.1/8"]}, "overlaps"),
@@ -283,10 +283,10 @@ def test_should_let_only_the_inside_open_connections_also_during_a_failover(net)
         eventually(lambda: not seen_as("h2", "10.0.1.1"), "the firewall is in force", SECONDS)
         assert seen_as("h1", "10.0.3.3") == "10.0.3.254"
         assert " 1 received" in net["h1"].cmd("ping -c1 -W5 -s 2900 10.0.3.3")
-        assert "So does the answer" in command("trace", "10.0.1.1", "10.0.3.3", "tcp/7")
+        assert "\n10.0.1.1 can reach" in command("trace", "10.0.1.1", "10.0.3.3", "tcp/7")
         assert seen_as("h1", "10.0.2.2") == "10.0.1.1"
         assert pings(net["h1"], "10.8.0.1") and pings(net["h1"], "10.0.1.254")
-        assert "So does the answer" in command("trace", "10.0.1.1", "10.0.2.2", "tcp/7")
+        assert "\n10.0.1.1 can reach" in command("trace", "10.0.1.1", "10.0.2.2", "tcp/7")
         assert "drops it" in command("trace", "10.0.2.2", "10.0.1.1", "tcp/7")
 
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True, "bufsize": 1}

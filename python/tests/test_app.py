@@ -62,7 +62,7 @@ def test_tries_the_handlers_whose_filters_match_until_one_claims():
         assert net.reaches("h1", "h2", "tcp/80", timeout=120)
         assert not net.reaches("h1", "h2", "tcp/22", timeout=0.3)
         trace = net.request("GET", "trace", **{"from": "h1", "to": "h2", "traffic": "tcp/22"})
-        assert "provided that filters forwards it" in trace["desired"]["packet"]["reason"]
+        assert trace["verdict"]["outcome"] == "unknown" and "filters" in trace["verdict"]["sentence"]
     assert [(packet.switch, packet.tcp_dst) for packet in calls] == [(1, 80)]
 
 

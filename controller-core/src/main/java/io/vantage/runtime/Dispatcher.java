@@ -47,6 +47,7 @@ import io.vantage.runtime.flooding.PortLists;
 import io.vantage.runtime.hosts.HostAging;
 import io.vantage.runtime.hosts.HostLearning;
 import io.vantage.runtime.hosts.HostProbes;
+import io.vantage.runtime.hosts.ReplyProbes;
 import io.vantage.runtime.hosts.SenderFilter;
 import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
@@ -94,6 +95,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final PacketRouter router;
   private final Confirmations confirmations;
   private final HostProbes probes;
+  private final ReplyProbes replyProbes;
   private final HostAging aging;
   private final RemovedRules removedRules;
   private final Apps apps;
@@ -137,6 +139,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             timer,
             nanoTime,
             this::onProbeResult);
+    this.replyProbes = new ReplyProbes(switches);
     this.hosts = new HostLearning(network, paths, router, probes, timer, time);
     this.removedRules = new RemovedRules(view);
     this.aging = new HostAging(network, switches, edges, probes, hosts, nanoTime);
@@ -185,6 +188,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     view.subscribe((partition, index, event) -> onEvent(event));
     router.start();
     probes.start();
+    replyProbes.start();
     convergence.start();
 
     timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -347,6 +351,14 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     return convergence;
   }
 
+  public HostProbes probes() {
+    return probes;
+  }
+
+  public ReplyProbes replyProbes() {
+    return replyProbes;
+  }
+
   public Paths paths() {
     return edges.paths();
   }
@@ -392,7 +404,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       apps.offer(packet, from);
       return;
     }
-    if (probes.consume(packet)) {
+    if (probes.consume(packet) || replyProbes.consume(packet)) {
       return;
     }
     if (kind == PacketKind.ORDINARY

@@ -16,6 +16,7 @@ import io.vantage.model.layout.Stage;
 import io.vantage.network.Network;
 import io.vantage.network.maintenance.Drain;
 import io.vantage.network.maintenance.Upgrade;
+import io.vantage.network.names.DeclaredHost;
 import io.vantage.network.store.LocalView;
 import io.vantage.network.store.ReplicatedNetwork;
 import io.vantage.network.store.SwitchMoveCoordinator;
@@ -102,7 +103,8 @@ public final class Controller implements AutoCloseable {
   static final Predicate<String> HIDDEN_KEYS =
       key ->
           Set.of(LinkDiscovery.KEY, Upgrade.KEY, Backups.RESTORED_KEY).contains(key)
-              || key.startsWith(Tokens.KEY_PREFIX);
+              || key.startsWith(Tokens.KEY_PREFIX)
+              || key.startsWith(DeclaredHost.KEY_PREFIX);
 
   private final ReplicaSettings settings;
   private final Cluster cluster;
@@ -243,6 +245,7 @@ public final class Controller implements AutoCloseable {
         state,
         seer,
         apps,
+        dispatcher,
         new SouthboundConnections(southbound, counters, versionAlarms),
         () -> Health.of(cluster, acceptsSwitches.getAsBoolean()));
   }

@@ -10,6 +10,7 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
@@ -39,7 +40,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 @AutoService(App.class)
 public final class Acl implements App {
-  static final String NAME = "acl";
+  public static final String NAME = "acl";
   private static final int MAX_RULES = 1000;
   private static final String EDGE = "edge";
   private static final String ALL = "all";
@@ -62,6 +63,12 @@ public final class Acl implements App {
           "must be edge or all, not %s",
           switches);
       rules = List.copyOf(rules);
+    }
+
+    /** Returns the index of the line that a flow rule belongs to, or -1. */
+    public int lineOf(FlowRule flow) {
+      return Iterables.indexOf(
+          parse(rules), rule -> flow.owner().equals(NAME) && rule.cookie() == flow.cookie());
     }
 
     private static List<AccessRule> parse(List<String> rules) {

@@ -8,15 +8,13 @@ import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -34,14 +32,16 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
 
   private static final Pattern MAC = Pattern.compile("(\\p{XDigit}{1,2}[:-]){5}\\p{XDigit}{1,2}");
 
-  private static final Pattern MININET = Pattern.compile("h([1-9]\\d{0,5})");
-
-  /** The address 10.0.0.0, from which Mininet numbers its hosts. */
-  private static final int MININET_BASE = 10 << 24;
-
   /** Returns the endpoint for exactly these addresses. */
   public static Endpoint of(IpPrefix prefix) {
     return new Endpoint(Optional.of(prefix), Optional.empty(), false);
+  }
+
+  /**
+   * Returns the endpoint for one address of one host, even if other hosts have the same address.
+   */
+  public static Endpoint of(Host host, InetAddress address) {
+    return new Endpoint(Optional.of(IpPrefix.of(address)), Optional.of(host.mac()), false);
   }
 
   /**
@@ -51,11 +51,9 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
    * @throws IllegalArgumentException if the text is none of these
    */
   public static Endpoint parse(String text) {
-    Matcher name = MININET.matcher(text);
-    if (name.matches()) {
-      byte[] address =
-          ByteBuffer.allocate(4).putInt(MININET_BASE + Integer.parseInt(name.group(1))).array();
-      return parse(IpPrefix.address(address).getHostAddress());
+    Optional<InetAddress> inMininet = NetworkNames.mininetAddress(text);
+    if (inMininet.isPresent()) {
+      return parse(inMininet.get().getHostAddress());
     } else if (MAC.matcher(text).matches()) {
       MacAddress mac = MacAddress.parse(text);
       checkArgument(!mac.isMulticast(), "%s is a multicast address, not that of a host", text);
@@ -63,27 +61,11 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
     }
     checkArgument(
         text.contains(".") || text.contains(":"),
-        "'%s' is not a host. Write its IP or MAC address, or h3 for 10.0.0.3",
+        "'%s' is not a host. Write its name, or its IP or MAC address",
         text);
     IpPrefix prefix = IpPrefix.parse(text);
     boolean isHost = !text.contains("/") && !prefix.address().isMulticastAddress();
     return new Endpoint(Optional.of(prefix), Optional.empty(), isHost);
-  }
-
-  /**
-   * Returns the name of a host in Mininet, such as h5, if the host seems to be one of Mininet's.
-   * That is the case if its address is in 10.0.0.0/24, or if its MAC address equals the host
-   * number, as with {@code mn --mac}.
-   */
-  public static Optional<String> nameOf(Host host) {
-    return host.addresses().stream()
-        .filter(Inet4Address.class::isInstance)
-        .map(address -> ByteBuffer.wrap(address.getAddress()).getInt() - MININET_BASE)
-        .filter(number -> number < 256 || number == host.mac().value())
-        .sorted()
-        .map(number -> "h" + number)
-        .filter(MININET.asMatchPredicate())
-        .findFirst();
   }
 
   /** Returns the IP address that names the host, or empty if this is a prefix or a MAC address. */

@@ -53,11 +53,18 @@ public record SettingLine(List<String> words, Map<String, String> values) {
       } else if (!keys.contains(key)) {
         throw new IllegalArgumentException(
             "unknown key '" + key + "'" + Spelling.hint(key, new TreeSet<>(keys)));
-      } else if (values.put(key, part.substring(equals + 1)) != null) {
+      } else if (values.put(key, withoutNames(part.substring(equals + 1))) != null) {
         throw new IllegalArgumentException(key + " is given twice");
       }
     }
     return new SettingLine(words, values);
+  }
+
+  /**
+   * A stored value may have the form {@code web@10.0.0.3}, in which the name only helps the reader.
+   */
+  private static String withoutNames(String value) {
+    return value.replaceAll("(?<![^,])[^,@]*+@", "");
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vantage.apps.support.SettingLine;
 import io.vantage.apps.verification.Trace.Outcome;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,6 +22,11 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
    * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   public static Expectation parse(String text) {
+    return parse(text, UnaryOperator.identity());
+  }
+
+  /** Parses a line, in which a function replaces the name of each host by its address. */
+  public static Expectation parse(String text, UnaryOperator<String> addresses) {
     Matcher line = LINE.matcher(text.strip());
     checkArgument(line.matches(), "must be like 'h1 to h5 tcp/80: denied'");
     String outcome = line.group(4);
@@ -31,7 +37,9 @@ public record Expectation(TestTraffic traffic, Outcome outcome) {
         SettingLine.hint(outcome, OUTCOMES));
     return new Expectation(
         TestTraffic.parse(
-            line.group(1), line.group(2), Objects.requireNonNullElse(line.group(3), "ping")),
+            addresses.apply(line.group(1)),
+            addresses.apply(line.group(2)),
+            Objects.requireNonNullElse(line.group(3), "ping")),
         outcome.equals("allowed") ? Outcome.ALLOWED : Outcome.DENIED);
   }
 

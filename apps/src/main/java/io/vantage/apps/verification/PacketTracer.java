@@ -1,5 +1,7 @@
 package io.vantage.apps.verification;
 
+import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.Tracking;
@@ -27,6 +29,7 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Nat;
+import io.vantage.network.DampedPort;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
@@ -53,6 +56,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -69,11 +73,12 @@ public final class PacketTracer {
   private static final int MAX_HOPS = 1000;
 
   private static final int MAX_TRACES = 512;
+  private static final int MAX_CAUSES = 4;
 
   final Topology topology;
   private final NetworkView view;
-  private final Paths paths;
-  private final boolean hasForwardingApp;
+  final Paths paths;
+  final boolean hasForwardingApp;
   private final BiFunction<DatapathId, Egress, Stream<FlowRule>> rules;
   private final Map<DatapathId, RuleTables> switches = new HashMap<>();
 
@@ -132,7 +137,7 @@ public final class PacketTracer {
     return SwitchTrace.of(view, dpid, tablesOf(dpid), packet);
   }
 
-  private RuleTables tablesOf(DatapathId dpid) {
+  RuleTables tablesOf(DatapathId dpid) {
     return switches.computeIfAbsent(
         dpid, id -> new RuleTables(view, id, egress -> rules.apply(id, egress)));
   }
@@ -158,14 +163,11 @@ public final class PacketTracer {
    * @param sender the host's entries in the topology, one per VLAN. Some may be out of date
    */
   List<Trace> send(List<Host> sender, byte[] untagged, boolean isReply) {
-    Host latest = Collections.max(sender, Comparator.comparingLong(Host::sinceMillis));
+    Host latest = latest(sender);
     if (!topology.isUp(latest.location())) {
       return List.of(Trace.unknown("the sender's port " + latest.location() + " is down"));
     }
-    byte[] frame =
-        sender.stream().anyMatch(host -> host.vlan() == 0)
-            ? untagged
-            : frameAsSentBy(latest, untagged);
+    byte[] frame = frameAsSentBy(sender, untagged);
     List<Trace> traces = new ArrayList<>();
     Deque<List<Integer>> untried = new ArrayDeque<>(List.of(List.of()));
     while (!untried.isEmpty() && traces.size() < MAX_TRACES) {
@@ -176,11 +178,19 @@ public final class PacketTracer {
     return traces;
   }
 
+  static Host latest(List<Host> entries) {
+    return Collections.max(entries, Comparator.comparingLong(Host::sinceMillis));
+  }
+
   /**
    * Returns the frame as the host sends it. It has the host's VLAN tag, unless the host sends
    * untagged frames and its switch adds the tag.
    */
-  private byte[] frameAsSentBy(Host host, byte[] untagged) {
+  byte[] frameAsSentBy(List<Host> entries, byte[] untagged) {
+    if (entries.stream().anyMatch(entry -> entry.vlan() == 0)) {
+      return untagged;
+    }
+    Host host = latest(entries);
     int port = host.location().port();
     PacketFields packet = new PacketFields(port, 0, untagged);
     byte[] tagged = packet.with(Field.VLAN_VID.is(host.vlan())).frame();
@@ -212,6 +222,33 @@ public final class PacketTracer {
   }
 
   /**
+   * Returns the end of a sentence about the ports and switches that may have separated two
+   * switches.
+   */
+  private String portsOutOfUse(DatapathId one, DatapathId other) {
+    String causes =
+        Streams.concat(
+                Sets.difference(topology.switches().keySet(), topology.connected()).stream()
+                    .map(dpid -> "switch " + dpid + " is not connected"),
+                topology.ports().keySet().stream()
+                    .filter(
+                        port ->
+                            PortNumbers.isOrdinary(port.port())
+                                && !topology.isUp(port)
+                                && topology.hostsAt(port).isEmpty())
+                    .filter(
+                        port ->
+                            paths.areJoined(one, port.dpid())
+                                || paths.areJoined(other, port.dpid()))
+                    .map(port -> "port " + port + " is down"),
+                DampedPort.all(view, System.currentTimeMillis()).stream()
+                    .map(damped -> "port " + damped.port() + " flaps"))
+            .limit(MAX_CAUSES)
+            .collect(Collectors.joining(" and "));
+    return causes.isEmpty() ? ", so a cable is missing or loses all packets" : ", and " + causes;
+  }
+
+  /**
    * Follows one frame and its copies through the network. The frame has arrived if any copy has.
    */
   private final class Traversal {
@@ -224,6 +261,11 @@ public final class PacketTracer {
     private final boolean isReply;
     private final List<Integer> choices;
     private final List<List<Integer>> alternatives = new ArrayList<>();
+    private Optional<Trace.Delivery> delivery = Optional.empty();
+
+    /** Whether the frame has gone where a trace cannot follow it. */
+    private boolean isOpaque;
+
     private int choicesMade;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
@@ -261,7 +303,12 @@ public final class PacketTracer {
       String tieNote =
           steps.stream().flatMap(step -> step.priorityTieNote().stream()).findFirst().orElse("");
       return new Trace(
-          arrivals.isEmpty() ? outcome : Outcome.ALLOWED, end + tieNote, List.copyOf(hops), steps);
+          arrivals.isEmpty() ? outcome : Outcome.ALLOWED,
+          end + tieNote,
+          List.copyOf(hops),
+          steps,
+          delivery,
+          tieNote.isEmpty() && (arrivals.isEmpty() ? !isOpaque : requestNote.isEmpty()));
     }
 
     /**
@@ -281,6 +328,11 @@ public final class PacketTracer {
       return packet.with(Field.IP_DST.is(address)).with(port.is(nat.ports().get(0)));
     }
 
+    void giveUp(String explanation) {
+      isOpaque = true;
+      end(Outcome.UNKNOWN, explanation);
+    }
+
     void end(Outcome newOutcome, String explanation) {
       outcome = newOutcome;
       reason = explanation;
@@ -291,16 +343,25 @@ public final class PacketTracer {
      * receiver would discard the packet.
      */
     void arrive(Host receiver, ConnectPoint port, byte[] frame) {
-      Payload.Ip before = ip(sent);
+      if (!(EthernetFrame.parse(sent).orElseThrow().payload() instanceof Payload.Ip before)) {
+        arrivals.add(port.toString());
+        return;
+      }
+      boolean isFromService =
+          isReply
+              && steps.stream()
+                  .anyMatch(step -> step.rule().owner().equals(Stage.SERVICES.owner()));
       Payload.Ip now = ip(frame);
       if (!(EthernetFrame.parse(frame).orElseThrow().payload() instanceof Payload.Ip)) {
         end(Outcome.DENIED, "it reaches " + port + " with a label or tag that no rule has removed");
-      } else if (!now.src().equals(natSource.map(IpPrefix::address).orElse(before.src()))) {
-        end(Outcome.UNKNOWN, "a rule changes its source address to " + IpPrefix.of(now.src()));
+      } else if (!isFromService
+          && !now.src().equals(natSource.map(IpPrefix::address).orElse(before.src()))) {
+        giveUp("a rule changes its source address to " + IpPrefix.of(now.src()));
       } else if (!now.dst().equals(natDestination.map(IpPrefix::address).orElse(before.dst()))
           && !receiver.addresses().contains(now.dst())) {
-        end(Outcome.UNKNOWN, "a rule changes its destination address to " + IpPrefix.of(now.dst()));
+        giveUp("a rule changes its destination address to " + IpPrefix.of(now.dst()));
       } else {
+        delivery = Optional.of(new Trace.Delivery(receiver, now));
         arrivals.add(
             port
                 + natSource.map(address -> " with the source " + address).orElse("")
@@ -317,7 +378,10 @@ public final class PacketTracer {
     void enter(ConnectPoint port, byte[] frame) {
       hops.add(port);
       if (tablesOf(port.dpid()).isEmpty()) {
-        end(Outcome.UNKNOWN, "no rules of switch " + port.dpid() + " are known");
+        giveUp(
+            topology.connected().contains(port.dpid())
+                ? "switch " + port.dpid() + " has no rules, or does not list them"
+                : "switch " + port.dpid() + " is not connected to the controller");
       } else if (entered.size() < MAX_HOPS && entered.add(List.of(port, ByteBuffer.wrap(frame)))) {
         pending.add(new Pipeline(new Hop(this, port), port.port(), frame)::run);
       } else {
@@ -380,8 +444,7 @@ public final class PacketTracer {
               .filter(each -> each.id() == number)
               .findFirst();
       if (group.isEmpty()) {
-        traversal.end(
-            Outcome.UNKNOWN,
+        traversal.giveUp(
             sender
                 + " sends it to group "
                 + Integer.toUnsignedString(number)
@@ -415,8 +478,7 @@ public final class PacketTracer {
                 .with(Field.CT_ZONE.is(action.zone()))
                 .with(Field.CT_STATE.is(state)));
       }
-      traversal.end(
-          Outcome.UNKNOWN,
+      traversal.giveUp(
           sender + " passes it to connection tracking, whose state a trace cannot know");
       return Optional.empty();
     }
@@ -452,7 +514,7 @@ public final class PacketTracer {
       boolean isUntagged = vlan == 0 && tables.egress.ports().contains(port);
       Optional<Host> receiver = receiver(frame).filter(host -> lanPorts.contains(host.location()));
       if (port == PortNumbers.NORMAL) {
-        traversal.end(Outcome.UNKNOWN, sender + " leaves it to the switch's own forwarding");
+        traversal.giveUp(sender + " leaves it to the switch's own forwarding");
       } else if (!topology.isUp(out)) {
         String state =
             topology.ports().containsKey(out) ? ", which is down" : ", which does not exist";
@@ -493,7 +555,8 @@ public final class PacketTracer {
         traversal.arrivals.add("the same port, without passing the switch");
       } else if (!hasForwardingApp) {
         traversal.end(
-            Outcome.UNKNOWN, "it reaches the controller, where no app forwards. Start forwarding");
+            Outcome.UNKNOWN,
+            "it reaches the controller, where no app forwards it (see 'vantage app start forwarding')");
       } else {
         forward(receiver.get().location(), frame);
       }
@@ -525,7 +588,12 @@ public final class PacketTracer {
                 .filter(dpid -> !topology.connected().contains(dpid))
                 .findFirst()
                 .map(dpid -> "switch " + dpid + " is not connected to the controller")
-                .orElse("no links lead from switch " + id + " to switch " + to.dpid());
+                .orElse(
+                    "no links lead from switch "
+                        + id
+                        + " to switch "
+                        + to.dpid()
+                        + portsOutOfUse(id, to.dpid()));
         traversal.end(Outcome.UNKNOWN, explanation);
         return;
       }

@@ -153,6 +153,17 @@ final class RuleTables {
     return routesWith(Action.Output.class).anyMatch(gateway -> gateway.contains(address));
   }
 
+  /** Returns the router's own address in the subnet of a host. */
+  Optional<InetAddress> gatewayOf(InetAddress host) {
+    return subnetOf(host)
+        .flatMap(
+            subnet ->
+                routesWith(Action.Output.class)
+                    .map(IpPrefix::address)
+                    .filter(subnet::contains)
+                    .findFirst());
+  }
+
   private Stream<IpPrefix> routesWith(Class<? extends Action> action) {
     return tables.getOrDefault(RouterLayout.ROUTE_TABLE, List.of()).stream()
         .filter(rule -> rule.actions().stream().anyMatch(action::isInstance))

@@ -11,6 +11,7 @@ import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.topology.Topology;
 import java.net.Inet4Address;
@@ -48,6 +49,11 @@ public record TestTraffic(
    * @throws IllegalArgumentException if the text is invalid. The message says which part is wrong
    */
   public static TestTraffic parse(String from, String to, String kind) {
+    return of(host(from), host(to), kind);
+  }
+
+  /** Parses the kind of traffic between two endpoints, like {@link #parse}. */
+  public static TestTraffic of(Endpoint from, Endpoint to, String kind) {
     String[] parts = kind.split("[/,]", 2);
     checkArgument(
         !parts[0].matches("\\d+"),
@@ -63,9 +69,17 @@ public record TestTraffic(
             ? SettingLine.number(
                 parts[1], 1, 0xffff, "the port must be from 1 to 65535, not " + parts[1])
             : 0;
-    checkArgument(!host(from).equals(host(to)), "the hosts must differ");
-    return new TestTraffic(
-        host(from), host(to), protocol.number(), SOURCE_PORT, port, /* isReply= */ false);
+    checkArgument(!from.equals(to), "the hosts must differ");
+    return new TestTraffic(from, to, protocol.number(), SOURCE_PORT, port, /* isReply= */ false);
+  }
+
+  /** Throws an {@link IllegalArgumentException} unless the text is a kind of traffic. */
+  public static void checkKind(String kind) {
+    var unused = parse("h1", "h2", kind);
+  }
+
+  public boolean isPing() {
+    return protocol == MatchField.ICMP.number() || protocol == MatchField.ICMPV6.number();
   }
 
   private static Endpoint host(String text) {
@@ -74,10 +88,25 @@ public record TestTraffic(
     return text.startsWith("h") ? host : host.prefix().map(Endpoint::of).orElse(host);
   }
 
-  /** Returns the traffic of the replies, or empty if the receiver is not a known host. */
-  public Optional<TestTraffic> replies(Topology topology) {
-    return Optional.of(new TestTraffic(to, from, protocol, dstPort, srcPort, /* isReply= */ true))
-        .filter(any -> !hosts(to, topology).isEmpty());
+  /**
+   * Returns the replies of the host that a packet has reached, unless that host would only forward
+   * it.
+   */
+  public Optional<TestTraffic> replies(Trace.Delivery delivery) {
+    InetAddress address = delivery.packet().dst();
+    int port =
+        delivery.packet().transport() instanceof TransportHeader.Ports ports
+            ? ports.dst()
+            : dstPort;
+    return Optional.of(
+            new TestTraffic(
+                Endpoint.of(delivery.host(), address),
+                from,
+                protocol,
+                port,
+                srcPort,
+                /* isReply= */ true))
+        .filter(any -> delivery.host().addresses().contains(address));
   }
 
   /**
@@ -101,7 +130,10 @@ public record TestTraffic(
     List<Trace> traces = new ArrayList<>();
     for (List<InetAddress> addresses :
         addressPairs(addresses(from, senders), addresses(to, receivers), linkLocal)) {
-      String prefix = IpPrefix.of(addresses.get(0)) + " to " + IpPrefix.of(addresses.get(1)) + ": ";
+      String prefix =
+          !from.isHost() && from.mac().isPresent()
+              ? ""
+              : IpPrefix.of(addresses.get(0)) + " to " + IpPrefix.of(addresses.get(1)) + ": ";
       tracer
           .send(
               senders,
@@ -113,20 +145,17 @@ public record TestTraffic(
                   addresses.get(0),
                   addresses.get(1)),
               isReply)
-          .forEach(
-              trace ->
-                  traces.add(
-                      new Trace(
-                          trace.outcome(), prefix + trace.reason(), trace.hops(), trace.steps())));
+          .forEach(trace -> traces.add(trace.withReason(prefix + trace.reason())));
     }
     return traces.isEmpty()
         ? List.of(Trace.unknown("no addresses of the same family are known for these hosts"))
         : traces;
   }
 
-  private static List<Host> hosts(Endpoint endpoint, Topology topology) {
+  static List<Host> hosts(Endpoint endpoint, Topology topology) {
     return endpoint
         .prefix()
+        .filter(any -> endpoint.mac().isEmpty())
         .map(one -> topology.hostsWith(one.address()))
         .orElseGet(() -> endpoint.hosts(topology));
   }
@@ -135,9 +164,7 @@ public record TestTraffic(
     long macs = hosts.stream().map(Host::mac).distinct().count();
     String reason =
         macs == 0
-            ? "host "
-                + endpoint
-                + " is not known. A host is known once it has sent something, and a name such as h5 stands for 10.0.0.5"
+            ? "host " + endpoint + " is not known. A host is known once it has sent something"
             : macs + " hosts have the address " + endpoint + ". Name one by its MAC address";
     return macs == 1 ? Optional.empty() : Optional.of(Trace.unknown(reason));
   }
@@ -184,7 +211,7 @@ public record TestTraffic(
   public byte[] frame(
       MacAddress sender, MacAddress receiver, InetAddress source, InetAddress target) {
     boolean v4 = target instanceof Inet4Address;
-    boolean isPing = protocol == MatchField.ICMP.number() || protocol == MatchField.ICMPV6.number();
+    boolean isPing = isPing();
     ByteBuffer packet =
         Frames.ip(
             isPing && !v4 ? MatchField.ICMPV6.number() : protocol, source, target, PAYLOAD_BYTES);

@@ -1,6 +1,8 @@
 package io.vantage.apps.verification;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.Host;
+import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import java.util.List;
@@ -11,8 +13,20 @@ import java.util.Optional;
  *
  * @param reason where the packet arrives, or why it does not
  * @param hops the ports at which the packet and its copies enter switches, in order
+ * @param delivery the host that gets the packet, if any
+ * @param isCertain false if an app has requested the packet, or if the switch may choose among
+ *     rules
  */
-public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, List<Step> steps) {
+public record Trace(
+    Outcome outcome,
+    String reason,
+    List<ConnectPoint> hops,
+    List<Step> steps,
+    Optional<Delivery> delivery,
+    boolean isCertain) {
+  /** A packet as it reaches a host, after any translation of its addresses. */
+  public record Delivery(Host host, Payload.Ip packet) {}
+
   /** The outcome of a trace. */
   public enum Outcome {
     /** The packet arrives. */
@@ -50,8 +64,13 @@ public record Trace(Outcome outcome, String reason, List<ConnectPoint> hops, Lis
     }
   }
 
-  static Trace unknown(String reason) {
-    return new Trace(Outcome.UNKNOWN, reason, List.of(), List.of());
+  /** Returns the trace of a packet that could not even start. */
+  public static Trace unknown(String reason) {
+    return new Trace(Outcome.UNKNOWN, reason, List.of(), List.of(), Optional.empty(), true);
+  }
+
+  Trace withReason(String other) {
+    return new Trace(outcome, other, hops, steps, delivery, isCertain);
   }
 
   /**

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.net.InetAddresses;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.kit.Fabric;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.MatchField;
@@ -17,7 +15,6 @@ import io.vantage.northbound.AppContext;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -125,24 +122,6 @@ class TrafficSelectorTest {
     assertThatThrownBy(() -> traffic(line))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "10.0.0.7, 999, h7",
-    "10.0.1.44, 300, h300",
-    "10.0.1.44, 999,",
-    "9.0.0.1, 1,",
-    "::1, 1,"
-  })
-  void shouldNameHostsThatLookLikeMininets(String text, long mac, String name) {
-    InetAddress address = InetAddresses.forString(text);
-    ConnectPoint port = new ConnectPoint(new DatapathId(1), 1);
-    Host host = new Host(new MacAddress(mac), 0, Set.of(address), port, 0);
-
-    assertThat(Endpoint.nameOf(host)).isEqualTo(Optional.ofNullable(name));
-    Endpoint.nameOf(host)
-        .ifPresent(given -> assertThat(Endpoint.parse(given).hostAddress()).contains(address));
   }
 
   @Test

@@ -108,7 +108,7 @@ final class ActionParser {
               }
               case "goto_table" -> {
                 checkArgument(isLast, "must come last");
-                rule.gotoTable(clause.number(254));
+                rule.gotoTable(target.tables().applyAsInt(clause.value()));
               }
               default -> actions.addAll(instruction(clause));
             }
@@ -251,7 +251,7 @@ final class ActionParser {
     String table = parts.length < 2 ? "" : parts[1].strip();
     return new Action.Resubmit(
         parts[0].isBlank() ? PortNumbers.IN_PORT : target.port(parts[0].strip()),
-        table.isEmpty() ? Action.Resubmit.SAME_TABLE : (int) Field.number(table, 254));
+        table.isEmpty() ? Action.Resubmit.SAME_TABLE : target.tables().applyAsInt(table));
   }
 
   /**

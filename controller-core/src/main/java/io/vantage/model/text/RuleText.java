@@ -73,7 +73,7 @@ public final class RuleText {
           clause.name(),
           () -> {
             switch (clause.name()) {
-              case "table" -> rule.table(clause.number(254));
+              case "table" -> rule.table(target.tables().applyAsInt(clause.value()));
               case "priority" -> rule.priority(clause.number(0xffff));
               case "cookie" -> rule.cookie(Field.unsigned(clause.value()));
               case "idle_timeout" -> rule.idleTimeoutSeconds(clause.number(0xffff));

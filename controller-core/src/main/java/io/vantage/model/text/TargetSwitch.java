@@ -5,20 +5,29 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Spelling;
+import io.vantage.model.rule.Field;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /**
  * What a parser must know about the switch for which a rule is written.
  *
  * @param ports its ports, so that a rule can name them as in {@code output:s1-eth2}
+ * @param tables resolves the number or name of a table
  */
-public record TargetSwitch(OpenFlowVersion version, Collection<Port> ports) {
+public record TargetSwitch(
+    OpenFlowVersion version, Collection<Port> ports, ToIntFunction<String> tables) {
 
   /** Any switch that speaks OpenFlow 1.3. Its ports must be given by number. */
   public static final TargetSwitch ANY = new TargetSwitch(OpenFlowVersion.OF_1_3, List.of());
+
+  /** Creates a target whose tables must be given by number. */
+  public TargetSwitch(OpenFlowVersion version, Collection<Port> ports) {
+    this(version, ports, text -> (int) Field.number(text, 254));
+  }
 
   /** Returns whether the text is the number or name of a port. */
   boolean isPort(String text) {

@@ -157,6 +157,11 @@ public final class HostProbes {
         .exceptionally(error -> false);
   }
 
+  /** Asks all hosts without a VLAN tag who has an address. Those that answer are learned. */
+  public void search(InetAddress address) {
+    router.broadcast(Frames.whoHas(MacAddress.BROADCAST, address, 0), ConnectPoint.NOWHERE);
+  }
+
   /**
    * Probes several addresses of a host, and completes with those for which it has not answered in
    * time.

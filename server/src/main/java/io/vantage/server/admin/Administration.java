@@ -2,6 +2,8 @@ package io.vantage.server.admin;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.network.Confirmations;
+import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.hosts.ReplyProbes;
 import io.vantage.seer.elector.Seer;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.config.ReplicaSettings;
@@ -25,6 +27,7 @@ public final class Administration {
   public final FlowRules flows;
   public final Tracers tracers;
   public final HostFinder hosts;
+  final ReplyProbes replyProbes;
   public final IntentStore intents;
   public final AppLogs appLogs;
   public final AppMaps appMaps;
@@ -44,6 +47,7 @@ public final class Administration {
       ReplicatedState state,
       Seer elector,
       AppControl apps,
+      Dispatcher dispatcher,
       SwitchConnections switches,
       Supplier<Health> ownHealth) {
     this.state = state;
@@ -62,7 +66,8 @@ public final class Administration {
     counters = new PortCounterReader(state, switches::portCounters);
     flows = new FlowRules(state, new Confirmations(state.view()), rules, requests, apps);
     tracers = new Tracers(state, apps, rules);
-    hosts = new HostFinder(state, apps);
+    hosts = new HostFinder(state, apps, dispatcher.probes());
+    replyProbes = dispatcher.replyProbes();
     intents = new IntentStore(state);
     appLogs = new AppLogs(cluster);
     appMaps = new AppMaps(state.network());

@@ -14,6 +14,7 @@ import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateKey;
+import io.vantage.network.names.Names;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
 import io.vantage.server.api.network.AlarmApi.AlarmResponse;
@@ -38,11 +39,22 @@ public record Alarms(
   /** Returns all alarms, or only those of one switch. */
   public List<AlarmResponse> list(Optional<DatapathId> switchFilter) {
     List<DatapathId> switches = state.switches(switchFilter);
+    Names names = state.names();
     return Streams.concat(
             switchFilter.isEmpty() ? ofCluster().stream() : Stream.empty(),
             switches.stream().flatMap(this::ofSwitch),
             ofPorts().filter(alarm -> switches.contains(alarm.dpid().orElseThrow())))
+        .map(alarm -> named(alarm, names))
         .toList();
+  }
+
+  private static AlarmResponse named(AlarmResponse alarm, Names names) {
+    Optional<String> name =
+        alarm
+            .dpid()
+            .map(dpid -> names.insertInto(dpid + alarm.port().map(port -> "/" + port).orElse("")));
+    return new AlarmResponse(
+        alarm.dpid(), alarm.port(), name, alarm.kind(), alarm.since(), alarm.message());
   }
 
   private List<AlarmResponse> ofCluster() {
@@ -62,7 +74,12 @@ public record Alarms(
         String message = "partition " + log.id() + ": " + alarm.what();
         alarms.add(
             new AlarmResponse(
-                Optional.empty(), Optional.empty(), kind, Optional.of(alarm.since()), message));
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                kind,
+                Optional.of(alarm.since()),
+                message));
       }
     }
     return alarms;
@@ -152,7 +169,8 @@ public record Alarms(
   }
 
   private static AlarmResponse alarm(Optional<DatapathId> dpid, AlarmKind kind, String message) {
-    return new AlarmResponse(dpid, Optional.empty(), kind, Optional.empty(), message);
+    return new AlarmResponse(
+        dpid, Optional.empty(), Optional.empty(), kind, Optional.empty(), message);
   }
 
   private static AlarmResponse alarm(
@@ -160,6 +178,7 @@ public record Alarms(
     return new AlarmResponse(
         Optional.of(port.dpid()),
         Optional.of(new PortNumber(port.port())),
+        Optional.empty(),
         kind,
         Optional.of(Instant.ofEpochMilli(sinceMillis)),
         message);

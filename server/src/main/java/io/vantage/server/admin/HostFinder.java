@@ -2,11 +2,20 @@ package io.vantage.server.admin;
 
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
+import io.vantage.concurrent.Async;
 import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
+import io.vantage.network.names.DeclaredHost;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
+import io.vantage.runtime.hosts.HostProbes;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
 import io.vantage.server.apps.AppControl;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -15,19 +24,123 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Finds the host that a request names, and explains why it may be unknown. */
-public record HostFinder(ReplicatedState state, AppControl apps) {
+public record HostFinder(ReplicatedState state, AppControl apps, HostProbes probes) {
+  /** How long silent hosts get to answer, and to be stored. */
+  private static final Duration SEARCH_TIME = Duration.ofMillis(700);
+
+  /**
+   * Returns the MAC address that a name stands for, or the address itself. A plain Mininet declares
+   * no hosts, so h5 then stands for 10.0.0.5.
+   *
+   * @throws UnknownNameException if the name is unknown or ambiguous
+   */
+  public HostName resolve(HostName host, Names names) {
+    if (!Names.isName(host.text())) {
+      return host;
+    }
+    Optional<InetAddress> guess =
+        NetworkNames.mininetAddress(host.text())
+            .filter(
+                any ->
+                    names.idsOf(Names.Kind.HOST, host.text()).isEmpty()
+                        && DeclaredHost.all(state.view()).isEmpty());
+    return guess.isPresent()
+        ? new HostName(host.text(), Optional.empty(), guess)
+        : new HostName(
+            host.text(),
+            Optional.of(MacAddress.parse(names.resolve(Names.Kind.HOST, host.text()))),
+            Optional.empty());
+  }
+
+  /**
+   * Returns the entries of a resolved host, the latest first. There is one for each VLAN, and for
+   * each host that claims the address.
+   */
+  public List<Host> entries(HostName resolved) {
+    Topology topology = state.topology();
+    return resolved
+        .mac()
+        .map(topology::hostsWith)
+        .orElseGet(() -> topology.hostsWith(resolved.address().orElseThrow()))
+        .stream()
+        .sorted(Comparator.comparingLong(Host::sinceMillis).reversed())
+        .toList();
+  }
+
+  /** Returns what the inventory says about a resolved host. */
+  public Optional<DeclaredHost> declaration(HostName resolved) {
+    return DeclaredHost.all(state.view()).stream()
+        .filter(
+            host ->
+                resolved
+                    .mac()
+                    .map(host.mac()::equals)
+                    .orElse(host.address().equals(resolved.address())))
+        .findFirst();
+  }
+
+  /**
+   * Asks for the hosts whose addresses are not known yet, with ARP or neighbour discovery, and
+   * waits briefly for them.
+   */
+  public void search(Collection<HostName> hosts) {
+    Names names = state.names();
+    List<InetAddress> silent =
+        hosts.stream()
+            .map(host -> resolve(host, names))
+            .filter(host -> addresses(entries(host)).isEmpty())
+            .flatMap(
+                host ->
+                    host
+                        .address()
+                        .or(() -> declaration(host).flatMap(DeclaredHost::address))
+                        .stream())
+            .distinct()
+            .toList();
+    silent.forEach(probes::search);
+    Async.until(
+            () ->
+                silent.stream().noneMatch(address -> state.topology().hostsWith(address).isEmpty()),
+            SEARCH_TIME)
+        .join();
+  }
+
+  /** Returns the addresses of a host except its link-local ones, IPv4 first. */
+  public static List<InetAddress> addresses(List<Host> entries) {
+    return entries.stream()
+        .flatMap(host -> host.addresses().stream())
+        .filter(address -> !address.isLinkLocalAddress())
+        .distinct()
+        .sorted(
+            Comparator.comparing((InetAddress address) -> address.getAddress().length)
+                .thenComparing(InetAddress::getHostAddress))
+        .toList();
+  }
+
+  /**
+   * Returns the MAC address of a host, which need not be known unless it is given by its IP
+   * address.
+   */
+  public MacAddress macOf(HostName host) {
+    search(List.of(host));
+    return resolve(host, state.names())
+        .mac()
+        .orElseGet(
+            () ->
+                find(host, known -> ApiException.notFound("no host " + host + ". " + known)).mac());
+  }
+
   /**
    * Returns a host. If it is on several VLANs, this is the entry that was learned last.
    *
    * @param unknown returns the error for an unknown host, given a list of the known ones
    */
-  public Host find(HostName name, Function<String, ApiException> unknown) {
-    Topology topology = state.topology();
+  public Host find(HostName given, Function<String, ApiException> unknown) {
+    HostName name = resolve(given, state.names());
     Optional<Host> host =
-        name.address().isPresent()
-            ? topology.hostByAddress(name.address().get())
-            : topology.hostsWith(name.mac().orElseThrow()).stream()
-                .max(Comparator.comparingLong(Host::sinceMillis));
+        name.address()
+            .flatMap(state.topology()::hostByAddress)
+            .or(() -> entries(name).stream().findFirst());
     return host.orElseThrow(
         () -> unknown.apply(ApiException.listExisting(namesLike(name)) + hint()));
   }
@@ -35,8 +148,9 @@ public record HostFinder(ReplicatedState state, AppControl apps) {
   /** Returns the addresses of all hosts, of the same kind as the given name. */
   private List<?> namesLike(HostName name) {
     Stream<Host> hosts = state.topology().hosts().stream();
+    Names names = state.names();
     return name.address().isEmpty()
-        ? hosts.map(Host::mac).toList()
+        ? hosts.map(host -> names.label(Names.Kind.HOST, host.mac())).toList()
         : hosts
             .flatMap(host -> host.addresses().stream())
             .filter(name.address().get().getClass()::isInstance)

@@ -1,10 +1,12 @@
 package io.vantage.server.admin;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.LinkMeasurement;
@@ -13,11 +15,14 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.ETag;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +40,10 @@ public record ReplicatedState(Cluster cluster, Network network) {
 
   public Topology topology() {
     return view().topology();
+  }
+
+  public Names names() {
+    return NetworkNames.of(view());
   }
 
   /** Returns the given switch, or else all switches in order. */
@@ -66,8 +75,13 @@ public record ReplicatedState(Cluster cluster, Network network) {
     } else if (argument instanceof DatapathId dpid
         && !topology().switches().containsKey(dpid)
         && view().partitionOf(dpid).isEmpty()) {
+      Names names = names();
       String name = dpid + (dpid.value() > 9 ? ", decimal " + dpid.value() : "");
-      throw ApiException.notFound("no switch", name, topology().switches().keySet());
+      throw ApiException.notFound(
+          "no switch",
+          name,
+          Collections2.transform(
+              topology().switches().keySet(), id -> names.label(Names.Kind.SWITCH, id)));
     } else if (argument instanceof PartitionId id && !cluster.partitions().containsKey(id)) {
       throw ApiException.notFound("no partition", id, cluster.partitions().keySet());
     } else if (argument instanceof ReplicaId id && !cluster.ids().contains(id)) {
@@ -152,6 +166,17 @@ public record ReplicatedState(Cluster cluster, Network network) {
   public TargetSwitch target(DatapathId dpid) {
     Topology topology = topology();
     SwitchInfo sw = topology.switches().get(dpid);
-    return sw == null ? TargetSwitch.ANY : new TargetSwitch(sw.version(), topology.portsOf(dpid));
+    if (sw == null) {
+      return TargetSwitch.ANY;
+    }
+    List<Port> ports = new ArrayList<>(topology.portsOf(dpid));
+    for (Port port : topology.portsOf(dpid)) {
+      String given =
+          view().configuration().get(NetworkNames.key(Names.Kind.PORT, port.connectPoint()));
+      if (given != null) {
+        ports.add(new Port(dpid, port.number(), given, port.mac(), port.up(), port.speedKbps()));
+      }
+    }
+    return new TargetSwitch(sw.version(), ports, names()::table);
   }
 }

@@ -2,20 +2,26 @@ package io.vantage.server.admin;
 
 import static java.util.stream.Collectors.toSet;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.apps.acl.Acl;
 import io.vantage.apps.segments.Segments;
 import io.vantage.apps.verification.PacketTracer;
+import io.vantage.apps.verification.Trace;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
+import io.vantage.server.apps.JsonSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Creates the packet tracers for traces and for tests of policies. */
 public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches onSwitches) {
@@ -63,6 +69,33 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
   /** Returns the remote apps that receive packets. A trace cannot follow what they do. */
   public List<String> remoteForwarders() {
     return GatewayMode.isOn(state.view()) ? List.of("gateway") : apps.remote.takingPackets();
+  }
+
+  /** Returns the running apps whose code a trace does not know. */
+  List<String> foreignApps() {
+    return Stream.concat(
+            remoteForwarders().stream(),
+            Maps.filterValues(apps.list(), app -> app.run() && !app.isBuiltIn()).keySet().stream()
+                .filter(app -> !apps.strategies().contains(app)))
+        .toList();
+  }
+
+  /** Returns why a packet is lost. If the firewall drops it, this quotes the line. */
+  String causeOf(Trace lost) {
+    if (lost.steps().isEmpty()) {
+      return lost.reason();
+    }
+    FlowRule last = Iterables.getLast(lost.steps()).rule();
+    Acl.Settings acl =
+        new JsonSettings()
+            .read(
+                state.view().configuration().getOrDefault(Apps.settingsKey(Acl.NAME), "{}"),
+                Acl.Settings.DEFAULT);
+    int line = acl.lineOf(last);
+    return line < 0 || last.gotoTable().isPresent() || !last.actions().isEmpty()
+        ? lost.reason()
+        : "line %d of the firewall, '%s', drops it at switch %s"
+            .formatted(line + 1, acl.rules().get(line), last.dpid());
   }
 
   /**

@@ -127,4 +127,11 @@ public final class ApiException extends RuntimeException {
   public List<FieldError> errors() {
     return errors;
   }
+
+  /** Returns the message for a client that knows no request body, such as a WebSocket. */
+  public String messageWithoutBody() {
+    return !errors.isEmpty() && errors.get(0).field().equals("body")
+        ? errors.get(0).rule()
+        : getMessage();
+  }
 }

@@ -1,15 +1,14 @@
 package io.vantage.server.api;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.apps.policy.Endpoint;
-import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
+import io.vantage.network.names.Names;
 import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * Names a host in a request, by its MAC address, by one of its IP addresses, or by a Mininet name
- * such as {@code h1}.
+ * Names a host in a request, by its MAC address, by one of its IP addresses, or by a name such as
+ * {@code h1}.
  *
  * @param text the name as it was given
  */
@@ -20,16 +19,16 @@ public record HostName(String text, Optional<MacAddress> mac, Optional<InetAddre
    * @throws IllegalArgumentException if the text is none of these
    */
   public static HostName parse(String text) {
-    if (text.matches("h[1-9][0-9]{0,4}")) {
-      return new HostName(
-          text, Optional.empty(), Endpoint.parse(text).prefix().map(IpPrefix::address));
+    if (Names.isName(text)) {
+      return new HostName(text, Optional.empty(), Optional.empty());
     } else if (InetAddresses.isInetAddress(text)) {
       return new HostName(text, Optional.empty(), Optional.of(InetAddresses.forString(text)));
     }
     try {
       return new HostName(text, Optional.of(MacAddress.parse(text)), Optional.empty());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("must be the MAC or IP address of a host, got " + text, e);
+      throw new IllegalArgumentException(
+          "must be the name, MAC address or IP address of a host, got " + text, e);
     }
   }
 

@@ -110,12 +110,20 @@ public final class Json {
 
   public static final Types TYPES =
       new Types()
-          .text(DatapathId.class, DatapathId::parse, "Datapath ID of a switch", "0000000000000001")
+          .text(
+              DatapathId.class,
+              DatapathId::parse,
+              "Datapath ID of a switch (or its name, in a request)",
+              "0000000000000001")
           .text(MacAddress.class, MacAddress::parse, "MAC address", "00:00:00:00:00:0a")
           .text(PartitionId.class, Json::partition, "Name of a partition", "p1")
           .text(ReplicaId.class, Json::replica, "Name of a replica", "r1")
           .text(Instant.class, Instant::parse, "A time", "2026-01-31T12:00:00Z")
-          .text(HostName.class, HostName::parse, "MAC or IP address of a host", "10.0.0.1")
+          .text(
+              HostName.class,
+              HostName::parse,
+              "Name, MAC address or IP address of a host",
+              "10.0.0.1")
           .text(Key.class, Key::new, "Up to 100 letters, digits, dots, - or _", "web")
           .text(Role.class, Role::parse, "Role: viewer, operator or administrator", "viewer")
           .text(ETag.class, ETag::parse, "ETag that the object must have, or * for any", "\"7\"")

@@ -23,6 +23,7 @@ import io.vantage.server.cli.network.GroupCommands;
 import io.vantage.server.cli.network.HostCommands;
 import io.vantage.server.cli.network.LinkCommands;
 import io.vantage.server.cli.network.MeterCommands;
+import io.vantage.server.cli.network.NameCommands;
 import io.vantage.server.cli.network.PortCommands;
 import io.vantage.server.cli.network.QueueCommands;
 import io.vantage.server.cli.network.SwitchCommands;
@@ -65,6 +66,7 @@ final class CommandCatalog {
           Map.entry("links", "link list"),
           Map.entry("member", "replica"),
           Map.entry("meters", "meter list"),
+          Map.entry("names", "name list"),
           Map.entry("node", "replica run"),
           Map.entry("partitions", "partition list"),
           Map.entry("places", "locations"),
@@ -92,6 +94,7 @@ final class CommandCatalog {
               PortCommands.class,
               LinkCommands.class,
               HostCommands.class,
+              NameCommands.class,
               FlowCommands.class,
               GroupCommands.class,
               MeterCommands.class,
@@ -160,7 +163,7 @@ final class CommandCatalog {
             Usage: vantage COMMAND [OPTIONS]. For details and an example, type 'vantage COMMAND --help'.
             """);
     for (CommandGroup group : CommandGroup.values()) {
-      text.append('\n').append(group.heading).append(":\n");
+      text.append(group == CommandGroup.START ? "" : "\n").append(group.heading).append(":\n");
       for (Class<?> type : in(group)) {
         Command command = type.getAnnotation(Command.class);
         if (!command.hidden()) {

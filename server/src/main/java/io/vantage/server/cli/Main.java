@@ -4,8 +4,6 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Match;
 import io.vantage.model.text.MatchText;
 import io.vantage.server.api.ApiException;
@@ -15,6 +13,7 @@ import io.vantage.server.api.HostName;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Role;
+import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.EscapingWriter;
 import io.vantage.server.cli.base.ExitCode;
@@ -90,10 +89,8 @@ public final class Main implements Runnable {
         .usageMessage()
         .sectionKeys(List.of("all"))
         .sectionMap(Map.of("all", help -> CommandCatalog.help()));
-    return line.registerConverter(DatapathId.class, DatapathId::parse)
-        .registerConverter(PartitionId.class, Json::partition)
+    return line.registerConverter(PartitionId.class, Json::partition)
         .registerConverter(ReplicaId.class, Json::replica)
-        .registerConverter(ConnectPoint.class, Json::connectPoint)
         .registerConverter(HostName.class, HostName::parse)
         .registerConverter(Match.class, MatchText::parse)
         .registerConverter(Cookie.class, Cookie::parse)
@@ -222,7 +219,11 @@ public final class Main implements Runnable {
     }
     Optional<CliException> expected = CliException.from(e);
     if (expected.isPresent()) {
-      err.println(prefix + oneLine(expected.get().messageFor(command.getCommandSpec())));
+      String message = oneLine(expected.get().messageFor(command.getCommandSpec()));
+      for (ApiOptions api : Iterables.filter(command.getMixins().values(), ApiOptions.class)) {
+        message = api.withNames(message);
+      }
+      err.println(prefix + message);
       return expected.get().exitCode();
     }
     err.println(

@@ -75,7 +75,8 @@ final class EventMapper {
                   EventType.HOST_CHANGED,
                   event -> List.of(event.host().location().dpid(), event.before().dpid()),
                   event ->
-                      new Event.HostChanged(change(event.change()), HostResponse.of(event.host()))),
+                      new Event.HostChanged(
+                          change(event.change()), HostResponse.of(event.host(), Optional.empty()))),
               new Mapping<>(
                   NetworkEvent.FlowChanged.class,
                   EventType.FLOW_CHANGED,

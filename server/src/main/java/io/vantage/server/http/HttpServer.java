@@ -14,6 +14,7 @@ import io.javalin.http.HttpStatus;
 import io.javalin.router.InternalRouter;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
+import io.vantage.network.names.UnknownNameException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
@@ -140,6 +141,8 @@ public final class HttpServer implements AutoCloseable {
       return toApiException(failure.getCause(), context);
     } else if (failure instanceof InvalidFieldException invalid) {
       return ApiException.badRequest(invalid.field(), invalid.getMessage());
+    } else if (failure instanceof UnknownNameException unknown) {
+      return ApiException.notFound(unknown.getMessage());
     } else if (failure instanceof TooManyErrorsException many) {
       return ApiException.badRequest(many.errors);
     }

@@ -10,6 +10,7 @@ import io.javalin.http.HandlerType;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
+import io.vantage.server.api.schema.Aliases;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
 import io.vantage.server.api.schema.Description;
@@ -66,14 +67,16 @@ public final class RequestBinder {
       routes.addHttpHandler(
           HandlerType.findOrCreate(operation.method),
           operation.path,
-          context -> binder.call(context, binder.bind(context, context.bodyAsBytes())));
+          context ->
+              binder.call(context, binder.bind(context, context.bodyAsBytes(), Aliases.NONE)));
     }
   }
 
   /** Returns the arguments in a request. Fails with a list of all errors if it is invalid. */
-  Object[] bind(Context context, byte[] body) {
+  Object[] bind(Context context, byte[] body, Aliases aliases) {
     List<FieldError> errors = new ArrayList<>();
-    Object[] arguments = operation.read(new HttpRequest(context, body, operation.route), errors);
+    Object[] arguments =
+        operation.read(new HttpRequest(context, body, operation.route), aliases, errors);
     ApiException.check(errors);
     return arguments;
   }

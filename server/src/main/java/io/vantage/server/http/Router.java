@@ -6,11 +6,14 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.network.names.Names;
 import io.vantage.server.admin.ClusterHealth;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.schema.Aliases;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
 import io.vantage.server.api.schema.Description;
@@ -151,7 +154,7 @@ public final class Router {
   private boolean hasLargeResponse(Context context) {
     String dpid = context.pathParamMap().getOrDefault("dpid", context.queryParam("dpid"));
     try {
-      return state.size(Optional.ofNullable(dpid).map(DatapathId::parse)) > LARGE_ITEMS;
+      return state.size(Optional.ofNullable(dpid).map(state.names()::switchId)) > LARGE_ITEMS;
     } catch (IllegalArgumentException invalid) {
       return false;
     }
@@ -174,13 +177,22 @@ public final class Router {
       if (isSlow || changes) {
         permits.add(waiting.acquire(Optional.empty()));
       }
-      serve(binder, context, binder.bind(context, body));
+      serve(binder, context, binder.bind(context, body, aliases(state.names())));
     } catch (Exception e) {
       HttpServer.fail(context, e);
     } finally {
       permits.forEach(Runnable::run);
     }
     auditEntry.accept(context.statusCode());
+  }
+
+  private static Aliases aliases(Names names) {
+    return (type, text) -> {
+      if (type == DatapathId.class && Names.isName(text)) {
+        return names.switchId(text).toString();
+      }
+      return type == ConnectPoint.class ? names.port(text).toString() : text;
+    };
   }
 
   /** Without a majority of the replicas, a change fails at once, before anything is submitted. */

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import io.vantage.network.Receipt;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.Await;
+import io.vantage.server.admin.SettingNames;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -25,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves the operations on apps. */
-record AppResource(AppControl apps, AppLogs logs, SwitchAccess access) implements AppApi {
+record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names)
+    implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
 
@@ -98,12 +100,16 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access) implement
 
   @Override
   public CommitResponse putSettingsOfApp(String app, ObjectNode settings) {
-    return changeSettings(app, stored -> stored.replace(settings));
+    return changeSettings(app, stored -> stored.replace(resolveNames(app, settings)));
   }
 
   @Override
   public CommitResponse changeSettingsOfApp(String app, ObjectNode settings) {
-    return changeSettings(app, stored -> stored.adjust(settings));
+    return changeSettings(app, stored -> stored.adjust(resolveNames(app, settings)));
+  }
+
+  private ObjectNode resolveNames(String app, ObjectNode settings) {
+    return findLocal(app).isBuiltIn() ? names.resolve(settings) : settings;
   }
 
   private CommitResponse changeSettings(

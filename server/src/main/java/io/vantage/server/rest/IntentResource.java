@@ -92,6 +92,7 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
 
   private Host findHost(String field, HostName name) {
     String message = "no host has the address %s. %s (a host is known once it has sent a packet)";
+    hosts.search(List.of(name));
     return hosts.find(
         name, known -> ApiException.badRequest(field, message.formatted(name, known)));
   }

@@ -180,7 +180,12 @@ final class PacketSocket implements Subscriber.Outlet {
       HANDLERS.get(type).accept(this, ((ObjectNode) message).without("type"));
     } catch (ApiException | IllegalArgumentException e) {
       String field = e instanceof InvalidFieldException invalid ? invalid.field() + ": " : "";
-      String problem = field + quote(e.getMessage()).replaceFirst("^body: ", "");
+      String problem =
+          field
+              + quote(
+                  e instanceof ApiException invalid
+                      ? invalid.messageWithoutBody()
+                      : e.getMessage());
       if (subscriber.isEmpty()) {
         end(problem);
         return;

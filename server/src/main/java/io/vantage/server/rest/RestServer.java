@@ -13,6 +13,7 @@ import io.vantage.runtime.Dispatcher;
 import io.vantage.server.admin.Administration;
 import io.vantage.server.admin.Delays;
 import io.vantage.server.admin.ReplicatedState;
+import io.vantage.server.admin.SettingNames;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
@@ -35,6 +36,7 @@ import io.vantage.server.api.events.EventApi;
 import io.vantage.server.api.network.AlarmApi;
 import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.api.network.CounterApi;
+import io.vantage.server.api.network.NameApi;
 import io.vantage.server.api.network.PortApi;
 import io.vantage.server.api.network.SwitchApi;
 import io.vantage.server.api.network.TopologyApi;
@@ -69,7 +71,7 @@ import java.util.stream.Stream;
 public final class RestServer implements AutoCloseable {
   private static final String DESCRIPTION =
       "Every replica serves the whole API. Reads return what this replica has applied, and changes are"
-          + " forwarded to the leader. Datapath IDs can be written as 1, 0x1 or 0000000000000001.";
+          + " forwarded to the leader. A switch can be given by its name, or by its datapath ID as 1, 0x1 or 0000000000000001.";
 
   private final ReplicaSettings settings;
   private final Identity identity;
@@ -162,12 +164,13 @@ public final class RestServer implements AutoCloseable {
         "topology",
         TopologyApi.class,
         new TopologyResource(state, switchResource, admin.hosts, dispatcher.paths()));
+    router.add("names", NameApi.class, new NameResource(state, admin.hosts));
     router.add("flows", FlowApi.class, new FlowResource(state, admin.flows, admin.access));
     router.add("groups", GroupApi.class, new GroupResource(state, admin.requests, admin.access));
     router.add("meters", MeterApi.class, new MeterResource(state, admin.requests, admin.access));
     router.add("intents", IntentApi.class, new IntentResource(admin.intents, admin.hosts, apps));
     router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, admin.access));
-    router.add("trace", TraceApi.class, new TraceResource(admin.tracers));
+    router.add("trace", TraceApi.class, new TraceResource(admin));
     router.add("alarms", AlarmApi.class, admin.alarms::list);
     router.add(
         "convergence",
@@ -178,7 +181,10 @@ public final class RestServer implements AutoCloseable {
         CounterApi.class,
         http -> new CounterResource(admin.counters, admin.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, events::serve);
-    router.add("apps", AppApi.class, new AppResource(apps, admin.appLogs, admin.access));
+    router.add(
+        "apps",
+        AppApi.class,
+        new AppResource(apps, admin.appLogs, admin.access, new SettingNames(admin.hosts)));
     router.add("maps", AppMapApi.class, new AppMapResource(admin.appMaps));
   }
 

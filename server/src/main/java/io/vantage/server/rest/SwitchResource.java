@@ -5,6 +5,7 @@ import io.vantage.model.SwitchDescription;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.SwitchMove;
+import io.vantage.network.names.Names;
 import io.vantage.network.topology.Topology;
 import io.vantage.server.admin.ManualMoves;
 import io.vantage.server.admin.ReplicatedState;
@@ -25,20 +26,24 @@ record SwitchResource(ReplicatedState state, SwitchAccess access, ManualMoves mo
   }
 
   List<SwitchResponse> list(Topology topology) {
-    return topology.switches().keySet().stream().map(dpid -> toResponse(dpid, topology)).toList();
+    Names names = state.names();
+    return topology.switches().keySet().stream()
+        .map(dpid -> toResponse(dpid, topology, names))
+        .toList();
   }
 
   @Override
   public SwitchResponse getSwitch(DatapathId dpid) {
-    return toResponse(dpid, state.topology());
+    return toResponse(dpid, state.topology(), state.names());
   }
 
-  private SwitchResponse toResponse(DatapathId dpid, Topology topology) {
+  private SwitchResponse toResponse(DatapathId dpid, Topology topology, Names names) {
     Optional<SwitchInfo> info = Optional.ofNullable(topology.switches().get(dpid));
     SwitchConnectivity connectivity = access.of(dpid);
     Optional<String> problem = access.whyUnreachable(dpid);
     return new SwitchResponse(
         dpid,
+        names.of(Names.Kind.SWITCH, dpid),
         info.filter(SwitchInfo::connected).isPresent() && problem.isEmpty(),
         info.map(known -> known.version().toString()),
         info.map(SwitchInfo::tables),

@@ -8,6 +8,8 @@ import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.UnknownNameException;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
@@ -23,6 +25,7 @@ import io.vantage.server.api.network.TopologyApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Serves links, hosts, and the paths between them as the apps compute them. */
@@ -73,7 +76,12 @@ record TopologyResource(
   public List<HostResponse> listHosts(Optional<DatapathId> dpid) {
     return Lists.transform(
         state.topology().hosts().stream().filter(host -> isAt(dpid, host.location())).toList(),
-        HostResponse::of);
+        namedHosts()::apply);
+  }
+
+  private Function<Host, HostResponse> namedHosts() {
+    Names names = state.names();
+    return host -> HostResponse.of(host, names.of(Names.Kind.HOST, host.mac()));
   }
 
   private static boolean isAt(Optional<DatapathId> dpid, ConnectPoint point) {
@@ -99,7 +107,7 @@ record TopologyResource(
       throw ApiException.badRequest(
           "vlan", "is required for this host. " + ApiException.listExisting(vlans));
     }
-    return HostResponse.of(found.get(0));
+    return namedHosts().apply(found.get(0));
   }
 
   @Override
@@ -110,7 +118,7 @@ record TopologyResource(
         topology.version(),
         switches.list(topology),
         topology.links().stream().map(link -> LinkResponse.of(link, metrics)).toList(),
-        Lists.transform(List.copyOf(topology.hosts()), HostResponse::of));
+        Lists.transform(List.copyOf(topology.hosts()), namedHosts()::apply));
   }
 
   @Override
@@ -158,8 +166,10 @@ record TopologyResource(
 
   private PathEndpoint find(String parameter, String text) {
     try {
-      if (DPID.matcher(text).matches()) {
-        DatapathId dpid = DatapathId.parse(text);
+      Names names = state.names();
+      if (names.idsOf(Names.Kind.HOST, text).isEmpty()
+          && (DPID.matcher(text).matches() || !names.idsOf(Names.Kind.SWITCH, text).isEmpty())) {
+        DatapathId dpid = names.switchId(text);
         state.requireKnown(dpid);
         return new PathEndpoint(Optional.empty(), dpid, Optional.empty());
       }
@@ -170,6 +180,8 @@ record TopologyResource(
       ConnectPoint at = host.location();
       return new PathEndpoint(
           Optional.of(host.mac()), at.dpid(), Optional.of(new PortNumber(at.port())));
+    } catch (UnknownNameException e) {
+      throw ApiException.badRequest(parameter, e.getMessage());
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest(
           parameter, "must be a MAC address, an IP address or a datapath ID, got " + text);

@@ -6,17 +6,19 @@ import static java.util.function.Predicate.not;
 import io.vantage.apps.verification.Expectation;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.SwitchTrace;
-import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
 import io.vantage.model.DatapathId;
-import io.vantage.model.PortNumbers;
+import io.vantage.model.MacAddress;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.MatchText;
-import io.vantage.server.admin.Tracers;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.UnknownNameException;
+import io.vantage.server.admin.Administration;
+import io.vantage.server.admin.Conversation;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TraceApi;
 import io.vantage.server.api.schema.FieldError;
@@ -27,20 +29,30 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Serves traces of packets, and tests of policies. */
-record TraceResource(Tracers tracers) implements TraceApi {
-  private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
+record TraceResource(Administration admin) implements TraceApi {
 
   @Override
   public TraceResponse tracePacket(String from, String to, String traffic) {
-    TestTraffic packets;
+    return diagnose(from, to, traffic, /* sendsProbes= */ false);
+  }
+
+  @Override
+  public TraceResponse probeConversation(String from, String to, String traffic) {
+    return diagnose(from, to, traffic, /* sendsProbes= */ true);
+  }
+
+  private TraceResponse diagnose(String from, String to, String traffic, boolean sendsProbes) {
     try {
-      packets = TestTraffic.parse(from, to, traffic);
+      Conversation.Diagnosis found =
+          new Conversation(admin, HostName.parse(from), HostName.parse(to), traffic, sendsProbes)
+              .diagnose();
+      return new TraceResponse(
+          found.verdict(), toExchange(found.desired()), toExchange(found.onSwitches()));
+    } catch (UnknownNameException e) {
+      throw ApiException.notFound(e.getMessage());
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest("query", String.valueOf(e.getMessage()));
     }
-    return new TraceResponse(
-        exchange(packets, tracers.ofDesiredRules()),
-        exchange(packets, tracers.ofRulesOnSwitches(/* fresh= */ false)));
   }
 
   @Override
@@ -53,12 +65,12 @@ record TraceResource(Tracers tracers) implements TraceApi {
     try {
       packet =
           SwitchTrace.packet(
-              MatchText.parse(fields, tracers.state().target(dpid)),
+              MatchText.parse(fields, admin.state.target(dpid)),
               frame.map(HexFormat.of()::parseHex));
     } catch (IllegalArgumentException e) {
       throw ApiException.badRequest("packet", String.valueOf(e.getMessage()));
     }
-    SwitchTrace trace = tracers.ofRulesOnSwitches(/* fresh= */ true).inSwitch(dpid, packet);
+    SwitchTrace trace = admin.tracers.ofRulesOnSwitches(/* fresh= */ true).inSwitch(dpid, packet);
     return new SwitchTraceResponse(
         trace.rules().stream().map(rule -> toRule(rule, Optional.empty())).toList(),
         trace.outputs().stream()
@@ -79,35 +91,19 @@ record TraceResource(Tracers tracers) implements TraceApi {
         .collect(Collectors.joining(","));
   }
 
-  private TracedExchange exchange(TestTraffic packets, PacketTracer tracer) {
-    TracedPacket packet = follow(packets, tracer);
-    Optional<TracedPacket> reply =
-        packets
-            .replies(tracers.state().topology())
-            .filter(any -> packet.arrives())
-            .map(replies -> follow(replies, tracer));
+  private static TracedExchange toExchange(Conversation.Exchange exchange) {
     return new TracedExchange(
-        packet.arrives() && reply.map(TracedPacket::arrives).orElse(true), packet, reply);
+        exchange.lost().isEmpty(),
+        toPacket(exchange.packet()),
+        exchange.reply().map(TraceResource::toPacket));
   }
 
-  /**
-   * Traces one packet to each address of the receiver, or to each backend of a load-balanced
-   * service. If any packet is lost, the result is the trace of that packet.
-   */
-  private TracedPacket follow(TestTraffic traffic, PacketTracer tracer) {
-    Trace trace = Trace.firstUnexpected(Trace.Outcome.ALLOWED, traffic.trace(tracer, false));
-    boolean arrives = trace.outcome() == Trace.Outcome.ALLOWED;
-    List<String> remoteApps = tracers.remoteForwarders();
-    String reason = trace.reason();
-    if (arrives
-        && !remoteApps.isEmpty()
-        && trace.steps().stream().anyMatch(step -> step.rule().actions().contains(TO_CONTROLLER))) {
-      reason +=
-          ", provided that %s forwards it or passes it on: no rule does, and a trace cannot follow an app's code"
-              .formatted(String.join(" or ", remoteApps));
-    }
+  private static TracedPacket toPacket(Trace trace) {
     return new TracedPacket(
-        arrives, reason, trace.hops(), trace.steps().stream().map(TraceResource::toStep).toList());
+        trace.outcome() == Trace.Outcome.ALLOWED,
+        trace.reason(),
+        trace.hops(),
+        trace.steps().stream().map(TraceResource::toStep).toList());
   }
 
   private static TraceStep toStep(Trace.Step step) {
@@ -134,17 +130,29 @@ record TraceResource(Tracers tracers) implements TraceApi {
   @Override
   public PolicyTestResponse testPolicy(PolicyTestRequest request) {
     List<String> lines = request.tests();
+    Names names = admin.state.names();
     List<Expectation> expectations = new ArrayList<>();
     List<FieldError> errors = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       try {
-        expectations.add(Expectation.parse(lines.get(i)));
+        expectations.add(
+            Expectation.parse(
+                lines.get(i),
+                host ->
+                    Names.isName(host)
+                        ? admin
+                            .hosts
+                            .resolve(HostName.parse(host), names)
+                            .mac()
+                            .map(MacAddress::toString)
+                            .orElse(host)
+                        : host));
       } catch (IllegalArgumentException e) {
         errors.add(new FieldError("tests[" + i + "]", String.valueOf(e.getMessage())));
       }
     }
     ApiException.check(errors);
-    PacketTracer tracer = tracers.ofPolicies();
+    PacketTracer tracer = admin.tracers.ofPolicies();
     List<PolicyTestResult> results = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       Trace trace = expectations.get(i).test(tracer);
@@ -154,6 +162,6 @@ record TraceResource(Tracers tracers) implements TraceApi {
     return new PolicyTestResponse(
         results.stream().filter(not(PolicyTestResult::passed)).count(),
         results,
-        tracers.stoppedAppWarnings());
+        admin.tracers.stoppedAppWarnings());
   }
 }

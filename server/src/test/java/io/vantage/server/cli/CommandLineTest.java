@@ -154,7 +154,7 @@ class CommandLineTest {
     Run wrong = run("trace", "h1", "h2", "80");
 
     assertThat(lost.code()).isEqualTo(ExitCode.FAILED);
-    assertThat(lost.out()).startsWith("The packet is lost. host 10.0.0.77 is not known");
+    assertThat(lost.out()).contains("because host h77 is not known");
     assertThat(wrong.code()).isEqualTo(ExitCode.USAGE);
     assertThat(wrong.err()).startsWith("vantage trace: write tcp/80");
   }
@@ -633,10 +633,10 @@ class CommandLineTest {
             () -> run("intent", List.of("add", "far"), add, "--timeout", "60"));
     await().until(() -> run("intent", "show", "far").code() == ExitCode.OK);
     assertThat(adding).isNotDone();
-    api.tell("far", IntentStatus.State.INSTALLED);
+    api.setIntentStatus("far", IntentStatus.State.INSTALLED);
     Run added = adding.join();
     JsonNode shown = new JsonMapper().readTree(run("intent", "show", "far", "--json").out());
-    api.tell("far", IntentStatus.State.FAILED);
+    api.setIntentStatus("far", IntentStatus.State.FAILED);
     Run failed = run("intent", List.of("add", "far"), add);
     Run late = run("intent", List.of("add", "far"), add, "--protect", "--timeout", "1");
     run("intent", "remove", "far");

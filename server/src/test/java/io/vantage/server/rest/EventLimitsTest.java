@@ -155,7 +155,7 @@ class EventLimitsTest {
     EventTap other = EventTap.open(api.url(), "?from=p1:0&partition=p1", "");
     taps.addAll(List.of(tap, other));
     other.await(1);
-    assertThat(tap.told()).isEmpty();
+    assertThat(tap.received()).isEmpty();
   }
 
   private String refusal(String query, String lastId) {

@@ -28,7 +28,7 @@ final class EventTap implements AutoCloseable {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** A received event, with the stream's ID after it. */
-  record Told(String type, String id, JsonNode data) {
+  record Received(String type, String id, JsonNode data) {
     String partition() {
       return data.path("partition").asText();
     }
@@ -45,7 +45,7 @@ final class EventTap implements AutoCloseable {
 
   private final InputStream in;
   private final Thread thread;
-  private final List<Told> told = new CopyOnWriteArrayList<>();
+  private final List<Received> told = new CopyOnWriteArrayList<>();
   private volatile String id;
   private final AtomicInteger heartbeats = new AtomicInteger();
   private volatile boolean ended;
@@ -106,7 +106,7 @@ final class EventTap implements AutoCloseable {
           heartbeats.incrementAndGet();
         } else if (line.isEmpty()) {
           if (!data.isEmpty()) {
-            told.add(new Told(type, newId, JSON.readTree(data)));
+            told.add(new Received(type, newId, JSON.readTree(data)));
           }
           id = newId;
           type = "";
@@ -124,17 +124,17 @@ final class EventTap implements AutoCloseable {
     return Awaitility.await().pollInterval(Duration.ofMillis(2));
   }
 
-  List<Told> told() {
+  List<Received> received() {
     return List.copyOf(told);
   }
 
   /** Waits for a number of events. */
-  List<Told> await(int count) {
+  List<Received> await(int count) {
     patiently().until(() -> told.size() >= count || ended);
     if (told.size() < count) {
       throw new AssertionError("ended after " + told.size() + " events: " + told);
     }
-    return told();
+    return received();
   }
 
   String id() {

@@ -18,7 +18,7 @@ import io.vantage.network.NetworkCommand.RemoveLink;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.server.events.EventPosition;
 import io.vantage.server.events.Subscribers;
-import io.vantage.server.rest.EventTap.Told;
+import io.vantage.server.rest.EventTap.Received;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class EventsApiTest {
     api.submit(new RemoveLink(LINK));
 
     await().untilAsserted(() -> assertThat(types(tap)).contains("link-changed", "meter-changed"));
-    Told flow = first(tap, "flow-changed");
+    Received flow = first(tap, "flow-changed");
     JsonNode shown = api.get("/api/v1/switches/1/flows").path("flows").get(0);
     assertThat(flow.data().path("change").asText()).isEqualTo("put");
     assertThat(flow.data().path("flow")).isEqualTo(shown);
@@ -79,7 +79,7 @@ class EventsApiTest {
     JsonNode meter = first(tap, "meter-changed").data();
     assertThat(meter.path("partition").asText()).isEqualTo("p2");
     assertThat(meter.path("meter")).isEqualTo(firstWithoutCounters("meters"));
-    Told link = first(tap, "link-changed");
+    Received link = first(tap, "link-changed");
     assertThat(link.data().path("change").asText()).isEqualTo("removed");
     assertThat(link.data().path("link").path("to").path("port").asInt()).isEqualTo(1);
   }
@@ -90,12 +90,13 @@ class EventsApiTest {
     EventTap tap = tap("?from=p1:0&partition=p1", "");
     rules(51, 50);
 
-    await().until(() -> priorities(tap.told()).size() == 100);
-    assertThat(priorities(tap.told())).isEqualTo(IntStream.rangeClosed(1, 100).boxed().toList());
+    await().until(() -> priorities(tap.received()).size() == 100);
+    assertThat(priorities(tap.received()))
+        .isEqualTo(IntStream.rangeClosed(1, 100).boxed().toList());
     List<EventPosition> places =
-        tap.told().stream().map(t -> EventPosition.parse(t.place().substring(3))).toList();
+        tap.received().stream().map(t -> EventPosition.parse(t.place().substring(3))).toList();
     assertThat(places).isSortedAccordingTo(EventPosition.LOG_ORDER).doesNotHaveDuplicates();
-    assertThat(tap.told().get(0).type()).isEqualTo("switch-changed");
+    assertThat(tap.received().get(0).type()).isEqualTo("switch-changed");
   }
 
   @Test
@@ -120,10 +121,10 @@ class EventsApiTest {
             FlowRule.on(TestApi.S1).priority(2).build());
     api.submit(new AddFlows(TestApi.S1, rules));
 
-    List<Told> told = tap.await(2);
+    List<Received> told = tap.await(2);
     long index = told.get(0).data().path("index").asLong();
     assertThat(told)
-        .extracting(Told::place)
+        .extracting(Received::place)
         .containsExactly("p1:" + index + ".0", "p1:" + index + ".1");
     EventTap second = tap("?types=flow-changed", told.get(0).id());
     assertThat(second.await(1).get(0).data()).isEqualTo(told.get(1).data());
@@ -135,12 +136,12 @@ class EventsApiTest {
     String id = tap("", "").id();
     CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> rules(1, rules));
 
-    List<Told> told = new ArrayList<>();
+    List<Received> told = new ArrayList<>();
     while (priorities(told).size() < rules) {
       EventTap tap = EventTap.open(api.url(), "?partition=p1", id);
       tap.await(1);
       tap.close();
-      told.addAll(tap.told());
+      told.addAll(tap.received());
       id = tap.id();
     }
 
@@ -155,7 +156,7 @@ class EventsApiTest {
 
     EventTap tap = tap("?partition=p1", START);
 
-    List<Told> told = tap.await(1 + KEPT);
+    List<Received> told = tap.await(1 + KEPT);
     JsonNode gap = told.get(0).data();
     assertThat(told.get(0).type()).isEqualTo("gap");
     assertThat(gap.path("partition").asText()).isEqualTo("p1");
@@ -176,7 +177,7 @@ class EventsApiTest {
     api.view.stateMachine(P1).restore(index, new ByteArrayInputStream(snapshot.toByteArray()));
     rules(1, 3);
 
-    List<Told> told = live.await(4);
+    List<Received> told = live.await(4);
     assertThat(told.get(0).type()).isEqualTo("gap");
     assertThat(told.get(0).data().path("reason").asText()).isEqualTo("restored");
     assertThat(priorities(told)).containsExactly(1, 2, 3);
@@ -232,7 +233,7 @@ class EventsApiTest {
     assertThat(before).isNotEqualTo(last);
     await().untilAsserted(() -> assertThat(tap.id()).isEqualTo(last));
     await().until(() -> tap.heartbeats() > 2);
-    assertThat(tap.told()).isEmpty();
+    assertThat(tap.received()).isEmpty();
   }
 
   @Test
@@ -242,7 +243,7 @@ class EventsApiTest {
     api.cluster.lead(P1, Optional.empty());
     api.cluster.lead(P1, Optional.of(new ReplicaId("r2")));
 
-    List<Told> told = tap.await(2);
+    List<Received> told = tap.await(2);
     assertThat(types(told)).containsOnly("leadership-changed");
     assertThat(told.get(0).data().path("leader").isNull()).isTrue();
     assertThat(told.get(1).data().path("leader").asText()).isEqualTo("r2");
@@ -272,7 +273,7 @@ class EventsApiTest {
     IntStream.range(first, first + count).forEach(this::rule);
   }
 
-  private static List<Integer> priorities(List<Told> told) {
+  private static List<Integer> priorities(List<Received> told) {
     return told.stream()
         .filter(event -> event.type().equals("flow-changed"))
         .map(event -> event.data().path("flow").path("priority").asInt())
@@ -280,14 +281,17 @@ class EventsApiTest {
   }
 
   private static List<String> types(EventTap tap) {
-    return types(tap.told());
+    return types(tap.received());
   }
 
-  private static List<String> types(List<Told> told) {
-    return told.stream().map(Told::type).toList();
+  private static List<String> types(List<Received> told) {
+    return told.stream().map(Received::type).toList();
   }
 
-  private static Told first(EventTap tap, String type) {
-    return tap.told().stream().filter(event -> event.type().equals(type)).findFirst().orElseThrow();
+  private static Received first(EventTap tap, String type) {
+    return tap.received().stream()
+        .filter(event -> event.type().equals(type))
+        .findFirst()
+        .orElseThrow();
   }
 }

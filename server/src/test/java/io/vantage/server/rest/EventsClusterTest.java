@@ -42,7 +42,7 @@ import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import io.vantage.server.events.RecentEvents;
 import io.vantage.server.events.Subscribers;
-import io.vantage.server.rest.EventTap.Told;
+import io.vantage.server.rest.EventTap.Received;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -158,7 +158,13 @@ class EventsClusterTest {
             served,
             TestApi.identity(served),
             new Administration(
-                served, state, seer, apps, new NoSwitches(), () -> new Health(List.of())),
+                served,
+                state,
+                seer,
+                apps,
+                dispatcher,
+                new NoSwitches(),
+                () -> new Health(List.of())),
             new Backups(
                 cluster, network, view, apps, served.assignment(), owner -> false, key -> false),
             new Subscribers(events, cluster, Subscribers.Limits.DEFAULTS),
@@ -201,14 +207,14 @@ class EventsClusterTest {
         EventTap two = nodes.get(1).tap(START)) {
       get(write());
 
-      await().until(() -> flows(one.told()) == 3 * RULES);
-      await().until(() -> flows(two.told()) == 3 * RULES);
+      await().until(() -> flows(one.received()) == 3 * RULES);
+      await().until(() -> flows(two.received()) == 3 * RULES);
       for (PartitionId partition : nodes.get(0).cluster().partitions().keySet()) {
-        List<Told> there = of(partition, one.told());
+        List<Received> there = of(partition, one.received());
         assertThat(there).isNotEmpty();
-        assertThat(of(partition, two.told()))
-            .extracting(Told::data)
-            .isEqualTo(there.stream().map(Told::data).toList());
+        assertThat(of(partition, two.received()))
+            .extracting(Received::data)
+            .isEqualTo(there.stream().map(Received::data).toList());
       }
       await().untilAsserted(() -> assertThat(two.id()).isEqualTo(one.id()));
     }
@@ -226,8 +232,8 @@ class EventsClusterTest {
       everywhere(new AddFlows(dpid, List.of(FlowRule.on(dpid).build())));
 
       try (EventTap returning = nodes.get(2).tap(START)) {
-        await().until(() -> flows(of(added, staying.told())) == 1);
-        await().until(() -> flows(of(added, returning.told())) == 1);
+        await().until(() -> flows(of(added, staying.received())) == 1);
+        await().until(() -> flows(of(added, returning.received())) == 1);
         await().untilAsserted(() -> assertThat(returning.id()).isEqualTo(staying.id()));
       }
     }
@@ -236,27 +242,27 @@ class EventsClusterTest {
   @Test
   void shouldMissNothingAndRepeatNothingWhenASubscriberMovesBetweenReplicas() {
     CompletableFuture<Void> writer = write();
-    List<Told> moved = new ArrayList<>();
+    List<Received> moved = new ArrayList<>();
     String id = START;
     for (int i = 0; flows(moved) < 3 * RULES; i++) {
       EventTap tap = nodes.get(i % 3).tap(id);
       tap.await(1);
       tap.close();
-      moved.addAll(tap.told());
+      moved.addAll(tap.received());
       id = tap.id();
     }
     get(writer);
 
-    assertThat(moved.stream().filter(Told::hasPlace))
-        .extracting(Told::place)
+    assertThat(moved.stream().filter(Received::hasPlace))
+        .extracting(Received::place)
         .doesNotHaveDuplicates();
     assertThat(types(moved)).doesNotContain("gap", "overrun");
     try (EventTap reference = nodes.get(0).tap(START)) {
-      await().until(() -> flows(reference.told()) == 3 * RULES);
+      await().until(() -> flows(reference.received()) == 3 * RULES);
       for (PartitionId partition : nodes.get(0).cluster().partitions().keySet()) {
         assertThat(of(partition, moved))
-            .extracting(Told::data)
-            .isEqualTo(of(partition, reference.told()).stream().map(Told::data).toList());
+            .extracting(Received::data)
+            .isEqualTo(of(partition, reference.received()).stream().map(Received::data).toList());
       }
     }
   }
@@ -265,7 +271,7 @@ class EventsClusterTest {
   void shouldGoOnAtAReplicaThatWasRestarted() {
     EventTap before = nodes.get(2).tap(START);
     get(write());
-    await().until(() -> flows(before.told()) == 3 * RULES);
+    await().until(() -> flows(before.received()) == 3 * RULES);
     nodes.get(2).close();
     before.awaitEnd();
     write(0, 1, RULES);
@@ -275,29 +281,29 @@ class EventsClusterTest {
     try (EventTap after = nodes.get(2).tap(before.id())) {
       write(0, 2, RULES);
 
-      await().until(() -> flows(after.told()) >= 2 * RULES);
-      List<Told> all = new ArrayList<>(before.told());
-      all.addAll(after.told());
+      await().until(() -> flows(after.received()) >= 2 * RULES);
+      List<Received> all = new ArrayList<>(before.received());
+      all.addAll(after.received());
       assertThat(types(all)).doesNotContain("gap", "overrun");
       assertThat(flows(all)).isEqualTo(5 * RULES);
-      assertThat(all.stream().filter(Told::hasPlace))
-          .extracting(Told::place)
+      assertThat(all.stream().filter(Received::hasPlace))
+          .extracting(Received::place)
           .doesNotHaveDuplicates();
     }
   }
 
-  private static List<Told> of(PartitionId partition, List<Told> told) {
+  private static List<Received> of(PartitionId partition, List<Received> told) {
     return told.stream()
-        .filter(Told::hasPlace)
+        .filter(Received::hasPlace)
         .filter(event -> event.partition().equals(partition.name()))
         .toList();
   }
 
-  private static long flows(List<Told> told) {
+  private static long flows(List<Received> told) {
     return told.stream().filter(event -> event.type().equals("flow-changed")).count();
   }
 
-  private static Set<String> types(List<Told> told) {
+  private static Set<String> types(List<Received> told) {
     Set<String> types = new LinkedHashSet<>();
     told.forEach(event -> types.add(event.type()));
     return types;

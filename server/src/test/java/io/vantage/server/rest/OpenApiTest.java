@@ -211,6 +211,11 @@ class OpenApiTest {
       removeFlowsFromText  | 200 | DELETE /api/v1/switches/1/flows/text | {"text":"arp"}
       traceInSwitch        | 200 | GET    /api/v1/switches/1/trace?packet=in_port=1,tcp
       tracePacket          | 400 | GET    /api/v1/trace?from=h1
+      probeConversation    | 200 | POST   /api/v1/trace?from=h1&to=h2
+      listNames            | 200 | GET    /api/v1/names?kind=port
+      setName              | 200 | POST   /api/v1/names | {"kind":"switch","target":"1","name":"core"}
+      setName              | 409 | POST   /api/v1/names | {"kind":"switch","target":"2","name":"core"}
+      declareHosts         | 200 | PUT    /api/v1/names/hosts | [{"name":"web","mac":"00:00:00:00:00:0a","port":"core/1"}]
       followEvents         | 400 | GET    /api/v1/events?types=zzz
       getBackup            | 200 | GET    /api/v1/backup
       restoreBackup        | 200 | POST   /api/v1/restore?dryRun=true | @backup

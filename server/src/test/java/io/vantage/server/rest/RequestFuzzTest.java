@@ -12,6 +12,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.ProblemDetails;
 import io.vantage.server.api.rules.FlowApi;
+import io.vantage.server.api.schema.Aliases;
 import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.FieldError;
 import io.vantage.server.api.schema.Operation;
@@ -30,7 +31,7 @@ import java.util.regex.Pattern;
 
 /**
  * Requests of the REST API, and the messages of remote apps, without HTTP. An input begins with a
- * line such as {@code PUT /api/v1/intents/{intent}} or {@code SubscribeSent}; an operation's
+ * line such as {@code PUT /api/v1/intents/{intent}} or {@code SubscribeMessage}; an operation's
  * parameters follow as {@code NAME=VALUE}, one on each line, and then the body.
  */
 class RequestFuzzTest extends FuzzTarget {
@@ -46,7 +47,9 @@ class RequestFuzzTest extends FuzzTarget {
       if (each.getName().endsWith("Api")) {
         Document document = new Document("", "", Json.TYPES, ProblemDetails.class);
         for (Operation operation : document.add("", each.load())) {
-          readers.put(operation.method + " " + operation.path, operation::read);
+          readers.put(
+              operation.method + " " + operation.path,
+              (request, errors) -> operation.read(request, Aliases.NONE, errors));
         }
       }
     }

@@ -230,7 +230,8 @@ public final class TestApi implements AutoCloseable {
             cluster, state.network(), view, apps, Assignment.REGIONAL, "core"::equals, HIDDEN);
     identity = identity(settings);
     Administration admin =
-        new Administration(settings, state, seer, apps, new TwoSwitches(), () -> health);
+        new Administration(
+            settings, state, seer, apps, dispatcher, new TwoSwitches(), () -> health);
     server =
         new RestServer(
             settings,
@@ -378,7 +379,7 @@ public final class TestApi implements AutoCloseable {
   }
 
   /** Sets the status of a stored intent like the intents app. */
-  public void tell(String intent, IntentStatus.State state) {
+  public void setIntentStatus(String intent, IntentStatus.State state) {
     long version =
         view.state(new StateKey(Intent.OWNER, StateKey.ofMap(Intents.MAP), intent))
             .orElseThrow()

@@ -30,6 +30,7 @@ public interface AlarmApi {
   record AlarmResponse(
       Optional<DatapathId> dpid,
       Optional<PortNumber> port,
+      @Description("Name of the switch or port.") Optional<String> name,
       @Description("Kind of alarm.") AlarmKind kind,
       @Description("When it was raised, for example 2026-01-31T12:00:00Z.") Optional<Instant> since,
       @Description("The measured values, or how to fix the problem.") String message) {}

@@ -23,6 +23,7 @@ public interface SwitchApi {
   @Description("A switch. Its properties are missing or empty if it has never connected.")
   record SwitchResponse(
       DatapathId id,
+      @Description("Name of the switch, unless another one has the same.") Optional<String> name,
       @Description("Whether the switch is connected to its master.") boolean connected,
       @Description("OpenFlow version of the connection, for example 1.3.")
           Optional<String> openflow,

@@ -1,7 +1,6 @@
 package io.vantage.server.api.network;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.apps.policy.Endpoint;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -26,12 +25,11 @@ import java.util.Optional;
 @Description("Links, hosts and paths.")
 public interface TopologyApi {
   String METRIC = "What makes a path the best one.";
-  String ENDPOINT = "MAC or IP address of a host, or the datapath ID of a switch.";
+  String ENDPOINT = "Name or address of a host, or the name or datapath ID of a switch.";
 
   @Description("A host seen on the network.")
   record HostResponse(
-      @Description("Name in traces and policies. As in Mininet, h1 is 10.0.0.1.")
-          Optional<String> name,
+      @Description("Name of the host. Events omit it.") Optional<String> name,
       MacAddress mac,
       @Description("VLAN ID, or 0 for untagged.") @Bounds(max = 4095) int vlan,
       @Description("Known IP addresses of the host.") List<String> addresses,
@@ -39,9 +37,9 @@ public interface TopologyApi {
       @Description("When the host was learned at this location, for example 2026-01-31T12:00:00Z.")
           Instant since) {
 
-    public static HostResponse of(Host host) {
+    public static HostResponse of(Host host, Optional<String> name) {
       return new HostResponse(
-          Endpoint.nameOf(host),
+          name,
           host.mac(),
           host.vlan(),
           host.addresses().stream().map(InetAddresses::toAddrString).sorted().toList(),

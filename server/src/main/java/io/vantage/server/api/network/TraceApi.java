@@ -15,10 +15,10 @@ import io.vantage.server.api.schema.Route;
 import java.util.List;
 import java.util.Optional;
 
-/** Follows packets through the flow rules, without sending any. */
+/** Follows packets through the flow rules, and finds out why hosts cannot talk. */
 @Description("Traces of packets, and tests of what the policies allow.")
 public interface TraceApi {
-  String HOST = "IP address, MAC address, or name in Mininet, such as h1.";
+  String HOST = "name, IP address or MAC address.";
 
   @Description("A flow rule, as text.")
   record TracedRule(
@@ -54,8 +54,23 @@ public interface TraceApi {
       TracedPacket packet,
       Optional<TracedPacket> reply) {}
 
+  /** Whether one host can reach another. */
+  enum Reach {
+    WORKS,
+    BROKEN,
+    UNKNOWN
+  }
+
+  @Description("The result for a whole conversation, including its ARP.")
+  record TraceVerdict(
+      @Description("Whether the hosts can talk.") Reach outcome,
+      @Description("One sentence for people, which names the cause of a fault.") String sentence,
+      @Description(
+              "The port at which the fault is, or by which the packet has entered the faulty switch.")
+          Optional<ConnectPoint> at) {}
+
   @Description("A trace through the desired rules, and one through those on the switches.")
-  record TraceResponse(TracedExchange desired, TracedExchange onSwitches) {}
+  record TraceResponse(TraceVerdict verdict, TracedExchange desired, TracedExchange onSwitches) {}
 
   @Description("A packet that leaves a switch.")
   record TracedOutput(
@@ -104,6 +119,20 @@ public interface TraceApi {
       notes = "Sends no packet. The masters read the rules on the switches every 5 s.")
   @Description("Follows a packet and its reply, rule by rule")
   TraceResponse tracePacket(
+      @Description("The sender: " + HOST) String from,
+      @Description("The receiver, or the virtual IP address of a load-balanced service: " + HOST)
+          String to,
+      @Description("Kind of packet: 'tcp/PORT', 'udp/PORT', 'ip/NUMBER' or 'ping'.")
+          @Default("\"ping\"")
+          String traffic);
+
+  @Route(
+      value = "POST trace",
+      replicated = false,
+      notes =
+          "Sends each host ARP requests, and a ping or TCP SYN with the address of the other, if the rules allow their conversation. This finds a missing route, a firewall or a closed port on a host.")
+  @Description("Follows a packet and its reply, and also probes the hosts")
+  TraceResponse probeConversation(
       @Description("The sender: " + HOST) String from,
       @Description("The receiver, or the virtual IP address of a load-balanced service: " + HOST)
           String to,

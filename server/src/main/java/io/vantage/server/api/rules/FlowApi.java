@@ -4,6 +4,10 @@ import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.apps.fragments.Fragments;
+import io.vantage.apps.segments.Segments;
+import io.vantage.apps.support.ForwardingLayout;
+import io.vantage.apps.support.RouterLayout;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
@@ -17,6 +21,8 @@ import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.StateKey;
+import io.vantage.runtime.apps.PacketRequests;
 import io.vantage.server.api.ActionSpec;
 import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Commit;
@@ -35,6 +41,7 @@ import io.vantage.southbound.Cookies;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -169,6 +176,9 @@ public interface FlowApi {
       @Description(
               "The whole rule in the syntax of ovs-ofctl, without Vantage's tag in the cookie.")
           String text,
+      @Description(
+              "Whether the rule is part of the controller's own pipeline, rather than one that a user has asked for.")
+          boolean internal,
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
       @Description("How long the rule had been on the switch when its counters were read.")
@@ -184,6 +194,15 @@ public interface FlowApi {
       @Description("Instructions and actions of a foreign rule that Vantage does not support.")
           Optional<List<String>> unknownActions) {
 
+    private static final Set<String> INTERNAL_OWNERS =
+        Set.of(
+            StateKey.CORE,
+            PacketRequests.OWNER,
+            Fragments.NAME,
+            ForwardingLayout.OWNER,
+            RouterLayout.OWNER,
+            Segments.NAME);
+
     /** Returns the response for a rule of the replicated state. */
     public static FlowResponse of(
         FlowEntry entry, String reason, Optional<FlowCounters> counters, Optional<Instant> readAt) {
@@ -191,6 +210,7 @@ public interface FlowApi {
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
+          entry.state() != FlowState.FAILED && INTERNAL_OWNERS.contains(entry.rule().owner()),
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
           counters.map(it -> it.durationMillis() / 1000.0),
@@ -209,6 +229,7 @@ public interface FlowApi {
           // An incomplete rule would mean something else, so it becomes a comment.
           (found.isFullyDecoded() ? "" : "# incomplete: ")
               + RuleText.text(rule.withCookie(Cookies.withoutTag(rule.cookie()))),
+          /* internal= */ false,
           Optional.of(found.packets()),
           Optional.of(found.bytes()),
           Optional.of(found.durationMillis() / 1000.0),

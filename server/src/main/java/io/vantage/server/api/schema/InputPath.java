@@ -9,21 +9,21 @@ import java.util.List;
  * @param errors collects all errors of the request, so that one response can report them
  * @param isBody whether the position is in the body. Only there do paths contain list indexes.
  */
-record InputPath(String path, List<FieldError> errors, boolean isBody) {
-  static InputPath body(List<FieldError> errors) {
-    return new InputPath("", errors, true);
+record InputPath(String path, List<FieldError> errors, boolean isBody, Aliases aliases) {
+  static InputPath body(List<FieldError> errors, Aliases aliases) {
+    return new InputPath("", errors, true, aliases);
   }
 
-  static InputPath parameter(String name, List<FieldError> errors) {
-    return new InputPath(name, errors, false);
+  static InputPath parameter(String name, List<FieldError> errors, Aliases aliases) {
+    return new InputPath(name, errors, false, aliases);
   }
 
   InputPath field(String name) {
-    return new InputPath(path.isEmpty() ? name : path + "." + name, errors, isBody);
+    return new InputPath(path.isEmpty() ? name : path + "." + name, errors, isBody, aliases);
   }
 
   InputPath item(int index) {
-    return isBody ? new InputPath(path + "[" + index + "]", errors, true) : this;
+    return isBody ? new InputPath(path + "[" + index + "]", errors, true, aliases) : this;
   }
 
   /**

@@ -210,7 +210,8 @@ public final class Operation {
           Shapes.Field field = requestShapes.field("body", part.getParameterizedType(), part);
           body = Optional.of(field);
           arguments.add(
-              (request, values, root) -> field.read(request.body(), InputPath.body(root.errors())));
+              (request, values, root) ->
+                  field.read(request.body(), InputPath.body(root.errors(), root.aliases())));
         } else if (part.isAnnotationPresent(QueryParameters.class)) {
           addGroup(part.getType());
         } else {
@@ -250,9 +251,9 @@ public final class Operation {
    * for each record that was passed to {@link #with}. Do not use the result if errors were added to
    * the list.
    */
-  public Object[] read(Request request, List<FieldError> errors) {
+  public Object[] read(Request request, Aliases aliases, List<FieldError> errors) {
     List<Parameter> parameters = signature().parameters;
-    InputPath root = InputPath.parameter("", errors);
+    InputPath root = InputPath.parameter("", errors, aliases);
     ObjectNode values = JsonNodeFactory.instance.objectNode();
     for (Parameter each : parameters) {
       List<String> texts = request.values(each.in, each.name());

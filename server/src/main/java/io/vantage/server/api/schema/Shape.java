@@ -3,8 +3,10 @@ package io.vantage.server.api.schema;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.common.collect.Maps;
 import io.vantage.model.Spelling;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -195,6 +197,23 @@ record Shape(ObjectNode schema, Reader reader) {
     ObjectNode either = Types.parse("{\"anyOf\":[{\"type\":\"null\"}]}");
     either.withArray("/anyOf").insert(0, json);
     return new Shape(either, reader);
+  }
+
+  /** Returns this shape with a reader that first resolves the {@link Aliases} of a type. */
+  Shape withAliases(Type type) {
+    return new Shape(
+        schema,
+        (value, at) -> {
+          try {
+            return reader.read(
+                value.isTextual()
+                    ? TextNode.valueOf(at.aliases().resolve(type, value.textValue()))
+                    : value,
+                at);
+          } catch (IllegalArgumentException e) {
+            return at.reject(String.valueOf(e.getMessage()));
+          }
+        });
   }
 
   /** Adds a keyword to the schema. */

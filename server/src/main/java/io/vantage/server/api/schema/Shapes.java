@@ -237,7 +237,7 @@ final class Shapes {
     } else if (defaultValue != null && responses.isPresent()) {
       JsonNode value = Types.parse("{\"value\":%s}".formatted(defaultValue.value())).path("value");
       shape.schema().set("default", value);
-      InputPath at = InputPath.parameter(name, new ArrayList<>());
+      InputPath at = InputPath.parameter(name, new ArrayList<>(), Aliases.NONE);
       return new Field(name, shape, Optional.of(shape.reader().read(value, at)));
     }
     boolean optional = type.getTypeName().startsWith(Optional.class.getName());

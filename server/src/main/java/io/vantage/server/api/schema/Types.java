@@ -151,7 +151,8 @@ public final class Types {
 
   /** Returns a new copy of the shape that is declared for a type. */
   Optional<Shape> shape(Type type, boolean inRequest) {
-    return Optional.ofNullable((inRequest ? inRequests : inResponses).get(type)).map(Supplier::get);
+    return Optional.ofNullable((inRequest ? inRequests : inResponses).get(type))
+        .map(shape -> shape.get().withAliases(type));
   }
 
   /**
@@ -162,7 +163,7 @@ public final class Types {
   public <T> BiFunction<JsonNode, List<FieldError>, Optional<T>> reader(Class<T> type) {
     Shape shape = new Shapes(this, new HashMap<>(), Optional.empty()).forRequests().of(type);
     return (json, errors) -> {
-      Object value = shape.reader().read(json, InputPath.body(errors));
+      Object value = shape.reader().read(json, InputPath.body(errors, Aliases.NONE));
       return errors.isEmpty() ? Optional.of(type.cast(value)) : Optional.empty();
     };
   }

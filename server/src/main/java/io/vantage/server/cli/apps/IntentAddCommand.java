@@ -4,12 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.function.Predicate.not;
 
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.model.rule.Match;
 import io.vantage.path.Metric;
 import io.vantage.server.api.HostName;
-import io.vantage.server.api.Json;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.IntentApi;
 import io.vantage.server.api.apps.IntentApi.IntentResponse;
@@ -31,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "An intent connects two hosts, one port to another, one port to many, or many ports to one."
     },
     footer = {
-      "  vantage intent add web --hosts 10.0.0.1,10.0.0.2 --protect",
+      "  vantage intent add web --hosts h1,h2 --protect",
       "  vantage intent add tv --from 1/3 --to 4/1,5/1 --match udp,ip_dst=239.1.1.1"
     })
 final class IntentAddCommand implements Runnable {
@@ -44,7 +42,7 @@ final class IntentAddCommand implements Runnable {
       names = "--hosts",
       split = ",",
       paramLabel = "HOST",
-      description = "MAC or IP addresses of the two hosts.")
+      description = "Names or addresses of the two hosts.")
   private List<HostName> hosts = List.of();
 
   @Option(names = "--vlan", paramLabel = "ID", description = "VLAN of the hosts (default: none).")
@@ -53,16 +51,16 @@ final class IntentAddCommand implements Runnable {
   @Option(
       names = "--from",
       split = ",",
-      paramLabel = "DPID/PORT",
+      paramLabel = "PORT",
       description = "Ingress ports, where packets enter the network.")
-  private List<ConnectPoint> from = List.of();
+  private List<String> from = List.of();
 
   @Option(
       names = "--to",
       split = ",",
-      paramLabel = "DPID/PORT",
+      paramLabel = "PORT",
       description = "Egress ports, where packets leave the network.")
-  private List<ConnectPoint> to = List.of();
+  private List<String> to = List.of();
 
   @Option(
       names = "--match",
@@ -79,12 +77,12 @@ final class IntentAddCommand implements Runnable {
       split = ",",
       paramLabel = "SWITCH",
       description = "Switch that the path must avoid.")
-  private List<DatapathId> avoidedSwitches = List.of();
+  private List<String> avoidedSwitches = List.of();
 
   @Option(
       names = "--avoid-link",
       split = ",",
-      paramLabel = "DPID/PORT-DPID/PORT",
+      paramLabel = "SWITCH/PORT-SWITCH/PORT",
       description = "Link that the path must avoid in both directions, for example 1/2-2/1.")
   private List<String> avoidedLinks = List.of();
 
@@ -150,13 +148,12 @@ final class IntentAddCommand implements Runnable {
         hosts.stream().findFirst(),
         hosts.stream().skip(1).findFirst(),
         vlan,
-        Optional.of(from).filter(not(List::isEmpty)),
-        Optional.of(to).filter(not(List::isEmpty)),
+        ports("--from", from),
+        ports("--to", to),
         match,
         protect,
-        avoidedSwitches,
-        api.parse(
-            "--avoid-link", () -> avoidedLinks.stream().map(IntentAddCommand::parseLink).toList()),
+        avoidedSwitches.stream().map(api::switchId).toList(),
+        api.parse("--avoid-link", () -> avoidedLinks.stream().map(this::parseLink).toList()),
         bandwidth,
         latency,
         metric);
@@ -180,10 +177,17 @@ final class IntentAddCommand implements Runnable {
         : IntentRequest.Type.MULTI_POINT;
   }
 
-  private static Link parseLink(String text) {
-    String[] endpoints = text.split("-", -1);
+  private Optional<List<ConnectPoint>> ports(String option, List<String> texts) {
+    return Optional.of(api.parse(option, () -> texts.stream().map(api.names()::port).toList()))
+        .filter(not(List::isEmpty));
+  }
+
+  private Link parseLink(String text) {
+    String[] endpoints = text.split("(?<=/\\d{1,10})-", -1);
     checkArgument(
-        endpoints.length == 2, "must be DPID/PORT-DPID/PORT, for example 1/2-2/1, got %s", text);
-    return new Link(Json.connectPoint(endpoints[0]), Json.connectPoint(endpoints[1]));
+        endpoints.length == 2,
+        "must be SWITCH/PORT-SWITCH/PORT, for example 1/2-2/1, got %s",
+        text);
+    return new Link(api.names().port(endpoints[0]), api.names().port(endpoints[1]));
   }
 }

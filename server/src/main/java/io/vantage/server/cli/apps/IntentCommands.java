@@ -36,8 +36,12 @@ public final class IntentCommands {
         new Columns<IntentResponse>()
             .add("INTENT", IntentResponse::id)
             .add("TYPE", intent -> intent.definition().type())
-            .add("FROM", intent -> endpoint(intent.definition().a(), intent.definition().ingress()))
-            .add("TO", intent -> endpoint(intent.definition().b(), intent.definition().egress()))
+            .add(
+                "FROM",
+                intent -> endpoint(api, intent.definition().a(), intent.definition().ingress()))
+            .add(
+                "TO",
+                intent -> endpoint(api, intent.definition().b(), intent.definition().egress()))
             .add("STATE", IntentResponse::state)
             .add("LINKS", intent -> firstPath(intent).map(path -> path.links().size()))
             .add("BACKUP", intent -> firstPath(intent).flatMap(IntentPath::backup).map(List::size))
@@ -52,8 +56,9 @@ public final class IntentCommands {
     return intent.paths().stream().findFirst();
   }
 
-  private static String endpoint(Optional<HostName> host, Optional<List<ConnectPoint>> ports) {
-    return Columns.text(host.isPresent() ? host : ports).replace(", ", ",");
+  private static String endpoint(
+      ApiOptions api, Optional<HostName> host, Optional<List<ConnectPoint>> ports) {
+    return Columns.text(host.isPresent() ? host.map(api::hostLabel) : ports).replace(", ", ",");
   }
 
   @Command(
@@ -61,17 +66,18 @@ public final class IntentCommands {
       footer = "  vantage intent show web")
   static void show(
       @Mixin ReadOptions api, @Parameters(paramLabel = "INTENT", description = INTENT) Key name) {
-    api.show(() -> api.of(IntentApi.class).getIntent(name), intent -> print(intent, api.out()));
+    api.show(() -> api.of(IntentApi.class).getIntent(name), intent -> print(intent, api));
   }
 
-  private static void print(IntentResponse intent, PrintWriter out) {
+  private static void print(IntentResponse intent, ApiOptions api) {
+    PrintWriter out = api.out();
     IntentRequest definition = intent.definition();
     out.printf(
         "%s: %s %s - %s%n",
         intent.id(),
         Columns.text(definition.type()),
-        endpoint(definition.a(), definition.ingress()),
-        endpoint(definition.b(), definition.egress()));
+        endpoint(api, definition.a(), definition.ingress()),
+        endpoint(api, definition.b(), definition.egress()));
     out.println(
         "state: " + intent.state() + (intent.reason().isEmpty() ? "" : ", " + intent.reason()));
     for (IntentPath path : intent.paths()) {

@@ -3,6 +3,8 @@ package io.vantage.server.cli.apps;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vantage.apps.verification.Expectation;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.NetworkNames;
 import io.vantage.server.api.network.TraceApi;
 import io.vantage.server.api.network.TraceApi.PolicyTestRequest;
 import io.vantage.server.api.network.TraceApi.PolicyTestResponse;
@@ -36,8 +38,7 @@ public final class PolicyCommands {
       description = {
         "Checks expectations against the rules, without sending a packet.",
         "Each line has the form 'FROM to TO [PROTOCOL[/PORT]]: allowed|denied', and '#'"
-            + " begins a comment. As in Mininet, 'h5' is the host with the address 10.0.0.5."
-            + " If you give such a name or a MAC address, all IP addresses of the host are"
+            + " begins a comment. If you give the name of a host or a MAC address, all IP addresses of the host are"
             + " tested. A line without a protocol tests ping. Exits with 1 if a test"
             + " fails."
       },
@@ -48,7 +49,7 @@ public final class PolicyCommands {
               paramLabel = "FILE",
               description = "File with the expectations, or '-' for standard input.")
           Path file) {
-    SortedMap<Integer, String> tests = readTests(file);
+    SortedMap<Integer, String> tests = readTests(file, api.names());
     PolicyTestResponse response =
         api.of(TraceApi.class, EXTRA_SECONDS)
             .testPolicy(new PolicyTestRequest(List.copyOf(tests.values())));
@@ -72,14 +73,19 @@ public final class PolicyCommands {
   }
 
   /** Returns the tests in a file by their line numbers. */
-  private static SortedMap<Integer, String> readTests(Path file) {
+  private static SortedMap<Integer, String> readTests(Path file, Names names) {
     List<String> lines = new String(InputFiles.read(file, MAX_FILE_BYTES), UTF_8).lines().toList();
     SortedMap<Integer, String> tests = new TreeMap<>();
     for (int number = 1; number <= lines.size(); number++) {
       String line = lines.get(number - 1).split("#", 2)[0].strip();
       try {
         if (!line.isEmpty()) {
-          Expectation.parse(line);
+          Expectation.parse(
+              line,
+              host ->
+                  Names.isName(host) && NetworkNames.mininetAddress(host).isEmpty()
+                      ? names.resolve(Names.Kind.HOST, host)
+                      : host);
           tests.put(number, line);
         }
       } catch (IllegalArgumentException e) {

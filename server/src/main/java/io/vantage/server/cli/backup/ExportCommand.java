@@ -45,8 +45,8 @@ public final class ExportCommand implements Runnable {
     if (file.isPresent()) {
       SafeFile.save(file.get(), text, written -> written);
     } else {
-      api.out().print(new String(text, UTF_8));
-      api.out().flush();
+      api.verbatimOut().print(new String(text, UTF_8));
+      api.verbatimOut().flush();
     }
   }
 }

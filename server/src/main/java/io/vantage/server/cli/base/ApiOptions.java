@@ -3,14 +3,20 @@ package io.vantage.server.cli.base;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.vantage.model.DatapathId;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.UnknownNameException;
+import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
+import io.vantage.server.api.network.NameApi;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +59,9 @@ public class ApiOptions {
                   url.map(given -> List.of(baseUrl(given)))
                       .orElseGet(() -> readyFirst(localUrls())),
                   TIMEOUT));
+
+  private final Supplier<Names> names =
+      Suppliers.memoizeWithExpiration(() -> new Names(this::readNames), Duration.ofSeconds(2));
 
   /** Completes a URL whose scheme or port the user has omitted. */
   public static String baseUrl(String url) {
@@ -128,8 +137,47 @@ public class ApiOptions {
     }
   }
 
+  /**
+   * Returns standard output. Unless it is JSON, the IDs of switches and ports appear as their
+   * names.
+   */
   public PrintWriter out() {
+    return json ? verbatimOut() : new Terminal(spec.commandLine().getOut(), names());
+  }
+
+  /** Returns standard output for a file format, which must keep its IDs. */
+  public PrintWriter verbatimOut() {
     return EscapingWriter.around(spec.commandLine().getOut());
+  }
+
+  /** Returns the names of the network. A command that runs for long gets new ones now and then. */
+  public Names names() {
+    return names.get();
+  }
+
+  private Map<String, String> readNames(Names.Kind kind) {
+    Map<String, String> byId = new LinkedHashMap<>();
+    client
+        .get()
+        .of(NameApi.class)
+        .listNames(Optional.of(kind))
+        .forEach(each -> byId.put(each.id(), each.name()));
+    return byId;
+  }
+
+  /** Resolves the name or datapath ID of a switch. */
+  public DatapathId switchId(String text) {
+    return parse("SWITCH", () -> names().switchId(text));
+  }
+
+  /** Returns the name of a host, or else its address. */
+  public String hostLabel(Object address) {
+    return names().label(Names.Kind.HOST, address);
+  }
+
+  /** Returns the number of a table, followed by its name. */
+  public String tableLabel(int table) {
+    return table + names().of(Names.Kind.TABLE, table).map(name -> " " + name).orElse("");
   }
 
   void clearScreen() {
@@ -162,7 +210,16 @@ public class ApiOptions {
 
   /** Prints a line to standard error, for example about progress. */
   public void note(String text) {
-    spec.commandLine().getErr().println(EscapingWriter.escape(text));
+    spec.commandLine().getErr().println(EscapingWriter.escape(withNames(text)));
+  }
+
+  /** Returns a message with names in place of IDs, if the cluster still answers. */
+  public String withNames(String message) {
+    try {
+      return names().insertInto(message);
+    } catch (ApiException unreachable) {
+      return message;
+    }
   }
 
   /** Returns the error for an invalid command line. */
@@ -174,6 +231,8 @@ public class ApiOptions {
   public <T> T parse(String name, Supplier<T> parser) {
     try {
       return parser.get();
+    } catch (UnknownNameException e) {
+      throw new CliException(ExitCode.NOT_FOUND, e.getMessage(), e);
     } catch (IllegalArgumentException e) {
       throw wrongUsage(name + ": " + e.getMessage());
     }

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Backoff;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Spelling;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
@@ -72,7 +71,7 @@ public final class EventsCommand extends LocalCommand {
       names = {"--switch", "--device"},
       paramLabel = "SWITCH",
       description = "Only events about this switch, for example 1.")
-  private Optional<DatapathId> dpid = Optional.empty();
+  private Optional<String> switchName = Optional.empty();
 
   @Option(
       names = "--from",
@@ -114,7 +113,8 @@ public final class EventsCommand extends LocalCommand {
   private boolean follow(Optional<List<EventType>> selected) {
     EventApi events = api.of(EventApi.class, EXTRA_SILENCE_SECONDS);
     try (InputStream stream =
-        events.followEvents(selected, partition, dpid, lastId, Optional.empty())) {
+        events.followEvents(
+            selected, partition, switchName.map(api::switchId), lastId, Optional.empty())) {
       if (!connected) {
         connected = true;
         note("listening");
@@ -162,7 +162,9 @@ public final class EventsCommand extends LocalCommand {
         .println(
             api.json
                 ? Json.read(data, ObjectNode.class).put("id", lastId.orElse(""))
-                : LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + EventText.line(data));
+                : LocalTime.now(ZoneId.systemDefault()).format(TIME)
+                    + "  "
+                    + api.withNames(EventText.line(data)));
     return !out().checkError() && !System.out.checkError();
   }
 

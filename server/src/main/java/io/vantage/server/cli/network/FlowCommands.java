@@ -57,6 +57,7 @@ public final class FlowCommands {
   @Command(
       description = {
         "Lists the flow rules of all switches or one.",
+        "The table leaves out Vantage's own rules, unless you give --all, --owner or --state.",
         "STATE shows whether the switch has confirmed a rule. The counters are read from the switches now."
       },
       footer = "  vantage flow list 1 --owner cli")
@@ -76,7 +77,7 @@ public final class FlowCommands {
       @Option(
               names = "--all",
               description =
-                  "Also lists rules that are only on the switches: those of other controllers,"
+                  "Also lists Vantage's own rules, and rules that are only on the switches: those of other controllers,"
                       + " and ephemeral rules, which apps install without storing them in the cluster."
                       + " Shows at most about 10,000 per switch.")
           boolean all,
@@ -85,14 +86,14 @@ public final class FlowCommands {
               description =
                   "Prints one line for each rule, which 'ovs-ofctl add-flows' and 'vantage flow add --file' accept.")
           boolean asLines) {
-    if (asLines && switchFilter.dpid.isEmpty()) {
+    if (asLines && switchFilter.dpid(api).isEmpty()) {
       throw api.wrongUsage("--ofctl needs a SWITCH, because its lines do not name one");
     }
     Supplier<List<FlowResponse>> read =
         () ->
             api.of(FlowApi.class)
                 .listFlows(
-                    switchFilter.dpid,
+                    switchFilter.dpid(api),
                     new EntryFilter(state, owner),
                     Optional.empty(),
                     all,
@@ -101,18 +102,29 @@ public final class FlowCommands {
       api.list("flows", read, flows -> flows.forEach(flow -> api.out().println(flow.text())));
       return;
     }
-    api.list(
-        "flows",
-        read,
-        new Columns<FlowResponse>()
-            .add("SWITCH", FlowResponse::dpid)
-            .add("TABLE", flow -> flow.rule().table())
-            .add("PRIORITY", flow -> flow.rule().priority())
-            .add("MATCH", FlowCommands::match)
-            .add("ACTIONS", FlowCommands::actions)
-            .add("STATE", FlowResponse::status)
-            .add("PACKETS", FlowResponse::packets)
-            .add("OWNER", FlowCommands::owner));
+    boolean showsInternal = all || owner.isPresent() || state.isPresent();
+    api.list("flows", read, flows -> printTable(api, flows, showsInternal));
+  }
+
+  private static void printTable(ApiOptions api, List<FlowResponse> flows, boolean showsInternal) {
+    List<FlowResponse> shown =
+        flows.stream().filter(flow -> showsInternal || !flow.internal()).toList();
+    new Columns<FlowResponse>()
+        .add("SWITCH", FlowResponse::dpid)
+        .add("TABLE", flow -> api.tableLabel(flow.rule().table()))
+        .add("PRIORITY", flow -> flow.rule().priority())
+        .add("MATCH", FlowCommands::match)
+        .add("ACTIONS", FlowCommands::actions)
+        .add("STATE", FlowResponse::status)
+        .add("PACKETS", FlowResponse::packets)
+        .add("OWNER", FlowCommands::owner)
+        .print(shown, api.out());
+    if (shown.size() < flows.size()) {
+      api.out()
+          .printf(
+              "%d of Vantage's own rules are not shown. --all lists them.%n",
+              flows.size() - shown.size());
+    }
   }
 
   static String match(FlowResponse flow) {
@@ -148,7 +160,7 @@ public final class FlowCommands {
   /** The arguments that identify a flow rule. */
   static final class RuleKey {
     @Parameters(index = "0", paramLabel = "SWITCH", description = SwitchArgument.DPID)
-    private DatapathId dpid;
+    private String sw;
 
     @Parameters(
         index = "1",
@@ -165,8 +177,11 @@ public final class FlowCommands {
             "A file with one such rule on each line, for example from 'ovs-ofctl dump-flows'. With '-', reads standard input.")
     private Optional<String> file = Optional.empty();
 
-    @Option(names = "--table", paramLabel = "N", description = "Flow table (default: 0).")
-    private int table;
+    @Option(
+        names = "--table",
+        paramLabel = "TABLE",
+        description = "Number or name of the flow table, for example forwarding (default: 0).")
+    private String table = "0";
 
     @Option(
         names = "--priority",
@@ -184,6 +199,14 @@ public final class FlowCommands {
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
+
+    DatapathId dpid(ApiOptions api) {
+      return api.switchId(sw);
+    }
+
+    int table(ApiOptions api) {
+      return api.parse("--table", () -> api.names().table(table));
+    }
 
     /**
      * Returns the rules that were given as text, after checking that no option describes a rule
@@ -238,9 +261,9 @@ public final class FlowCommands {
           Optional<String> actions,
       @Option(
               names = "--goto-table",
-              paramLabel = "N",
+              paramLabel = "TABLE",
               description = "Sends the packet on to this table.")
-          Optional<Integer> gotoTable,
+          Optional<String> gotoTable,
       @Option(
               names = "--meter",
               paramLabel = "ID",
@@ -285,19 +308,20 @@ public final class FlowCommands {
     Optional<Integer> timeoutMillis = wait.map(state -> seconds * 1000);
     FlowChangeResponse added =
         text.isPresent()
-            ? flows.addFlowsFromText(key.dpid, Optional.empty(), wait, timeoutMillis, text.get())
+            ? flows.addFlowsFromText(
+                key.dpid(api), Optional.empty(), wait, timeoutMillis, text.get())
             : flows.addFlows(
-                Optional.of(key.dpid),
+                Optional.of(key.dpid(api)),
                 wait,
                 timeoutMillis,
                 OneOrMany.of(
                     new FlowRequest(
                         Optional.empty(),
-                        key.table,
+                        key.table(api),
                         key.priority,
                         MatchSpec.of(key.match),
                         new ActionSpec(List.of(actions.get())),
-                        gotoTable,
+                        api.parse("--goto-table", () -> gotoTable.map(api.names()::table)),
                         meter,
                         cookie,
                         idleTimeout,
@@ -314,16 +338,19 @@ public final class FlowCommands {
     FlowApi flows = api.of(FlowApi.class);
     FlowChangeResponse removed =
         text.isPresent()
-            ? flows.removeFlowsFromText(key.dpid, text.get())
+            ? flows.removeFlowsFromText(key.dpid(api), text.get())
             : flows.removeFlowsOfSwitch(
-                key.dpid,
+                key.dpid(api),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(
                     OneOrMany.of(
                         new FlowKeyRequest(
-                            Optional.empty(), key.table, key.priority, MatchSpec.of(key.match)))));
+                            Optional.empty(),
+                            key.table(api),
+                            key.priority,
+                            MatchSpec.of(key.match)))));
     print(api, removed, "removal committed");
   }
 

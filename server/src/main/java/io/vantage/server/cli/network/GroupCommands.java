@@ -24,7 +24,7 @@ public final class GroupCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "groups",
-        () -> api.of(GroupApi.class).listGroups(switchFilter.dpid, EntryFilter.ALL),
+        () -> api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL),
         new Columns<GroupResponse>()
             .add("SWITCH", GroupResponse::dpid)
             .add("GROUP", GroupResponse::id)

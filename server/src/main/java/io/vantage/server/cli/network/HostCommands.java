@@ -25,12 +25,12 @@ public final class HostCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "hosts",
-        () -> api.of(TopologyApi.class).listHosts(switchFilter.dpid),
+        () -> api.of(TopologyApi.class).listHosts(switchFilter.dpid(api)),
         new Columns<HostResponse>()
+            .add("HOST", HostResponse::name)
             .add("MAC", HostResponse::mac)
             .add("VLAN", host -> host.vlan() == 0 ? "-" : host.vlan())
             .add("ADDRESSES", HostResponse::addresses)
-            .add("NAME", HostResponse::name)
             .add("LOCATION", HostResponse::location)
             .add("SINCE", HostResponse::since),
         hosts -> {

@@ -30,7 +30,7 @@ public final class LinkCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "links",
-        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid),
+        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid(api)),
         new Columns<LinkResponse>()
             .add("FROM", LinkResponse::from)
             .add("TO", LinkResponse::to)
@@ -48,8 +48,10 @@ public final class LinkCommands {
       footer = "  vantage link set 1/2 --weight 10 --capacity 100")
   static void set(
       @Mixin ApiOptions api,
-      @Parameters(paramLabel = "DPID/PORT", description = "Either end of the link.")
-          ConnectPoint port,
+      @Parameters(
+              paramLabel = "PORT",
+              description = "Either end of the link, for example s1-eth2 or s1/2.")
+          String end,
       @Option(
               names = "--weight",
               paramLabel = "N",
@@ -63,6 +65,7 @@ public final class LinkCommands {
     if (weight.isEmpty() && capacity.isEmpty()) {
       throw api.wrongUsage("specify --weight or --capacity");
     }
+    ConnectPoint port = api.parse("PORT", () -> api.names().port(end));
     LinkResponse link =
         api.of(TopologyApi.class)
             .changeLink(

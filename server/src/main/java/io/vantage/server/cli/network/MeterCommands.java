@@ -17,7 +17,7 @@ public final class MeterCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "meters",
-        () -> api.of(MeterApi.class).listMeters(switchFilter.dpid, EntryFilter.ALL),
+        () -> api.of(MeterApi.class).listMeters(switchFilter.dpid(api), EntryFilter.ALL),
         new Columns<MeterResponse>()
             .add("SWITCH", MeterResponse::dpid)
             .add("METER", MeterResponse::id)

@@ -1,5 +1,6 @@
 package io.vantage.server.cli.network;
 
+import io.vantage.network.names.Names;
 import io.vantage.server.api.network.CounterApi;
 import io.vantage.server.api.network.CounterApi.PortCountersResponse;
 import io.vantage.server.api.network.CounterCsv;
@@ -27,11 +28,16 @@ public final class PortCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "ports",
-        () -> api.of(PortApi.class).listPorts(switchFilter.dpid),
+        () -> api.of(PortApi.class).listPorts(switchFilter.dpid(api)),
         new Columns<PortResponse>()
             .add("SWITCH", PortResponse::dpid)
             .add("PORT", PortResponse::port)
-            .add("NAME", PortResponse::name)
+            .add(
+                "NAME",
+                port ->
+                    api.names()
+                        .all(Names.Kind.PORT)
+                        .getOrDefault(port.dpid() + "/" + port.port(), port.name()))
             .add("MAC", PortResponse::mac)
             .add("UP", PortResponse::up)
             .add("MBPS", port -> port.speedKbps() / 1000));
@@ -53,10 +59,10 @@ public final class PortCommands {
     api.clearsScreen = !csv;
     AtomicBoolean headerPrinted = new AtomicBoolean();
     api.show(
-        () -> api.of(CounterApi.class).getCounters(switchFilter.dpid, Optional.of(1)),
+        () -> api.of(CounterApi.class).getCounters(switchFilter.dpid(api), Optional.of(1)),
         response -> {
           if (csv) {
-            api.out()
+            api.verbatimOut()
                 .print(
                     (headerPrinted.getAndSet(true) ? "" : CounterCsv.HEADER)
                         + CounterCsv.lines(response));
@@ -110,7 +116,7 @@ public final class PortCommands {
   private static void setState(ApiOptions api, PortArguments port, boolean enabled) {
     PortStateResponse state =
         api.of(PortApi.class)
-            .setStateOfPort(port.dpid, port.number(api), new PortStateRequest(enabled));
+            .setStateOfPort(port.dpid(api), port.number(api), new PortStateRequest(enabled));
     api.print(
         state,
         "port %s/%s is %s"

@@ -23,7 +23,8 @@ public final class QueueCommands {
   @Command(description = "Lists the queues of a switch.", footer = "  vantage queue list 1")
   static void list(
       @Mixin ReadOptions api,
-      @Parameters(paramLabel = "SWITCH", description = SwitchArgument.DPID) DatapathId dpid) {
+      @Parameters(paramLabel = "SWITCH", description = SwitchArgument.DPID) String name) {
+    DatapathId dpid = api.switchId(name);
     api.list(
         "queues",
         () -> api.of(PortApi.class).listQueues(dpid),
@@ -62,7 +63,7 @@ public final class QueueCommands {
     print(
         api,
         api.of(PortApi.class)
-            .putQueue(port.dpid, port.number(api), id, new QueueRates(min, max, shared)),
+            .putQueue(port.dpid(api), port.number(api), id, new QueueRates(min, max, shared)),
         "set");
   }
 
@@ -73,7 +74,7 @@ public final class QueueCommands {
       @Mixin ApiOptions api,
       @Mixin PortArguments port,
       @Parameters(index = "2", paramLabel = "QUEUE", description = ID) int id) {
-    print(api, api.of(PortApi.class).removeQueue(port.dpid, port.number(api), id), "removed");
+    print(api, api.of(PortApi.class).removeQueue(port.dpid(api), port.number(api), id), "removed");
   }
 
   private static void print(ApiOptions api, QueueChangeResponse queue, String done) {

@@ -29,6 +29,7 @@ public final class SwitchCommands {
   private static final Columns<SwitchResponse> COLUMNS =
       new Columns<SwitchResponse>()
           .add("SWITCH", SwitchResponse::id)
+          .add("DPID", sw -> "0x" + Long.toHexString(sw.id().value()))
           .add("CONNECTED", SwitchResponse::connected)
           .add("OPENFLOW", SwitchResponse::openflow)
           .add("PORTS", SwitchResponse::ports)
@@ -82,8 +83,11 @@ public final class SwitchCommands {
                 .filter(not(SwitchResponse::connected))
                 .map(SwitchResponse::id)
                 .toList()
-            : api.parse("SWITCH", () -> names.stream().map(DatapathId::parse).toList());
-    dpids.forEach(dpid -> api.printCommit(switches.forgetSwitch(dpid), dpid + " is forgotten"));
+            : names.stream().map(api::switchId).toList();
+    for (DatapathId dpid : dpids) {
+      String done = api.withNames(dpid + " is forgotten");
+      api.printCommit(switches.forgetSwitch(dpid), done);
+    }
   }
 
   @Command(
@@ -95,7 +99,7 @@ public final class SwitchCommands {
       footer = "  vantage switch move 1 p2")
   static void move(
       @Mixin ApiOptions api,
-      @Parameters(paramLabel = "SWITCH", description = SwitchArgument.DPID) DatapathId dpid,
+      @Parameters(paramLabel = "SWITCH", description = SwitchArgument.DPID) String name,
       @Parameters(paramLabel = "PARTITION", description = "Name of the partition, for example p2.")
           PartitionId partition,
       @Option(
@@ -105,6 +109,7 @@ public final class SwitchCommands {
               description =
                   "How long to wait for the result (default: 15). The move continues after this time.")
           short seconds) {
+    DatapathId dpid = api.switchId(name);
     SwitchMoveResponse move =
         api.of(SwitchApi.class, seconds)
             .moveSwitch(dpid, new SwitchMoveRequest(partition, seconds * 1000));

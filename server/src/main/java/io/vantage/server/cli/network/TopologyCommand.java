@@ -35,7 +35,12 @@ public final class TopologyCommand implements Runnable {
             sw -> attached(sw, topology.links(), LinkResponse::from, link -> link.to().dpid()))
         .add(
             "HOSTS (LOCAL PORT)",
-            sw -> attached(sw, topology.hosts(), HostResponse::location, HostResponse::mac))
+            sw ->
+                attached(
+                    sw,
+                    topology.hosts(),
+                    HostResponse::location,
+                    host -> host.name().orElse(host.mac().toString())))
         .print(topology.switches(), api.out());
   }
 

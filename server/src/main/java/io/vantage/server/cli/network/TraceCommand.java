@@ -2,11 +2,11 @@ package io.vantage.server.cli.network;
 
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.model.DatapathId;
+import io.vantage.server.api.HostName;
 import io.vantage.server.api.network.TraceApi;
 import io.vantage.server.api.network.TraceApi.SwitchTraceResponse;
 import io.vantage.server.api.network.TraceApi.TraceResponse;
 import io.vantage.server.api.network.TraceApi.TraceStep;
-import io.vantage.server.api.network.TraceApi.TracedExchange;
 import io.vantage.server.api.network.TraceApi.TracedOutput;
 import io.vantage.server.api.network.TraceApi.TracedPacket;
 import io.vantage.server.api.network.TraceApi.TracedRule;
@@ -14,6 +14,7 @@ import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Table;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,10 +25,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "trace",
     description = {
-      "Shows why a packet arrives or not, rule by rule.",
-      "Follows the packet and its reply through the desired rules, without sending anything. If the rules"
-          + " on the switches give another result, it shows that too. Exits with 1 unless"
-          + " both the packet and its reply arrive.",
+      "Explains why one host can or cannot reach another.",
+      "Follows ARP, the packet and its reply through the rules on the switches, and then probes both hosts. The last line names the cause. Exits with 1 unless the conversation works.",
       "With a switch and a packet in place of two hosts, it follows that packet through the tables of this switch, like 'ovs-appctl ofproto/trace'."
     },
     footer = {"  vantage trace h1 h2 tcp,80", "  vantage trace 1 in_port=1,mpls,mpls_label=100"})
@@ -37,8 +36,7 @@ public final class TraceCommand extends LocalCommand {
   @Parameters(
       index = "0",
       paramLabel = "FROM",
-      description =
-          "IP or MAC address of the sender, or a Mininet name such as 'h1' for 10.0.0.1. Or the datapath ID of a switch.")
+      description = "Name, IP address or MAC address of the sender. Or a switch.")
   private String from;
 
   @Parameters(
@@ -57,34 +55,43 @@ public final class TraceCommand extends LocalCommand {
   private String traffic = "ping";
 
   @Option(
-      names = "--switches",
-      description =
-          "Always shows the path through the rules on the switches, as read in the last 5 s.")
-  private boolean onSwitches;
+      names = "--passive",
+      description = "Only reads rules, and sends the hosts no probes. Viewers need this option.")
+  private boolean passive;
 
   @Override
   public Integer call() {
-    if (to.contains("=") || from.matches("s?\\d+")) {
+    if (to.contains("=") || from.matches("\\d+")) {
       return traceInSwitch();
     }
-    orUsageError(() -> TestTraffic.parse(from, to, traffic));
-    TraceResponse trace = api.of(TraceApi.class).tracePacket(from, to, traffic);
-    if (api.json) {
-      out().println(ApiOptions.toJson(trace));
-    } else {
-      print(trace.desired());
-      if (onSwitches || trace.desired().works() != trace.onSwitches().works()) {
-        out()
-            .printf(
-                "%nWith the rules that were read from the switches, which can be 5 s out of date:%n");
-        print(trace.onSwitches());
-      }
+    orUsageError(
+        () -> {
+          TestTraffic.checkKind(traffic);
+          return List.of(HostName.parse(from), HostName.parse(to));
+        });
+    TraceApi traces = api.of(TraceApi.class);
+    TraceResponse trace =
+        passive
+            ? traces.tracePacket(from, to, traffic)
+            : traces.probeConversation(from, to, traffic);
+    if (!api.json) {
+      print(trace.onSwitches().packet());
+      trace
+          .onSwitches()
+          .reply()
+          .filter(reply -> !reply.arrives())
+          .ifPresent(
+              lost -> {
+                out().printf("%nThe reply:%n");
+                print(lost);
+              });
     }
-    return trace.desired().works() && trace.onSwitches().works() ? ExitCode.OK : ExitCode.FAILED;
+    api.print(trace, trace.verdict().sentence());
+    return trace.verdict().outcome() == TraceApi.Reach.WORKS ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private int traceInSwitch() {
-    DatapathId dpid = api.parse("FROM", () -> DatapathId.parse(from));
+    DatapathId dpid = api.switchId(from);
     SwitchTraceResponse trace =
         api.of(TraceApi.class)
             .traceInSwitch(dpid, to, Optional.of(traffic).filter(text -> !text.equals("ping")));
@@ -98,8 +105,12 @@ public final class TraceCommand extends LocalCommand {
         .forEach(
             rule ->
                 table.row(
-                    rule.table(), rule.priority(), owner(rule), rule.match(), rule.actions()));
-    table.print(out());
+                    api.tableLabel(rule.table()),
+                    rule.priority(),
+                    owner(rule),
+                    rule.match(),
+                    rule.actions()));
+    table.print(api.out());
     for (TracedOutput output : trace.outputs()) {
       out()
           .println(
@@ -122,19 +133,8 @@ public final class TraceCommand extends LocalCommand {
     return rule.owner().isEmpty() ? "unknown" : rule.owner();
   }
 
-  /** Prints the path of the packet. The path of the reply is printed only if the reply is lost. */
-  private void print(TracedExchange exchange) {
-    print(exchange.packet(), "The packet");
-    if (exchange.reply().filter(TracedPacket::arrives).isPresent()) {
-      out().println("So does the answer.");
-    } else if (exchange.reply().isPresent()) {
-      out().println();
-      print(exchange.reply().get(), "The answer");
-    }
-  }
-
-  private void print(TracedPacket packet, String subject) {
-    Table table = new Table("SWITCH/PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
+  private void print(TracedPacket packet) {
+    Table table = new Table("IN PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
     for (TraceStep step : packet.steps()) {
       addRow(table, step.dpid() + "/" + step.port(), step.rule());
       step.skipped()
@@ -143,16 +143,14 @@ public final class TraceCommand extends LocalCommand {
                   addRow(table, rule.refusal().isPresent() ? "  refused:" : "  shadows:", rule));
     }
     if (!packet.steps().isEmpty()) {
-      table.print(out());
+      table.print(api.out());
     }
-    out()
-        .println(subject + (packet.arrives() ? " gets through. " : " is lost. ") + packet.reason());
   }
 
-  private static void addRow(Table table, String label, TracedRule rule) {
+  private void addRow(Table table, String label, TracedRule rule) {
     table.row(
         label,
-        rule.table(),
+        api.tableLabel(rule.table()),
         rule.priority(),
         owner(rule),
         rule.actions(),

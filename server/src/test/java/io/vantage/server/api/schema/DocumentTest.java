@@ -101,7 +101,7 @@ class DocumentTest {
             .findFirst()
             .orElseThrow();
     List<FieldError> errors = new ArrayList<>();
-    operation.read(new Sending(parameters, json), errors);
+    operation.read(new Sending(parameters, json), Aliases.NONE, errors);
     return errors.stream()
         .map(each -> each.field() + ": " + each.rule())
         .collect(Collectors.joining("\n"));

@@ -258,7 +258,7 @@ class BackupCommandsTest {
       api.send(
           "POST", "/api/v1/apps/mine/maps/m/entries", "{\"key\":\"k" + i + "\",\"value\":\"v\"}");
     }
-    api.tell("web", IntentStatus.State.INSTALLED);
+    api.setIntentStatus("web", IntentStatus.State.INSTALLED);
     Path backup = directory.resolve("backup");
     assertThat(succeed(api, "backup", backup))
         .contains("3 switches, 5 flow rules", "10 entries of apps, 1 jars");

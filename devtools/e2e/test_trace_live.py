@@ -1,0 +1,106 @@
+"""Breaks a network in everyday ways, and checks that `vantage trace` names each cause. Needs root."""
+
+from __future__ import annotations
+
+import subprocess
+from collections.abc import Iterator
+from typing import Any
+
+import cluster
+import pytest
+from harness import LAUNCHER, await_convergence, controllers, eventually, openvswitch
+from mininet.topo import Topo
+from test_forwarding_live import API, network, vantage
+
+pytestmark = pytest.mark.slow
+
+# The node that runs the commands, the fault, its repair, and the cause that the trace must name.
+FAULTS = [
+    (
+        "s1",
+        '{v} app settings acl rules=\'["deny src=printer", "deny dst=web"]\'',
+        "{v} app settings acl rules='[]'",
+        "line 2 of the firewall, 'deny dst=web@192.168.7.20'",
+    ),
+    (
+        "s1",
+        "{v} flow add s2 table=forwarding,icmp,in_port=s2-eth1,actions=drop",
+        "{v} flow remove s2 table=forwarding,icmp,in_port=s2-eth1",
+        "the reply is lost: a rule of cli on switch s2",
+    ),
+    (
+        "s1",
+        "{of} add-flow s2 arp,in_port=2,actions=drop",
+        "{of} del-flows s2 table=0,arp",
+        "the ARP request for 192.168.7.20 is lost: a rule of an unknown owner on switch s2",
+    ),
+    (
+        "web",
+        "sysctl net.ipv4.icmp_echo_ignore_all=1",
+        "sysctl net.ipv4.icmp_echo_ignore_all=0",
+        "web is up, but does not reply",
+    ),
+    ("laptop", "ip route add blackhole 192.168.7.20", "ip route del 192.168.7.20", "laptop is up, but does not reply"),
+    ("laptop", "arp -s 192.168.7.20 02:00:00:00:00:99", "arp -d 192.168.7.20", "a wrong entry in its ARP table"),
+    (
+        "web",
+        "ip address flush web-eth0",
+        "ip address add 192.168.7.20/24 dev web-eth0",
+        "web does not answer for 192.168.7.20 at s2-eth1",
+    ),
+]
+
+
+class Office(Topo):
+    def build(self) -> None:
+        for name, address, switch in ("laptop", 10, "s1"), ("web", 20, "s2"), ("printer", 30, "s1"):
+            self.addLink(self.addHost(name, ip=f"192.168.7.{address}/24"), self.addSwitch(switch))
+        self.addLink("s1", "s2")
+
+
+@pytest.fixture(name="net", scope="module")
+def office() -> Iterator[Any]:
+    openvswitch.ensure_open_vswitch()
+    with controllers(LAUNCHER, "--replicas", "1", "--apps", "forwarding,acl"), network(Office(), 1) as net:
+        cluster.declare_hosts(API, net.switches)
+        await_convergence()
+        yield net
+
+
+def verdict(traffic: str = "ping") -> str:
+    return vantage(f"trace?from=laptop&to=web&traffic={traffic}", "POST")["verdict"]["sentence"]
+
+
+def test_should_find_silent_hosts_by_their_names(net: Any) -> None:
+    output = subprocess.check_output([LAUNCHER, "trace", "laptop", "web"], text=True)
+    assert "\ns1-eth1 " in output and output.endswith("\nlaptop can reach web.\n")
+    assert verdict("tcp/80").endswith("no program on web accepts connections to TCP port 80.")
+
+
+@pytest.mark.parametrize(("node", "fault", "repair", "cause"), FAULTS, ids=[each[3] for each in FAULTS])
+def test_should_name_the_cause(net: Any, node: str, fault: str, repair: str, cause: str) -> None:
+    def change(command: str) -> None:
+        _, error, code = net[node].pexec(["sh", "-c", command.format(v=LAUNCHER, of="ovs-ofctl -O OpenFlow13")])
+        assert code == 0, error
+        await_convergence()
+        subprocess.run(["ovs-appctl", "revalidator/purge"], check=True)
+        for host in net.hosts:
+            host.cmd("ip neigh flush all")
+
+    assert verdict() == "laptop can reach web."
+    change(fault)
+    try:
+        assert " 1 received" not in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
+        assert cause in verdict()
+    finally:
+        change(repair)
+
+
+def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:
+    assert verdict() == "laptop can reach web."
+    net.configLinkStatus("s1", "s2", "down")
+    eventually(lambda: not vantage("links")["links"], "the link is gone")
+    await_convergence()
+    assert "port s1-eth3 is down" in verdict()
+    net["printer"].cmd("ip address add 192.168.7.10/24 dev printer-eth0")
+    assert "printer at s1-eth2 has the same address as laptop" in verdict()

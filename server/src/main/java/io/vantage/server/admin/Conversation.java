@@ -1,0 +1,244 @@
+package io.vantage.server.admin;
+
+import com.google.common.collect.Streams;
+import io.vantage.apps.policy.Endpoint;
+import io.vantage.apps.verification.AddressResolution;
+import io.vantage.apps.verification.PacketTracer;
+import io.vantage.apps.verification.TestTraffic;
+import io.vantage.apps.verification.Trace;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.PortNumbers;
+import io.vantage.model.rule.Action;
+import io.vantage.network.GatewayMode;
+import io.vantage.network.names.Names;
+import io.vantage.server.api.HostName;
+import io.vantage.server.api.network.TraceApi.Reach;
+import io.vantage.server.api.network.TraceApi.TraceVerdict;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Answers the question why one host cannot reach another. It checks the two hosts, the way of a
+ * packet and of its reply, the ARP before them, and finally whether the hosts themselves reply. The
+ * first fault is the verdict.
+ *
+ * <p>An instance serves one request, and blocks for some seconds at most.
+ */
+public final class Conversation {
+  private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
+
+  /** A packet, and its reply if it reaches a host. */
+  public record Exchange(Trace packet, Optional<Trace> reply) {
+    Stream<Trace> traces() {
+      return Stream.concat(Stream.of(packet), reply.stream());
+    }
+
+    public Optional<Trace> lost() {
+      return traces().filter(trace -> trace.outcome() != Trace.Outcome.ALLOWED).findFirst();
+    }
+  }
+
+  /** The verdict, and the traces that have led to it. */
+  public record Diagnosis(TraceVerdict verdict, Exchange desired, Exchange onSwitches) {}
+
+  /** Why the hosts cannot talk, or why that is unknown. */
+  record Problem(Reach outcome, String cause, Optional<ConnectPoint> at) {
+    static Optional<Problem> broken(String cause, ConnectPoint at) {
+      return Optional.of(new Problem(Reach.BROKEN, cause, Optional.of(at)));
+    }
+
+    static Optional<Problem> unknown(String cause) {
+      return Optional.of(new Problem(Reach.UNKNOWN, cause, Optional.empty()));
+    }
+
+    static Problem of(Trace lost, String cause) {
+      return new Problem(Reach.BROKEN, cause, Streams.findLast(lost.hops().stream()));
+    }
+  }
+
+  private final Tracers tracers;
+  private final HostChecks checks;
+  private final HostName from;
+  private final HostName to;
+  private final String kind;
+
+  /**
+   * Prepares a diagnosis.
+   *
+   * @param kind the traffic, for example {@code tcp/80}
+   * @param sendsProbes whether to ask the hosts too, and not only to read rules
+   * @throws IllegalArgumentException if the traffic is invalid, or a name is unknown
+   */
+  public Conversation(
+      Administration admin, HostName from, HostName to, String kind, boolean sendsProbes) {
+    TestTraffic.checkKind(kind);
+    this.tracers = admin.tracers;
+    this.kind = kind;
+    boolean mayProbe = sendsProbes && !GatewayMode.isOn(admin.state.view());
+    if (mayProbe) {
+      admin.hosts.search(List.of(from, to));
+    }
+    Names names = admin.state.names();
+    this.from = admin.hosts.resolve(from, names);
+    this.to = admin.hosts.resolve(to, names);
+    this.checks =
+        new HostChecks(admin.hosts, Optional.of(admin.replyProbes).filter(any -> mayProbe), names);
+  }
+
+  public Diagnosis diagnose() {
+    // An address that no host has may be that of a service, or lie behind a router.
+    boolean isToHost =
+        Names.isName(to.text()) || to.mac().isPresent() || !checks.hosts().entries(to).isEmpty();
+    Optional<Problem> absent =
+        checks.whyAbsent(from).or(() -> isToHost ? checks.whyAbsent(to) : Optional.empty());
+    Optional<TestTraffic> traffic = absent.isPresent() ? Optional.empty() : chooseAddresses();
+    if (traffic.isEmpty()) {
+      Problem problem =
+          absent.orElse(
+              new Problem(
+                  Reach.BROKEN,
+                  "no addresses of the same IP version are known for them",
+                  Optional.empty()));
+      Exchange none = new Exchange(Trace.unknown(problem.cause), Optional.empty());
+      return new Diagnosis(verdict(problem), none, none);
+    }
+    PacketTracer real = tracers.ofRulesOnSwitches(/* fresh= */ checks.replyProbes().isPresent());
+    Exchange desired = follow(traffic.get(), tracers.ofDesiredRules());
+    Exchange onSwitches = follow(traffic.get(), real);
+    Optional<Problem> problem =
+        checks
+            .findDuplicate(traffic.get())
+            .or(() -> lossIn(onSwitches))
+            .or(() -> checkHosts(traffic.get(), onSwitches.packet, real))
+            .or(() -> doubtAbout(onSwitches, desired));
+    return new Diagnosis(
+        problem.map(this::verdict).orElseGet(() -> success(traffic.get())), desired, onSwitches);
+  }
+
+  private Optional<TestTraffic> chooseAddresses() {
+    List<Endpoint> targets = checks.endpoints(to);
+    return checks.endpoints(from).stream()
+        .flatMap(
+            source ->
+                targets.stream()
+                    .filter(
+                        target ->
+                            source.prefix().orElseThrow().isV4()
+                                == target.prefix().orElseThrow().isV4())
+                    .map(target -> TestTraffic.of(source, target, kind)))
+        .findFirst();
+  }
+
+  /**
+   * Follows every path that the packet can take, and returns one on which it is lost, if there is
+   * any.
+   */
+  private static Exchange follow(TestTraffic traffic, PacketTracer tracer) {
+    List<Trace> paths = traffic.trace(tracer, false);
+    Trace packet = Trace.firstUnexpected(Trace.Outcome.ALLOWED, paths);
+    List<Trace> replies =
+        paths.stream()
+            .filter(any -> packet.outcome() == Trace.Outcome.ALLOWED)
+            .flatMap(path -> path.delivery().flatMap(traffic::replies).stream())
+            .distinct()
+            .flatMap(back -> back.trace(tracer, false).stream())
+            .toList();
+    return new Exchange(
+        packet,
+        replies.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Trace.firstUnexpected(Trace.Outcome.ALLOWED, replies)));
+  }
+
+  private Optional<Problem> lossIn(Exchange exchange) {
+    return exchange
+        .lost()
+        .map(
+            lost -> {
+              String cause =
+                  (exchange.reply.isPresent() ? "the reply is lost: " : "") + tracers.causeOf(lost);
+              return lost.isCertain()
+                  ? Problem.of(lost, cause)
+                  : Problem.unknown(cause).orElseThrow();
+            });
+  }
+
+  /**
+   * Checks the sender, and then the host that gets its packet. Lost ARP explains a silent host, but
+   * does no harm if the host has a static entry.
+   */
+  private Optional<Problem> checkHosts(TestTraffic traffic, Trace packet, PacketTracer tracer) {
+    Optional<Problem> sender = checks.checkSender(traffic, new AddressResolution(tracer, traffic));
+    Optional<Problem> receiver =
+        packet
+            .delivery()
+            .flatMap(
+                delivery ->
+                    traffic
+                        .replies(delivery)
+                        .map(
+                            back ->
+                                checks.checkReceiver(
+                                    back, delivery, new AddressResolution(tracer, back)))
+                        .orElseGet(
+                            () ->
+                                Problem.unknown(
+                                    "the packet leaves the network at "
+                                        + delivery.host().location()
+                                        + ", and a trace cannot follow it further")));
+    return Stream.of(sender, receiver)
+        .flatMap(Optional::stream)
+        .min(Comparator.comparing(Problem::outcome));
+  }
+
+  private Optional<Problem> doubtAbout(Exchange onSwitches, Exchange desired) {
+    List<String> apps = tracers.foreignApps();
+    boolean reachesApps =
+        onSwitches
+            .traces()
+            .flatMap(trace -> trace.steps().stream())
+            .anyMatch(step -> step.rule().actions().contains(TO_CONTROLLER));
+    if (reachesApps && !apps.isEmpty()) {
+      return Problem.unknown(
+          "the packet goes to the app "
+              + String.join(" or ", apps)
+              + ", whose code a trace cannot follow");
+    }
+    return onSwitches
+        .traces()
+        .filter(trace -> !trace.isCertain())
+        .findFirst()
+        .flatMap(trace -> Problem.unknown("it " + trace.reason()))
+        .or(
+            () ->
+                lossIn(desired)
+                    .flatMap(
+                        later ->
+                            Problem.unknown(
+                                "the rules on the switches differ from the stored ones, by which "
+                                    + later.cause)));
+  }
+
+  private TraceVerdict verdict(Problem problem) {
+    String claim =
+        problem.outcome == Reach.BROKEN
+            ? "%s cannot reach %s, because %s."
+            : "It is not certain that %s can reach %s, because %s.";
+    return new TraceVerdict(
+        problem.outcome,
+        checks.names().insertInto(claim.formatted(from, to, problem.cause)),
+        problem.at);
+  }
+
+  private TraceVerdict success(TestTraffic traffic) {
+    String claim =
+        checks.replyProbes().isEmpty()
+            ? "The network carries the packets between %s and %s, but the hosts themselves were not asked."
+            : HostChecks.hasProbeFor(traffic)
+                ? "%s can reach %s."
+                : "%s can reach %s, but only pings were tried on the hosts themselves.";
+    return new TraceVerdict(Reach.WORKS, claim.formatted(from, to), Optional.empty());
+  }
+}

@@ -1,0 +1,107 @@
+package io.vantage.server.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.net.InetAddresses;
+import io.vantage.model.DatapathId;
+import io.vantage.model.MacAddress;
+import io.vantage.model.PortNumbers;
+import io.vantage.network.names.Names;
+import io.vantage.network.names.NetworkNames;
+import io.vantage.server.api.HostName;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Resolves the names in the settings of a built-in app before they are stored. For example, {@code
+ * deny dst=web} becomes {@code deny dst=web@10.0.0.3}. Only the address counts from then on, so
+ * renaming a host never changes a firewall.
+ */
+public record SettingNames(HostFinder hosts) {
+  private static final Pattern PAIR =
+      Pattern.compile("(?<!\\S)(host|src|dst|hosts|ports|trunks|switch)=(\\S+)");
+  private static final Set<String> HOST_KEYS = Set.of("host", "src", "dst");
+
+  /**
+   * Returns a copy of the settings in which every name is followed by what it stands for.
+   *
+   * @throws UnknownNameException if a name is unknown or ambiguous
+   */
+  public ObjectNode resolve(ObjectNode settings) {
+    ObjectNode copy = settings.deepCopy();
+    List<ArrayNode> lists = Lists.newArrayList(Iterables.filter(copy, ArrayNode.class));
+    hosts.search(
+        lists.stream()
+            .flatMap(JsonNode::valueStream)
+            .flatMap(line -> PAIR.matcher(line.asText()).results())
+            .filter(pair -> HOST_KEYS.contains(pair.group(1)) && Names.isName(pair.group(2)))
+            .map(pair -> HostName.parse(pair.group(2)))
+            .toList());
+    Names names = hosts.state().names();
+    for (ArrayNode lines : lists) {
+      for (int i = 0; i < lines.size(); i++) {
+        if (lines.get(i).isTextual()) {
+          lines.set(
+              i,
+              PAIR.matcher(lines.get(i).asText())
+                  .replaceAll(
+                      pair ->
+                          Matcher.quoteReplacement(
+                              resolvePair(pair.group(1), pair.group(2), names))));
+        }
+      }
+    }
+    return copy;
+  }
+
+  private String resolvePair(String key, String values, Names names) {
+    return Stream.of(values.split(",", -1))
+        .map(
+            value -> {
+              boolean hasName =
+                  !value.contains("@") && Stream.of(value.split("/")).anyMatch(Names::isName);
+              return hasName
+                  ? idOf(key, value, names).map(id -> value + "@" + id).orElse(value)
+                  : value;
+            })
+        .collect(Collectors.joining(",", key + "=", ""));
+  }
+
+  private Optional<String> idOf(String key, String name, Names names) {
+    return switch (key) {
+      case "switch" -> Optional.of(shortId(names.switchId(name)));
+      case "ports", "trunks" ->
+          Optional.of(names.port(name))
+              .map(port -> shortId(port.dpid()) + "/" + PortNumbers.text(port.port()));
+      case "hosts" -> Optional.of(hosts.macOf(HostName.parse(name)).toString());
+      default -> addressOf(hosts.resolve(HostName.parse(name), names));
+    };
+  }
+
+  /**
+   * Prefers the IP address, because Mininet draws new MAC addresses at each start. It is empty for
+   * h5 at 10.0.0.5, which apps know anyway.
+   */
+  private Optional<String> addressOf(HostName host) {
+    Optional<InetAddress> address =
+        HostFinder.addresses(hosts.entries(host)).stream()
+            .filter(own -> hosts.state().topology().hostsWith(own).size() == 1)
+            .findFirst();
+    return address.isPresent() && address.equals(NetworkNames.mininetAddress(host.text()))
+        ? Optional.empty()
+        : address.map(InetAddresses::toAddrString).or(() -> host.mac().map(MacAddress::toString));
+  }
+
+  private static String shortId(DatapathId dpid) {
+    return "0x" + Long.toHexString(dpid.value());
+  }
+}

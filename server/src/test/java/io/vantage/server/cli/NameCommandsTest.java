@@ -1,0 +1,99 @@
+package io.vantage.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.net.InetAddresses;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Host;
+import io.vantage.model.MacAddress;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.NetworkCommand;
+import io.vantage.server.rest.TestApi;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Uses the command line with names in place of IDs. */
+class NameCommandsTest {
+  private final TestApi api = new TestApi();
+
+  @AfterEach
+  void close() {
+    api.close();
+  }
+
+  private Run run(String words) {
+    return Run.execute((words + " --url " + api.url()).split(" "));
+  }
+
+  @Test
+  void shouldShowAndAcceptNamesButKeepTheIdsInJson() {
+    run("name set switch 1 core");
+    run("name set port core/2 uplink");
+    run("name set table 20 mine");
+    run("name set host 127.0.0.1 web");
+
+    assertThat(run("flow add core table=mine,ip,actions=output:uplink").out())
+        .startsWith("committed");
+    assertThat(run("flow list core").out()).containsPattern("core +20 mine +32768 +ip +output:2");
+    assertThat(run("link list").out()).contains("core/uplink");
+    assertThat(run("host list").out()).containsPattern("web .* core/eth1");
+    assertThat(run("switch list --json").out()).contains("\"0000000000000001\"", "\"core\"");
+    assertThat(api.get("/api/v1/switches/core").path("id").asText()).isEqualTo("0000000000000001");
+  }
+
+  @Test
+  void shouldListTheCandidatesOfAnUnknownOrAmbiguousName() {
+    run("name set switch 1 core");
+
+    assertThat(run("flow list cor").err()).contains("no switch is named 'cor'", "Known: core");
+    assertThat(run("link set eth2 --weight 2").err())
+        .contains("ambiguous", "core/eth2, 0000000000000002/eth2");
+  }
+
+  @Test
+  void shouldKeepAFirewallAsItIsWhenAHostIsRenamed() {
+    run("name set host 127.0.0.1 web");
+    api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\": [\"deny dst=web\"]}");
+
+    run("name remove host web");
+
+    assertThat(api.get("/api/v1/apps/acl/settings").path("rules").get(0).asText())
+        .isEqualTo("deny dst=web@127.0.0.1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.5, 0x99, h5",
+    "10.0.1.1, 0x101, h257",
+    "10.0.1.1, 0x99, ''",
+    "192.168.0.5, 0x5, ''"
+  })
+  void shouldGuessTheNamesOfAPlainMininet(String address, long mac, String name) {
+    Host host =
+        new Host(
+            new MacAddress(mac),
+            0,
+            Set.of(InetAddresses.forString(address)),
+            new ConnectPoint(TestApi.S1, 1),
+            1);
+    api.submit(new NetworkCommand.UpdateHost(host));
+
+    assertThat(api.get("/api/v1/hosts/" + host.mac()).path("name").asText()).isEqualTo(name);
+  }
+
+  @Test
+  void shouldCountTheOwnRulesThatItLeavesOut() {
+    api.submit(
+        new NetworkCommand.AddFlows(
+            TestApi.S1, List.of(FlowRule.on(TestApi.S1).owner("forwarding").build())));
+
+    assertThat(run("flow list").out())
+        .contains("1 of Vantage's own rules")
+        .doesNotContain("forwarding");
+    assertThat(run("flow list --all").out()).contains("forwarding").doesNotContain("own rules");
+  }
+}
