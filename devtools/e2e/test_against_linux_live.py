@@ -35,8 +35,8 @@ SECONDS = 10
 """Only a lost packet takes this long."""
 
 
-class Twins(Topo):
-    """The hosts h1, h2 and so on are in a ring of switches. Their twins l1, l2 and so on are at a Linux router."""
+class RingAndLinuxRouter(Topo):
+    """The hosts h1, h2 and so on are in a ring of switches. For comparison, l1, l2 and so on are at a Linux router."""
 
     def build(self) -> None:
         switches = [self.addSwitch(f"s{number}") for number in (1, 2, 3, 4)]
@@ -139,10 +139,10 @@ def configure_linux(router: Any, site: Site) -> None:
 
 
 @pytest.fixture(name="net", scope="module")
-def twins() -> Iterator[Any]:
+def ring_and_linux_router() -> Iterator[Any]:
     openvswitch.ensure_open_vswitch()
     options = "--replicas", "1", "--timeout", "240", "--apps", "forwarding,router,acl"
-    with controllers(LAUNCHER, *options), network(Twins(), 1) as net:
+    with controllers(LAUNCHER, *options), network(RingAndLinuxRouter(), 1) as net:
         net["r"].cmd("sysctl -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1")
         yield net
 

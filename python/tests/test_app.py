@@ -134,14 +134,14 @@ def test_runs_coroutines_side_by_side():
     assert ticks[:2] == [1, 2]
 
 
-def test_tells_of_what_exists_and_of_changes():
-    app, told = App("events", deadline=60), []
+def test_reports_existing_state_and_changes():
+    app, received = App("events", deadline=60), []
     for register in (app.on_switch, app.on_port, app.on_link, app.on_host):
-        register(told.append)
+        register(received.append)
     app.on_packet_in(lambda packet: packet.flood())
 
     def of(kind):
-        return [each for each in told if type(each).__name__ == kind]
+        return [each for each in received if type(each).__name__ == kind]
 
     with Network("linear,2", app) as net:
         assert [(each.id, each.connected) for each in of("Switch")] == [(1, True), (2, True)]

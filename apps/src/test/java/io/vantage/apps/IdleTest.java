@@ -47,7 +47,7 @@ class IdleTest {
       assertThat(fabric.rules(1)).extracting(FlowRule::owner).contains("acl", "limits", "segments");
       hosts.get(0).askFor(hosts.get(2));
       fabric.rest();
-      hosts.get(0).tell(hosts.get(2), "hello");
+      hosts.get(0).sendText(hosts.get(2), "hello");
       fabric.advance(Duration.ofMinutes(5)); // silent hosts are forgotten
       assertThat(hosts.get(2).heard("hello")).isEqualTo(1);
       long before = fabric.applied();

@@ -44,8 +44,8 @@ class SpoofedAddressesTest {
       for (int i = 0; i < 2 * BURST; i++) {
         fabric.inject(FLOODED, frame(hosts.get(1).mac(), i, "made up"));
       }
-      earlier.tell(hosts.get(0), "earlier");
-      later.tell(hosts.get(1), "later");
+      earlier.sendText(hosts.get(0), "earlier");
+      later.sendText(hosts.get(1), "later");
       fabric.advance(Duration.ofSeconds(1));
 
       assertThat(hosts.get(0).heard("earlier")).isEqualTo(1);
@@ -108,11 +108,12 @@ class SpoofedAddressesTest {
     }
   }
 
-  private static MacAddress madeUp(int number) {
+  private static MacAddress spoofedMac(int number) {
     return new MacAddress(0x0200_0000_0000L + number);
   }
 
   private static byte[] frame(MacAddress to, int sender, String text) {
-    return Frames.ethernet(to, madeUp(sender), 0, 0x88b5, text.getBytes(StandardCharsets.UTF_8));
+    return Frames.ethernet(
+        to, spoofedMac(sender), 0, 0x88b5, text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * off from that leader neither learns its changes nor can send it any. See ADR 58.
  *
  * @param running the replicas that are known to run. A replica that is cut off from all others
- *     cannot be told from a dead one, and is left out
+ *     cannot be distinguished from a dead one, and is left out
  * @param cuts the lasting faults between them
  */
 public record Connectivity(List<ReplicaId> running, List<Cut> cuts) {

@@ -5,7 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.net.HostAndPort;
 
 /**
- * A member of the cluster.
+ * The ID and address of one Vantage process in the cluster.
  *
  * @param host address at which other replicas reach it
  * @param port TCP port of the replica-to-replica channel

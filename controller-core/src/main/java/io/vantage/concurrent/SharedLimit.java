@@ -86,7 +86,7 @@ public final class SharedLimit {
     if (amount == 0) {
       holders.remove(usage);
     } else if (holders.add(usage)) {
-      usage.progress();
+      usage.recordProgress();
     }
     total += amount - usage.amount;
     usage.amount = amount;
@@ -113,7 +113,7 @@ public final class SharedLimit {
      *
      * @return false if this client was evicted. The caller must then free what it holds
      */
-    public boolean hold(long newAmount) {
+    public boolean trySetAmount(long newAmount) {
       if (newAmount != amount) {
         resize(this, newAmount).stream().filter(each -> each != this).forEach(it -> it.evict.run());
       }
@@ -121,7 +121,7 @@ public final class SharedLimit {
     }
 
     /** Records that the client has made progress. */
-    public void progress() {
+    public void recordProgress() {
       progressNanos = nanoTime.getAsLong();
     }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells callers when switches have answered rules, groups and meters. It follows the replicated
+ * Notifies callers when switches have answered rules, groups and meters. It follows the replicated
  * state, so it works on any replica. The futures have no deadline, so a caller must complete or
  * cancel one that it gives up. Thread-safe.
  */

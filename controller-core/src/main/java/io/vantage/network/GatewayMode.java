@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells whether an external controller, such as a Ryu app, owns all switches (ADR 54). Vantage then
- * writes no rules of its own, and its apps cannot run.
+ * Determines whether an external controller, such as a Ryu app, owns all switches (ADR 54). Vantage
+ * then writes no rules of its own, and its apps cannot run.
  */
 public final class GatewayMode {
   /**

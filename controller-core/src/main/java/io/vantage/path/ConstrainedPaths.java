@@ -143,7 +143,7 @@ public final class ConstrainedPaths {
   public boolean allows(Path path, Constraints constraints) {
     Set<ConnectPoint> endpoints = endpoints(path.from(), path.to());
     Mesh mesh = mesh(endpoints, constraints, kbps(constraints));
-    return endpoints.stream().allMatch(end -> isUsable(end) && mesh.has(end.dpid()))
+    return endpoints.stream().allMatch(endpoint -> isUsable(endpoint) && mesh.has(endpoint.dpid()))
         && path.links().stream().allMatch(mesh::has)
         && meetsLatency(constraints, metrics.latency(path));
   }
@@ -160,10 +160,10 @@ public final class ConstrainedPaths {
   }
 
   private <T> T solve(Query<T> query) {
-    for (ConnectPoint end : query.endpoints()) {
-      if (!isUsable(end)) {
+    for (ConnectPoint endpoint : query.endpoints()) {
+      if (!isUsable(endpoint)) {
         throw new NoPathException(
-            "port " + end + " is unknown or down, or its switch is not connected");
+            "port " + endpoint + " is unknown or down, or its switch is not connected");
       }
     }
     Constraints requested = query.constraints();
@@ -239,8 +239,8 @@ public final class ConstrainedPaths {
     return usable;
   }
 
-  private boolean isUsable(ConnectPoint end) {
-    return topology.isUp(end) && topology.connected().contains(end.dpid());
+  private boolean isUsable(ConnectPoint endpoint) {
+    return topology.isUp(endpoint) && topology.connected().contains(endpoint.dpid());
   }
 
   /** Returns the capacity of a link that nobody has reserved. */

@@ -14,7 +14,7 @@ class ClusterSettingsTest {
       List.of(new Replica(R1, "127.0.0.1", 7000), new Replica(new ReplicaId("r2"), "h", 7000));
 
   @Test
-  void shouldHaveOneDataPartitionPerReplicaUnlessToldOtherwise() {
+  void shouldHaveOneDataPartitionPerReplicaByDefault() {
     TestSettings settings = TestSettings.lan(R1, MEMBERS, Path.of("x"));
     assertThat(settings.given().partitions())
         .containsExactly(PartitionId.SYSTEM, PartitionId.data(1), PartitionId.data(2));

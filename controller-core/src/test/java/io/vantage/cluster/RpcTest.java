@@ -45,7 +45,7 @@ class RpcTest {
   }
 
   @Test
-  void shouldTellWhoDoesNotRespond() {
+  void shouldReportWhoDoesNotRespond() {
     List.of(R2, R3).forEach(cluster::addMember);
 
     assertThat(ask()).isCompletedWithValue(Map.of(R2, false, R3, false));

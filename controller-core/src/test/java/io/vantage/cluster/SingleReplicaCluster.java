@@ -46,7 +46,7 @@ public final class SingleReplicaCluster implements FixedCluster {
   }
 
   /**
-   * @param time virtual time, or none for real time and a thread for each partition
+   * @param time simulated time, or none for real time and a thread for each partition
    */
   public SingleReplicaCluster(
       ReplicaId local,
@@ -105,7 +105,7 @@ public final class SingleReplicaCluster implements FixedCluster {
     ((Log) partition(partition)).commits = false;
   }
 
-  /** Lets virtual time pass until the future is done; real time does so by itself. */
+  /** Lets simulated time pass until the future is done; real time does so by itself. */
   public <T> CompletableFuture<T> finish(CompletableFuture<T> future) {
     time.ifPresent(virtual -> virtual.until(future::isDone, LIMIT));
     return future;

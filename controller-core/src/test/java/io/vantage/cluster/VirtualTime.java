@@ -53,7 +53,7 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
     return another(error -> {});
   }
 
-  /** Another one that also tells of each task that fails. */
+  /** Returns another executor, which also reports each task that fails. */
   public VirtualTime another(Consumer<Throwable> failed) {
     return new VirtualTime(line, failed);
   }
@@ -66,7 +66,7 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
     line.nowNanos = end;
   }
 
-  /** Lets time pass until the condition holds, at most {@code limit}; tells how long it took. */
+  /** Lets time pass until the condition holds, at most {@code limit}. Returns how long it took. */
   public Duration until(BooleanSupplier condition, Duration limit) {
     long start = line.nowNanos;
     while (!condition.getAsBoolean()) {

@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class SharedLimitTest {
   private final AtomicLong now = new AtomicLong();
-  private final SharedLimit budget = new SharedLimit(100, Duration.ofNanos(10), now::get);
+  private final SharedLimit limit = new SharedLimit(100, Duration.ofNanos(10), now::get);
   private final List<String> evicted = new ArrayList<>();
 
   private SharedLimit.Usage holding(String name, long amount) {
-    SharedLimit.Usage share = budget.open(() -> evicted.add(name));
-    assertThat(share.hold(amount)).isTrue();
-    return share;
+    SharedLimit.Usage usage = limit.open(() -> evicted.add(name));
+    assertThat(usage.trySetAmount(amount)).isTrue();
+    return usage;
   }
 
   @Test
@@ -26,12 +26,12 @@ class SharedLimitTest {
     now.set(1);
     holding("second", 20);
     now.set(20);
-    busy.progress();
+    busy.recordProgress();
 
     holding("new", 25);
 
     assertThat(evicted).containsExactly("first");
-    assertThat(first.hold(1)).isFalse();
+    assertThat(first.trySetAmount(1)).isFalse();
   }
 
   @Test
@@ -49,7 +49,7 @@ class SharedLimitTest {
     holding("first", 40);
     SharedLimit.Usage second = holding("second", 40);
 
-    assertThat(budget.open(() -> evicted.add("third")).hold(40)).isFalse();
+    assertThat(limit.open(() -> evicted.add("third")).trySetAmount(40)).isFalse();
     second.close();
     holding("fourth", 60);
 

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tables, groups and timeouts, in virtual time and without a socket. */
+/** Tables, groups and timeouts, in simulated time and without a socket. */
 class DatapathTest {
   private static final DatapathId DPID = new DatapathId(1);
   private static final long SECOND = 1_000_000_000L;

@@ -46,7 +46,7 @@ import java.util.function.Supplier;
 
 /**
  * Simulated switches, links and hosts under the real dispatcher and replicated network of one
- * replica, or of a {@link #cluster}, in virtual time. Whatever is to happen (packets, commits,
+ * replica, or of a {@link #cluster}, in simulated time. Whatever is to happen (packets, commits,
  * tasks of apps, timeouts of rules) waits until the test lets time pass, by {@link #advance},
  * {@link #until} or {@link #rest}, and then happens on the test's thread, each time in the same
  * order. A test must not wait for a future in any other way.
@@ -245,7 +245,7 @@ public final class Fabric implements AutoCloseable {
     master(number);
   }
 
-  /** Tells of mastership (again). */
+  /** Announces mastership, even if it has not changed. */
   public void master(long number) {
     DatapathId id = new DatapathId(number);
     replicas.master().mastered(switches.get(id), network.leadership(id));
@@ -348,7 +348,7 @@ public final class Fabric implements AutoCloseable {
     asker.askFor(other);
     until("an answer", () -> asker.heardArp(Arp.REPLY) == 1);
     rest();
-    asker.tell(other, "introduction");
+    asker.sendText(other, "introduction");
     rest();
   }
 
@@ -380,7 +380,7 @@ public final class Fabric implements AutoCloseable {
     return switches.get(new DatapathId(dpid)).datapath;
   }
 
-  /** Sets what a switch tells of a port when it is asked for its counters. */
+  /** Sets what a switch reports for a port when it is asked for its counters. */
   public void count(long dpid, PortCounters counters) {
     switches.get(new DatapathId(dpid)).count(counters);
   }

@@ -54,7 +54,7 @@ class FabricClusterTest {
   }
 
   private void sendPacket() {
-    host.tellAll("hello");
+    host.broadcastText("hello");
     fabric.rest();
   }
 
@@ -64,7 +64,7 @@ class FabricClusterTest {
     sendPacket();
     assertThat(apps).map(app -> app.context.leadsCluster()).containsExactly(true, false, false);
 
-    host.tellAll("lost");
+    host.broadcastText("lost");
     fabric.killLeader();
     sendPacket();
 

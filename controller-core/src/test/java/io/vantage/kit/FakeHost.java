@@ -88,13 +88,13 @@ public final class FakeHost {
     send(Frames.arpRequest(mac, address, other.address, 0));
   }
 
-  /** Sends a frame with a text of its own, after its receiver has been resolved. */
-  public void tell(FakeHost other, String text) {
+  /** Sends a frame with the text as its payload to the other host's MAC address, without ARP. */
+  public void sendText(FakeHost other, String text) {
     send(Frames.ethernet(other.mac, mac, 0, 0x88b5, text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** The same for all hosts. */
-  public void tellAll(String text) {
+  /** Broadcasts a frame with the text as its payload. */
+  public void broadcastText(String text) {
     send(
         Frames.ethernet(
             MacAddress.BROADCAST, mac, 0, 0x88b5, text.getBytes(StandardCharsets.UTF_8)));
@@ -146,7 +146,7 @@ public final class FakeHost {
         .count();
   }
 
-  /** Whom this host takes to have an address, from what it was told last by ARP. */
+  /** Returns the owner of an address, as this host last learned it by ARP. */
   public Optional<MacAddress> neighbour(InetAddress wanted) {
     return received.stream()
         .flatMap(frame -> EthernetFrame.parse(frame).stream())

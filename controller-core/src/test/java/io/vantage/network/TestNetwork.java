@@ -31,7 +31,7 @@ public record TestNetwork(SingleReplicaCluster cluster, LocalView view, Replicat
     return withPartitions(partitions, Optional.empty());
   }
 
-  /** The same, in virtual time if there is one. */
+  /** The same, in simulated time if there is one. */
   public static TestNetwork withPartitions(int partitions, Optional<VirtualTime> time) {
     LocalView view = new LocalView(SingleReplicaCluster.partitionIds(partitions));
     SingleReplicaCluster cluster =

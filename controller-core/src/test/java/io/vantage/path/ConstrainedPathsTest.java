@@ -93,7 +93,7 @@ class ConstrainedPathsTest {
   }
 
   @Test
-  void shouldTellTheBestBandwidthThereIs() {
+  void shouldReportTheBestBandwidthThereIs() {
     TopologyBuilder builder = new TopologyBuilder(3);
     Link direct = builder.link(1, 3);
     Link first = builder.link(1, 2);
@@ -118,7 +118,7 @@ class ConstrainedPathsTest {
   }
 
   @Test
-  void shouldTellTheBestLatencyThereIs() {
+  void shouldReportTheBestLatencyThereIs() {
     TopologyBuilder builder = new TopologyBuilder(3);
     builder.link(1, 2);
     builder.link(2, 3);
@@ -272,7 +272,7 @@ class ConstrainedPathsTest {
   }
 
   @Test
-  void shouldTellWhyThereIsNoPairThoughThereIsAPath() {
+  void shouldReportWhyThereIsNoPairThoughThereIsAPath() {
     TopologyBuilder builder = new TopologyBuilder(2);
     Link first = builder.link(1, 2);
     Link second = builder.link(1, 2);
@@ -287,7 +287,7 @@ class ConstrainedPathsTest {
   }
 
   @Test
-  void shouldTellWhetherAPathIsStillAllowed() {
+  void shouldReportWhetherAPathIsStillAllowed() {
     TopologyBuilder builder = new TopologyBuilder(3);
     builder.link(1, 2);
     Link last = builder.link(2, 3);

@@ -76,7 +76,7 @@ class PathsOnRandomGraphsTest {
   }
 
   @RepeatedTest(SEEDS)
-  void shouldFindTheBestPathOrTellTheRightReason(RepetitionInfo repetition) {
+  void shouldFindTheBestPathOrReportTheRightReason(RepetitionInfo repetition) {
     Case given = new Case(repetition.getCurrentRepetition());
     for (int a = 1; a <= given.switches; a++) {
       for (int b = 1; b <= given.switches; b++) {

@@ -435,10 +435,10 @@ class DispatcherTest {
       assertThat(channel.sent()).hasSize(1);
       assertThat(((PacketOut) channel.sent().get(0)).actions())
           .containsExactly(new Action.Output(4));
-      ForwardedPacket.Broadcast told =
+      ForwardedPacket.Broadcast broadcast =
           (ForwardedPacket.Broadcast) ForwardedPacket.DELIVER.requestFormat().decode(atR2.get(0));
-      assertThat(told.port()).isEqualTo(new ConnectPoint(dpid, 3));
-      assertThat(told.frame()).isEqualTo(frame);
+      assertThat(broadcast.port()).isEqualTo(new ConnectPoint(dpid, 3));
+      assertThat(broadcast.frame()).isEqualTo(frame);
     }
   }
 

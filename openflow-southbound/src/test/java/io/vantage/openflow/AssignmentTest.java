@@ -135,7 +135,7 @@ class AssignmentTest {
   }
 
   @Test
-  void shouldAssignByDatapathIdAloneIfToldSo() {
+  void shouldAssignByDatapathIdAloneIfConfigured() {
     Scenario scenario = new Scenario(3, 3, Assignment.HASH);
     SimulatedSwitch sw = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 2);
     sw.connect(scenario.replica(1));

@@ -18,7 +18,7 @@ class DuplicateDpidTest {
   private final Scenario scenario = new Scenario(3, 1);
   private final SimulatedSwitch first = scenario.newSwitch(1, OpenFlowVersion.OF_1_3, 4);
 
-  private SimulatedChannel twinAtSecondReplica(int ports) {
+  private SimulatedChannel duplicateAtSecondReplica(int ports) {
     first.connect(scenario.replica(1)).comeFrom("10.0.0.1:1000");
     scenario.until(() -> scenario.allFlowsAdded(first, BASE_RULES));
     SimulatedChannel duplicate =
@@ -45,7 +45,7 @@ class DuplicateDpidTest {
 
   @Test
   void shouldRefuseTheSecondAndNameBothAtEveryReplica() {
-    SimulatedChannel duplicate = twinAtSecondReplica(6);
+    SimulatedChannel duplicate = duplicateAtSecondReplica(6);
 
     assertThat(duplicate.isOpen()).isFalse();
     requireAlarmEverywhere();
@@ -53,7 +53,7 @@ class DuplicateDpidTest {
 
   @Test
   void shouldWarnOfOneThatDiffersOnlyInItsRulesForAsLongAsItStays() {
-    SimulatedChannel duplicate = twinAtSecondReplica(4);
+    SimulatedChannel duplicate = duplicateAtSecondReplica(4);
     scenario.pass(Duration.ofSeconds(30));
     assertThat(duplicate.isOpen()).isTrue();
     requireAlarmEverywhere();

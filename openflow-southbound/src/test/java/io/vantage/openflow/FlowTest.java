@@ -101,7 +101,7 @@ class FlowTest {
   }
 
   @Test
-  void shouldRepairWhatNobodyToldOfWithinTheInterval() {
+  void shouldRepairWhatNobodyReportedWithinTheInterval() {
     FlowRule lost = rule(sw, 7);
     FlowRule changed = rule(sw, 8);
     scenario.desire(sw, lost, changed);

@@ -51,8 +51,8 @@ class OddSwitchTest {
     }
   }
 
-  private void untilAdded(int rules, Duration patience) {
-    scenario.time().until(() -> scenario.allFlowsAdded(sw, rules + BASE_RULES), patience);
+  private void untilAdded(int rules, Duration timeout) {
+    scenario.time().until(() -> scenario.allFlowsAdded(sw, rules + BASE_RULES), timeout);
   }
 
   @Test
@@ -153,7 +153,7 @@ class OddSwitchTest {
 
     forMinutes(2, () -> sw.remove(rule.key(), said));
 
-    requireBrakedThenRestored();
+    requireBackOffThenRestored();
   }
 
   @Test
@@ -164,10 +164,10 @@ class OddSwitchTest {
     scenario.pass(Duration.ofMinutes(2));
     sw.display(any -> any);
 
-    requireBrakedThenRestored();
+    requireBackOffThenRestored();
   }
 
-  private void requireBrakedThenRestored() {
+  private void requireBackOffThenRestored() {
     assertThat(sw.requests()).filteredOn("ADD 7"::equals).hasSizeBetween(3, 6);
     FlowEntry entry = scenario.view(2).flow(rule.key()).orElseThrow();
     assertThat(entry.state()).isEqualTo(FlowState.FAILED);

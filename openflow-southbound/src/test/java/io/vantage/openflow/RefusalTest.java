@@ -82,7 +82,7 @@ class RefusalTest {
     refuseAndRelent(TABLE_FULL, Duration.ofSeconds(30));
   }
 
-  private void refuseAndRelent(SwitchError error, Duration patience) {
+  private void refuseAndRelent(SwitchError error, Duration timeout) {
     sw.refuse(rule -> rule.priority() == 8 ? Optional.of(error) : Optional.empty());
     scenario.desire(sw, rule(sw, 8));
     scenario.pass(Duration.ofSeconds(10));
@@ -90,7 +90,7 @@ class RefusalTest {
 
     sw.refuse(rule -> Optional.empty());
 
-    scenario.time().until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES), patience);
+    scenario.time().until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES), timeout);
   }
 
   @Test

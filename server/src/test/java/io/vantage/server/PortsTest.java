@@ -132,12 +132,15 @@ class PortsTest {
     keys.init(store, new char[0]);
     SSLContext tls = SSLContext.getInstance("TLS");
     TrustManager[] trust = {Tls.trusting(Pem.certificates(ours.certificate("ca")))};
-    tls.init(new KeyManager[] {insisting((X509KeyManager) keys.getKeyManagers()[0])}, trust, null);
+    tls.init(
+        new KeyManager[] {alwaysOfferingCertificate((X509KeyManager) keys.getKeyManagers()[0])},
+        trust,
+        null);
     return tls.getSocketFactory().createSocket(socket, HOST, port, true);
   }
 
   /** Shows its certificate even if the server asks for another authority's. */
-  private static X509KeyManager insisting(X509KeyManager keys) {
+  private static X509KeyManager alwaysOfferingCertificate(X509KeyManager keys) {
     return Reflection.newProxy(
         X509KeyManager.class,
         (proxy, method, arguments) ->

@@ -42,7 +42,7 @@ class ReplicaServerTest {
   }
 
   @Test
-  void shouldTellItsEventsFromTheStart() throws IOException {
+  void shouldReportItsEventsFromTheStart() throws IOException {
     try (ReplicaServer node =
         new ReplicaServer(settings("data", "openflow.port = 0, http.port = 0"))) {
       node.start();

@@ -105,7 +105,7 @@ public final class Acl implements App {
           sw -> sw.version() == OpenFlowVersion.OF_1_0,
           "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
       if (parse(rules).stream().anyMatch(AccessRule::onlyReplies)) {
-        findings.requireTracking("allow reply");
+        findings.requireConnectionTracking("allow reply");
       }
       findings.checkBypasses(Stage.ACCESS);
       return findings.finish(NAME);

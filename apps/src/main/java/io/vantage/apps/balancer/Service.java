@@ -161,7 +161,8 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
 
   /** Checks the service against the network. */
   void check(Findings findings) {
-    findings.requireUnanswered(new AddressResponder(Balancer.MAC, address(), 0), Balancer.NAME);
+    findings.requireAddressUnclaimed(
+        new AddressResponder(Balancer.MAC, address(), 0), Balancer.NAME);
     Topology topology = findings.topology();
     topology.hostsWith(address()).stream()
         .filter(host -> host.vlan() == 0 && topology.isUp(host.location()))

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 
 /**
  * Knows which links cross an unmanaged switch. With more than two ports, the topology shows that.
- * With two, only their masters can tell it from a cable, so they record the port in a shared map.
+ * With two, only their masters can distinguish it from a cable, so they record the port in a shared
+ * map.
  */
 final class UnmanagedSwitches {
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);

@@ -2,7 +2,7 @@ package io.vantage.apps.intent;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
@@ -32,7 +32,7 @@ public final class ChangePlan {
    * Returns the steps in order, or an empty list if nothing differs. The order within a step does
    * not matter. A step may begin when the switches have confirmed what the previous step added.
    */
-  public static List<RuleChanges> between(DesiredRules before, Installed after) {
+  public static List<RuleChanges> between(DesiredRules before, Installable after) {
     Set<FlowKey> oldRules = before.rules().stream().map(FlowRule::key).collect(toSet());
     Set<Group.Key> oldGroups = before.groups().stream().map(Group::key).collect(toSet());
     Set<ConnectPoint> ingressPorts =

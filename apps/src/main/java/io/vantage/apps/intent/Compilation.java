@@ -10,14 +10,14 @@ import java.util.List;
 /** The result of compiling an intent for one topology. */
 public sealed interface Compilation {
   /** Returns what should be on the switches. */
-  Installed desiredState();
+  Installable desiredState();
 
   /**
    * Returns whether the intent is fully satisfied: it has all its paths, and all backup paths that
    * it asks for.
    */
   default boolean isComplete() {
-    return this instanceof Installed
+    return this instanceof Installable
         && desiredState().routes().stream().allMatch(route -> route.unprotected().isEmpty());
   }
 
@@ -31,24 +31,24 @@ public sealed interface Compilation {
    *     refers to it
    * @param reservations bandwidth reserved on the links of its paths and backups
    */
-  record Installed(
+  record Installable(
       List<Route> routes,
       List<List<FlowRule>> layers,
       List<Group> groups,
       Reservations reservations)
       implements Compilation {
     /** The empty result, for an intent that is not compiled yet or has been deleted. */
-    public static final Installed NOTHING =
-        new Installed(List.of(), List.of(), List.of(), Reservations.NONE);
+    public static final Installable NOTHING =
+        new Installable(List.of(), List.of(), List.of(), Reservations.NONE);
 
-    public Installed {
+    public Installable {
       routes = List.copyOf(routes);
       layers = layers.stream().map(List::copyOf).toList();
       groups = List.copyOf(groups);
     }
 
     @Override
-    public Installed desiredState() {
+    public Installable desiredState() {
       return this;
     }
 
@@ -69,14 +69,15 @@ public sealed interface Compilation {
    * @param isConflict whether the reason is that another intent has rules for the same packets
    * @param desiredState for a multi-point intent, the rules for the ports that can still be reached
    */
-  record Failed(String reason, boolean isConflict, Installed desiredState) implements Compilation {
+  record Failed(String reason, boolean isConflict, Installable desiredState)
+      implements Compilation {
     Failed(String reason) {
-      this(reason, false, Installed.NOTHING);
+      this(reason, false, Installable.NOTHING);
     }
 
     static Failed conflictWith(IntentId other) {
       String reason = " already has a rule for the same packets at one of these ports";
-      return new Failed("intent " + other + reason, true, Installed.NOTHING);
+      return new Failed("intent " + other + reason, true, Installable.NOTHING);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.vantage.apps.intent;
 
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
@@ -56,7 +56,7 @@ final class Installation {
   /** The ingress rules whose deletion must be confirmed before the next step. */
   private List<FlowRule> pendingIngressDeletes = List.of();
 
-  private Installed target = Installed.NOTHING;
+  private Installable target = Installable.NOTHING;
   private CompletableFuture<?> commit = CompletableFuture.completedFuture(true);
 
   /**
@@ -162,7 +162,7 @@ final class Installation {
   }
 
   /** Sets a new target, and abandons the remaining steps for the previous one. */
-  void setTarget(Installed next) {
+  void setTarget(Installable next) {
     cancelRemainingSteps();
     target = next;
 
@@ -248,8 +248,8 @@ final class Installation {
   }
 
   /**
-   * An ingress rule that its switch does not delete in time delays the next step, but does not fail
-   * it.
+   * Returns a future of the rules and groups that the switches have rejected. An ingress rule that
+   * its switch does not delete in time delays the next step, but does not fail it.
    */
   private CompletableFuture<List<DesiredEntry>> awaitAnswers() {
     Set<DatapathId> connected = context.network().topology().connected();

@@ -1,7 +1,7 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Failed;
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -291,7 +291,7 @@ public final class IntentCompiler {
     ConnectPoint toBackup = backup.links().get(0).from();
     addFailoverGroup(
         firstHop, path.links().get(0).from(), bucket(toBackup.port(), toBackup.port()));
-    // Only its destination tells a returned packet from the traffic in the opposite direction.
+    // A returned packet differs from traffic in the opposite direction only by its destination.
     if (Stream.of(Field.ETH_DST, Field.IP_DST, Field.IPV6_DST)
         .flatMap(field -> selector.get(field).stream())
         .anyMatch(MatchField::isExact)) {
@@ -366,8 +366,8 @@ public final class IntentCompiler {
         .build();
   }
 
-  private Installed installed() {
-    return new Installed(routes, List.copyOf(layers.values()), groups, reservations);
+  private Installable installed() {
+    return new Installable(routes, List.copyOf(layers.values()), groups, reservations);
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Failed;
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
 import io.vantage.model.rule.FlowKey;
@@ -133,7 +133,7 @@ final class IntentReconciler {
                   status.state() == State.INSTALLED ? status.routes() : List.of()));
       Optional<IntentStatus> healthy = reported.filter(status -> status.state() != State.FAILED);
       List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
-      Compilation result = routes.isEmpty() ? Installed.NOTHING : compileWith(managed, routes);
+      Compilation result = routes.isEmpty() ? Installable.NOTHING : compileWith(managed, routes);
       if (!routes.isEmpty() && result.desiredState().routes().equals(routes)) {
         applyCompilation(managed, result, nowNanos);
       } else {

@@ -1,7 +1,7 @@
 package io.vantage.apps.intent;
 
 import io.vantage.apps.intent.Compilation.Failed;
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
 import io.vantage.concurrent.Backoff;
@@ -33,7 +33,7 @@ final class ManagedIntent {
    * The latest compilation. It is empty before the first compilation and after the intent is
    * withdrawn.
    */
-  private Compilation compilation = Installed.NOTHING;
+  private Compilation compilation = Installable.NOTHING;
 
   /** The routes for which the existing rules were made. The list is empty if they are unknown. */
   private List<Route> lastRoutes = List.of();
@@ -154,12 +154,12 @@ final class ManagedIntent {
    * does not show yet.
    */
   void withdraw() {
-    compilation = Installed.NOTHING;
+    compilation = Installable.NOTHING;
     waitingForRetry = false;
-    installation.setTarget(Installed.NOTHING);
+    installation.setTarget(Installable.NOTHING);
   }
 
-  private Installed target() {
+  private Installable target() {
     return compilation.desiredState();
   }
 
@@ -175,7 +175,7 @@ final class ManagedIntent {
     doneAtNanos = nowNanos;
     rulesAreOfThisVersion = needsRules();
     backoff.reset();
-    if (compilation instanceof Installed) {
+    if (compilation instanceof Installable) {
       state = State.INSTALLED;
       reason = "";
     }
@@ -185,7 +185,7 @@ final class ManagedIntent {
   void scheduleRetry(Installation.Progress.Stuck why, long nowNanos) {
     waitingForRetry = true;
     retryAtNanos = nowNanos + backoff.next().toNanos();
-    if (compilation instanceof Installed) {
+    if (compilation instanceof Installable) {
       state = why.refused() ? State.FAILED : State.INSTALLING;
       reason = why.reason();
     }

@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Makes switches send copies of selected packets to the port of an analyser, in addition to
- * forwarding them (port mirroring). Only packets that have passed the access list and the limits
- * are copied. The settings have one line of text per mirror, and the first mirror that matches a
- * packet applies. The packets of a host are copied on the host's own switch.
+ * forwarding them (port mirroring). Only packets that have passed the access list and the rate
+ * limits are copied. The settings have one line of text per mirror, and the first mirror that
+ * matches a packet applies. The packets of a host are copied on the host's own switch.
  */
 @AutoService(App.class)
 public final class Mirror implements App {

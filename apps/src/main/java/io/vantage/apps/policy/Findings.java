@@ -144,9 +144,11 @@ public final class Findings {
           "ranges of ports and ICMP types need Open vSwitch, with OpenFlow 1.3",
           this::error);
     }
-    for (Endpoint end : List.of(traffic.src(), traffic.dst())) {
-      if (end.isHost() && end.hosts(topology).isEmpty() && reportedUnknownHosts.add(end)) {
-        warn("host " + end + " is not known. Until it is, " + consequence);
+    for (Endpoint endpoint : List.of(traffic.src(), traffic.dst())) {
+      if (endpoint.isHost()
+          && endpoint.hosts(topology).isEmpty()
+          && reportedUnknownHosts.add(endpoint)) {
+        warn("host " + endpoint + " is not known. Until it is, " + consequence);
       }
     }
   }
@@ -161,15 +163,18 @@ public final class Findings {
   }
 
   /** Records an error if a switch has no connection tracking, which a feature needs. */
-  public void requireTracking(String feature) {
+  public void requireConnectionTracking(String feature) {
     reportSwitches(
         sw -> !sw.tracksConnections(),
         feature + " needs the connection tracking of Open vSwitch, with OpenFlow 1.3",
         this::error);
   }
 
-  /** Records an error if the switches answer for an address on behalf of another app. */
-  public void requireUnanswered(AddressResponder responder, String app) {
+  /**
+   * Records an error if another app already makes the switches answer address resolution requests
+   * for the responder's IP address.
+   */
+  public void requireAddressUnclaimed(AddressResponder responder, String app) {
     topology.switches().values().stream()
         .flatMap(sw -> network.flow(responder.rules(sw).get(0).key()).stream())
         .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)

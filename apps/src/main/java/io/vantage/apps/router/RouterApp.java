@@ -108,13 +108,13 @@ public final class RouterApp implements App {
       Findings findings = new Findings(network, "subnets");
       findings.checkSwitches(sw -> !sw.canResubmit(), "the hosts there cannot use the router");
       if (table(List.of()).subnets().stream().anyMatch(Subnet::isOutside)) {
-        findings.requireTracking("nat");
+        findings.requireConnectionTracking("nat");
       }
       table(List.of())
           .subnets()
           .forEach(
               subnet ->
-                  findings.requireUnanswered(
+                  findings.requireAddressUnclaimed(
                       new AddressResponder(RouterLayout.MAC, subnet.gateway(), subnet.vlan()),
                       NAME));
       return findings.finish(NAME);

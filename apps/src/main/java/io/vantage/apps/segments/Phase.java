@@ -13,11 +13,11 @@ import java.util.TreeSet;
  * members of the {@linkplain Segment segments}.
  *
  * @param sending decides which VLAN a frame gets when it enters the network
- * @param other the membership of the previous or next step. Ports and hosts also receive the frames
- *     of their VLAN in this membership
+ * @param alsoReceiving the membership of the previous or next step. Ports and hosts also receive
+ *     the frames of their VLAN in this membership
  * @param reserved the VLANs that belong to segments, so that other hosts may not use them
  */
-record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) {
+record Phase(Membership sending, Membership alsoReceiving, SortedSet<Integer> reserved) {
   /** Returns the phase for the time when no rollout is in progress. */
   static Phase steady(Membership members) {
     return new Phase(members, members, members.vlans());
@@ -25,7 +25,7 @@ record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) 
 
   /** Returns the VLANs that a host receives at a port. Their frames are delivered without a tag. */
   SortedSet<Integer> vlansOf(MacAddress host, ConnectPoint port) {
-    return new TreeSet<>(List.of(sending.vlanOf(host, port), other.vlanOf(host, port)));
+    return new TreeSet<>(List.of(sending.vlanOf(host, port), alsoReceiving.vlanOf(host, port)));
   }
 
   /**
@@ -33,16 +33,16 @@ record Phase(Membership sending, Membership other, SortedSet<Integer> reserved) 
    * MAC address.
    */
   SortedSet<Integer> vlansOf(ConnectPoint port) {
-    return new TreeSet<>(List.of(sending.vlanOf(port), other.vlanOf(port)));
+    return new TreeSet<>(List.of(sending.vlanOf(port), alsoReceiving.vlanOf(port)));
   }
 
   boolean isMember(MacAddress host) {
-    return sending.hosts().containsKey(host) || other.hosts().containsKey(host);
+    return sending.hosts().containsKey(host) || alsoReceiving.hosts().containsKey(host);
   }
 
   boolean isTrunk(ConnectPoint port, int vlan) {
     Trunk trunk = new Trunk(port, vlan);
-    return sending.trunks().contains(trunk) || other.trunks().contains(trunk);
+    return sending.trunks().contains(trunk) || alsoReceiving.trunks().contains(trunk);
   }
 
   /**

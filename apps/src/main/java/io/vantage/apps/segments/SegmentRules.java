@@ -68,7 +68,7 @@ final class SegmentRules {
   /**
    * Returns all desired rules and groups. They are added in three steps, each after the switch has
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
-   * tag frames. Until then, members are blocked.
+   * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
   DesiredRules desiredRules(NetworkView view, Topology topology, Paths paths) {
     List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
@@ -155,7 +155,7 @@ final class SegmentRules {
     int table = Egress.tableOf(sw);
     int top = Egress.entry(sw.id()).priority();
     add(rule(Stage.ACCESS, top, Egress.LEAVING).gotoTable(sw.table(Stage.SEGMENTS)));
-    for (Membership members : List.of(phase.sending(), phase.other())) {
+    for (Membership members : List.of(phase.sending(), phase.alsoReceiving())) {
       members
           .hosts()
           .forEach((host, vlan) -> allowEgress(MEMBER_HOST, Field.ETH_SRC.is(host), vlan));

@@ -92,7 +92,7 @@ class DenialsTest {
     broadcast(7);
     broadcast(53);
     sendUdp(denied.mac(), "224.0.0.1", 7, 8);
-    sender.tellAll("not IP");
+    sender.broadcastText("not IP");
     fabric.rest();
 
     assertThat(denied.count("udp")).isEqualTo(denied.count("udp,udp_dst=53")).isEqualTo(1);

@@ -343,7 +343,7 @@ class BalancerTest {
   }
 
   @Test
-  void shouldRefuseServicesThatCannotBeToldApart() {
+  void shouldRefuseServicesThatCannotBeDistinguished() {
     String web = "dst=10.0.0.100 proto=tcp dport=80 to=10.0.0.1";
     for (String other :
         new String[] {"dst=10.0.0.100 to=10.0.0.2", "dst=10.0.0.101 proto=tcp to=10.0.0.1"}) {

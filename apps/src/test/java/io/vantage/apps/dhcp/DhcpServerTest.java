@@ -89,7 +89,7 @@ class DhcpServerTest {
   }
 
   @Test
-  void shouldKeepAFifthOfThePoolFromMadeUpClientsOfOnePort() {
+  void shouldKeepAFifthOfThePoolFromSpoofedClientsOfOnePort() {
     fabric.configure(
         app,
         new DhcpSettings(

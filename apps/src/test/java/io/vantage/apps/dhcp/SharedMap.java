@@ -82,9 +82,9 @@ final class SharedMap {
     }
 
     @Override
-    public void onChange(BiConsumer<String, Optional<Lease>> told) {
-      listener = told;
-      applied.forEach((key, entry) -> told.accept(key, Optional.of(entry.value())));
+    public void onChange(BiConsumer<String, Optional<Lease>> newListener) {
+      listener = newListener;
+      applied.forEach((key, entry) -> newListener.accept(key, Optional.of(entry.value())));
     }
   }
 }

@@ -42,7 +42,7 @@ class ConvergenceTest {
 
     converge();
     long misses = fabric.misses();
-    hosts.get(0).tell(hosts.get(2), "by rules");
+    hosts.get(0).sendText(hosts.get(2), "by rules");
     fabric.advance(Duration.ZERO);
 
     assertThat(hosts.get(2).heard("by rules")).isEqualTo(1);

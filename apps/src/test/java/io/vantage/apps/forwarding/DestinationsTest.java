@@ -132,7 +132,7 @@ class DestinationsTest {
     fabric.advance(Duration.ofMillis(1));
     fabric.move(hosts.get(1), at(3, 8));
     fabric.network().apply(TestNetwork.updatePort(TestNetwork.port(new DatapathId(3), 8, true)));
-    hosts.get(0).tell(hosts.get(1), "hello");
+    hosts.get(0).sendText(hosts.get(1), "hello");
     fabric.advance(Duration.ofMillis(1));
 
     assertThat(hosts.get(1).heard("hello")).isEqualTo(1);
@@ -141,7 +141,7 @@ class DestinationsTest {
   @Test
   void shouldLearnTheAddressOfAKnownHostThatSendsNoArp() {
     List<FakeHost> hosts = fabric.linear(2);
-    hosts.forEach(host -> host.tellAll("no address yet"));
+    hosts.forEach(host -> host.broadcastText("no address yet"));
     fabric.advance(Duration.ofSeconds(2));
 
     hosts.get(0).sendUdp(hosts.get(1), 7);
@@ -155,7 +155,7 @@ class DestinationsTest {
   void shouldKeepAHostWithoutAnAddressOnlyWhileItSends() {
     List<FakeHost> hosts = fabric.linear(2);
     for (int i = 0; i < 100; i++) {
-      hosts.get(0).tellAll("still here");
+      hosts.get(0).broadcastText("still here");
       fabric.advance(Duration.ofSeconds(5));
       assertThat(destinationsOn(2)).containsExactly(hosts.get(0).mac());
     }
@@ -170,10 +170,10 @@ class DestinationsTest {
     fabric.configure(app, new Forwarding.Settings(true, "hops", 10));
     List<FakeHost> hosts = announce(fabric, fabric.ring(5));
 
-    hosts.get(0).tell(hosts.get(1), "hello");
+    hosts.get(0).sendText(hosts.get(1), "hello");
     fabric.advance(Duration.ofSeconds(20));
     long packetIns = fabric.packetIns();
-    hosts.get(0).tell(hosts.get(1), "hello");
+    hosts.get(0).sendText(hosts.get(1), "hello");
     fabric.rest();
 
     assertThat(hosts.get(1).heard("hello")).isEqualTo(2);
@@ -194,7 +194,7 @@ class DestinationsTest {
     fabric.limitRules(2, fabric.rules(2).size() + 6);
     announce(fabric, hosts);
 
-    hosts.get(0).tell(hosts.get(7), "hello");
+    hosts.get(0).sendText(hosts.get(7), "hello");
     fabric.rest();
 
     assertThat(destinationsOn(2)).containsExactly(hosts.get(7).mac());
@@ -259,7 +259,7 @@ class DestinationsTest {
     FakeHost late = hosts.get(1);
     fabric.unsettle(late.location());
 
-    late.tellAll("once");
+    late.broadcastText("once");
     fabric.advance(Duration.ofSeconds(1));
     fabric.settle(late.location());
     fabric.rest();

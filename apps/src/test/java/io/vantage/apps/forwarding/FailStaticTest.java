@@ -44,8 +44,8 @@ class FailStaticTest {
       hosts.forEach(host -> host.received().clear());
       List<FakeHost> others = hosts.stream().filter(host -> host != sender).toList();
       others.forEach(sender::askFor);
-      others.forEach(other -> sender.tell(other, "unicast"));
-      sender.tellAll("broadcast");
+      others.forEach(other -> sender.sendText(other, "unicast"));
+      sender.broadcastText("broadcast");
       fabric.advance(Duration.ofMillis(1));
       for (FakeHost other : others) {
         assertThat(sender.neighbour(other.address())).contains(other.mac());
@@ -122,7 +122,7 @@ class FailStaticTest {
     fabric.confirm(false);
     fabric.cut(at(1, 2), at(2, 1));
     fabric.advance(Duration.ofMinutes(2));
-    hosts.get(0).tellAll("hello");
+    hosts.get(0).broadcastText("hello");
     fabric.rest();
 
     assertThat(hosts.get(4).heard("hello")).isEqualTo(1);
@@ -156,7 +156,7 @@ class FailStaticTest {
     assertAllTalk(fabric, hosts);
     long sent = fabric.sent(at(dpid, 1)) + fabric.sent(at(dpid, 2));
     hosts.remove(dpid - 1);
-    hosts.forEach(sender -> hosts.forEach(other -> sender.tell(other, "around")));
+    hosts.forEach(sender -> hosts.forEach(other -> sender.sendText(other, "around")));
     fabric.advance(Duration.ofMillis(1));
 
     assertThat(fabric.sent(at(dpid, 1)) + fabric.sent(at(dpid, 2))).isEqualTo(sent);
@@ -196,7 +196,7 @@ class FailStaticTest {
   }
 
   private void assertNoLoop(List<FakeHost> hosts) {
-    hosts.forEach(sender -> sender.tellAll("from " + sender.mac()));
+    hosts.forEach(sender -> sender.broadcastText("from " + sender.mac()));
     fabric.advance(Duration.ofMillis(1));
     for (FakeHost sender : hosts) {
       assertThat(hosts).allMatch(host -> host.heard("from " + sender.mac()) <= 1);

@@ -41,7 +41,7 @@ class ForwardingTest {
       cluster.killLeader();
       cluster.cut(Fabric.at(1, 2), Fabric.at(2, 1));
       cluster.rest();
-      ring.get(0).tell(ring.get(1), "the long way");
+      ring.get(0).sendText(ring.get(1), "the long way");
       cluster.rest();
 
       assertThat(ring.get(1).heard("the long way")).isEqualTo(1);
@@ -93,12 +93,12 @@ class ForwardingTest {
     fabric.introduce(hosts.get(0), mover);
 
     fabric.move(mover, at(3, 8));
-    mover.tell(hosts.get(0), "I have moved");
+    mover.sendText(hosts.get(0), "I have moved");
     fabric.until(
         "the move to be known",
         () -> fabric.known(mover).filter(h -> h.location().equals(at(3, 8))).isPresent());
     fabric.rest();
-    hosts.get(0).tell(mover, "noted");
+    hosts.get(0).sendText(mover, "noted");
     fabric.rest();
 
     assertThat(hosts.get(0).heard("I have moved")).isEqualTo(1);
@@ -148,11 +148,11 @@ class ForwardingTest {
     fabric.network().apply(new NetworkCommand.AddFlows(drop.dpid(), List.of(drop)));
     fabric.rest();
 
-    sender.tell(hosts.get(2), "hello");
+    sender.sendText(hosts.get(2), "hello");
     fabric.rest();
     fabric.network().apply(known(hosts.get(2)));
-    sender.tell(hosts.get(2), "hello");
-    sender.tellAll("hello");
+    sender.sendText(hosts.get(2), "hello");
+    sender.broadcastText("hello");
     fabric.rest();
 
     assertThat(hosts).allMatch(host -> host.heard("hello") == 0);
@@ -167,8 +167,8 @@ class ForwardingTest {
     fabric.network().apply(known(there));
 
     here.askFor(there);
-    here.tellAll("hello");
-    here.tell(there, "hello");
+    here.broadcastText("hello");
+    here.sendText(there, "hello");
     fabric.rest();
 
     assertThat(there.received()).isEmpty();
@@ -181,7 +181,7 @@ class ForwardingTest {
     FakeHost receiver = hosts.get(3);
     long misses = fabric.misses();
 
-    hosts.get(1).tell(receiver, "once");
+    hosts.get(1).sendText(receiver, "once");
     fabric.until("the flood to start", () -> fabric.misses() > misses);
     fabric.network().apply(known(receiver));
     fabric.rest();

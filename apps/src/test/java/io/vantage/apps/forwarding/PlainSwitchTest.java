@@ -52,9 +52,9 @@ class PlainSwitchTest {
           assertThat(asker.neighbour(other.address())).contains(other.mac());
           assertThat(other.heardArp(Arp.REQUEST) - requests).isBetween(0L, 2L);
           String text = asker.mac() + " to " + other.mac();
-          asker.tell(other, text);
+          asker.sendText(other, text);
           fabric.rest();
-          other.tell(asker, "back " + text);
+          other.sendText(asker, "back " + text);
           fabric.rest();
           assertThat(other.heard(text)).as(text).isEqualTo(1);
           assertThat(asker.heard("back " + text)).as("back " + text).isEqualTo(1);
@@ -89,7 +89,7 @@ class PlainSwitchTest {
     fabric.connect(at(1, 3), at(2, 3));
     for (FakeHost sender : hosts) {
       String text = "from " + sender.mac();
-      sender.tellAll(text);
+      sender.broadcastText(text);
       fabric.rest();
       assertThat(hosts)
           .filteredOn(host -> host != sender)
@@ -110,8 +110,8 @@ class PlainSwitchTest {
 
     unplug(at(1, 2), at(2, 2), at(3, 2));
     fabric.advance(Duration.ofSeconds(6));
-    first.tell(onSwitch, "by the other way");
-    second.tell(first, "hello");
+    first.sendText(onSwitch, "by the other way");
+    second.sendText(first, "hello");
     fabric.rest();
 
     assertThat(onSwitch.heard("by the other way")).isEqualTo(1);
@@ -135,9 +135,9 @@ class PlainSwitchTest {
     fabric.introduce(far, mobile);
 
     fabric.move(mobile, at(3, 2));
-    mobile.tell(hosts.get(0), "here I am");
+    mobile.sendText(hosts.get(0), "here I am");
     fabric.advance(Duration.ofSeconds(6));
-    far.tell(mobile, "hello");
+    far.sendText(mobile, "hello");
     fabric.rest();
 
     assertThat(mobile.heard("hello")).isEqualTo(1);
@@ -158,7 +158,7 @@ class PlainSwitchTest {
     fabric.advance(Duration.ofSeconds(15));
 
     assertThat(fabric.known(mobile).orElseThrow().location()).isEqualTo(at(1, 2));
-    hosts.get(1).tell(mobile, "hello");
+    hosts.get(1).sendText(mobile, "hello");
     fabric.rest();
     assertThat(mobile.heard("hello")).isEqualTo(1);
   }
@@ -178,11 +178,11 @@ class PlainSwitchTest {
     fabric.unplug(at(3, 2));
     fabric.move(mobile, home);
     fabric.advance(Duration.ofSeconds(1));
-    far.tell(mobile, "where are you");
+    far.sendText(mobile, "where are you");
     fabric.rest();
-    mobile.tell(far, "here");
+    mobile.sendText(far, "here");
     fabric.rest();
-    far.tell(mobile, "hello");
+    far.sendText(mobile, "hello");
     fabric.rest();
 
     assertThat(mobile.heard("hello")).isEqualTo(1);
@@ -197,9 +197,9 @@ class PlainSwitchTest {
     FakeHost onSwitch = hosts.get(3);
 
     for (int second = 1; second <= 20; second++) {
-      first.tell(onSwitch, "still " + second);
+      first.sendText(onSwitch, "still " + second);
       fabric.rest();
-      third.tell(first, "hello " + second);
+      third.sendText(first, "hello " + second);
       fabric.advance(Duration.ofSeconds(1));
       assertThat(onSwitch.heard("still " + second)).as("still %d", second).isEqualTo(1);
       assertThat(first.heard("hello " + second)).as("hello %d", second).isEqualTo(1);
@@ -212,10 +212,10 @@ class PlainSwitchTest {
     fabric.connect(at(1, 3), at(2, 3));
     FakeHost first = hosts.get(0);
     FakeHost onSwitch = hosts.get(3);
-    hosts.get(2).tellAll("here I am");
+    hosts.get(2).broadcastText("here I am");
     unplug(at(1, 2), at(2, 2), at(3, 2));
     fabric.introduce(first, onSwitch);
-    onSwitch.tell(first, "by the detour");
+    onSwitch.sendText(first, "by the detour");
     fabric.rest();
     plugIn(at(1, 2), 1, at(2, 2), at(3, 2));
   }
@@ -228,12 +228,12 @@ class PlainSwitchTest {
     FakeHost third = hosts.get(2);
     fabric.advance(Duration.ofSeconds(15));
 
-    third.tell(first, "by the controller");
+    third.sendText(first, "by the controller");
     fabric.rest();
-    third.tell(first, "lost");
+    third.sendText(first, "lost");
     fabric.rest();
     for (int second = 1; second <= 20; second++) {
-      third.tell(first, "hello " + second);
+      third.sendText(first, "hello " + second);
       fabric.advance(Duration.ofSeconds(1));
       assertThat(first.heard("hello " + second)).as("hello %d", second).isEqualTo(1);
     }
@@ -246,9 +246,9 @@ class PlainSwitchTest {
     FakeHost third = hosts.get(2);
     fabric.advance(Duration.ofSeconds(15));
 
-    first.tell(third, "question");
+    first.sendText(third, "question");
     fabric.rest();
-    third.tell(first, "answer");
+    third.sendText(first, "answer");
     fabric.rest();
 
     assertThat(third.heard("question")).isEqualTo(1);
@@ -265,9 +265,9 @@ class PlainSwitchTest {
     FakeHost third = hosts.get(2);
 
     for (int second = 1; second <= 20; second++) {
-      third.tell(hosts.get(3), "still " + second);
+      third.sendText(hosts.get(3), "still " + second);
       fabric.rest();
-      first.tell(third, "hello " + second);
+      first.sendText(third, "hello " + second);
       fabric.advance(Duration.ofSeconds(1));
     }
 
@@ -282,7 +282,7 @@ class PlainSwitchTest {
     fabric.advance(Duration.ofSeconds(15));
 
     for (int second = 1; second <= 5; second++) {
-      hosts.get(0).tell(third, "hello " + second);
+      hosts.get(0).sendText(third, "hello " + second);
       fabric.advance(Duration.ofSeconds(1));
       assertThat(third.heard("hello " + second)).as("hello %d", second).isEqualTo(1);
     }
@@ -296,7 +296,7 @@ class PlainSwitchTest {
     fabric.connect(at(4, 2), at(3, 3));
     unplug(at(3, 2), at(1, 2), at(2, 2));
     fabric.introduce(hosts.get(2), hosts.get(3));
-    hosts.get(2).tell(hosts.get(3), "by the detour");
+    hosts.get(2).sendText(hosts.get(3), "by the detour");
     fabric.rest();
     plugIn(at(3, 2), 3, at(1, 2), at(2, 2));
   }

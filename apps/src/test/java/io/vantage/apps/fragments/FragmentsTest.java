@@ -149,7 +149,7 @@ class FragmentsTest {
   }
 
   @Test
-  void shouldDenyAllFragmentsWhereTheSwitchCannotBeTold() {
+  void shouldDenyAllFragmentsWhereTheSwitchCannotBeConfigured() {
     build(OpenFlowVersion.OF_1_0, "deny proto=udp dport=5000");
 
     assertThat(onPacketIn(packet(Kind.UDP, DENIED))).isZero();

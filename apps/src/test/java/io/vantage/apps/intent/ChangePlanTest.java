@@ -13,7 +13,7 @@ import static io.vantage.path.TestConstraints.avoiding;
 import static io.vantage.path.TopologyBuilder.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.RuleWalk.Outcome;
 import io.vantage.model.ConnectPoint;
@@ -56,7 +56,7 @@ class ChangePlanTest {
 
   /** Goes from one to the other in single steps, shuffled within a stage; checks after each. */
   private static void walk(
-      RuleWalk walk, Installed before, Installed after, Random random, Runnable check) {
+      RuleWalk walk, Installable before, Installable after, Random random, Runnable check) {
     walk.install(before);
     check.run();
     for (RuleChanges stage : ChangePlan.between(before.desired(), after)) {
@@ -77,7 +77,7 @@ class ChangePlanTest {
       Topology topology, Random random, Supplier<Intent> intents, Consumer<RuleWalk> check) {
     Compilation before = compile(intents.get(), topology);
     Compilation after = compile(intents.get(), topology);
-    if (before instanceof Installed from && after instanceof Installed to) {
+    if (before instanceof Installable from && after instanceof Installable to) {
       RuleWalk walk = new RuleWalk(topology);
       walk(walk, from, to, random, () -> check.accept(walk));
     }
@@ -106,8 +106,8 @@ class ChangePlanTest {
     Topology topology = TopologyBuilder.random(random, SWITCHES, CABLES).build();
     Compilation before = compile(protectedFrom(1, SWITCHES, some(random, topology)), topology);
     Compilation after = compile(protectedFrom(1, SWITCHES, some(random, topology)), topology);
-    if (before instanceof Installed from
-        && after instanceof Installed to
+    if (before instanceof Installable from
+        && after instanceof Installable to
         && !from.groups().isEmpty()
         && !to.groups().isEmpty()) {
       RuleWalk walk = new RuleWalk(topology);
@@ -173,7 +173,7 @@ class ChangePlanTest {
         compile(multiPoint(Set.of(host(1)), leaves, some(random, topology)), topology);
     Compilation after =
         compile(multiPoint(Set.of(host(1)), leaves, some(random, topology)), topology);
-    if (before instanceof Installed from && after instanceof Installed to) {
+    if (before instanceof Installable from && after instanceof Installable to) {
       boolean entryOnly = changesOnlyItsEntry(from, to);
       RuleWalk walk = new RuleWalk(topology);
       walk(
@@ -202,7 +202,7 @@ class ChangePlanTest {
       Topology topology = TopologyBuilder.random(random, SWITCHES, CABLES).build();
       Compilation before = compile(protectedFrom(1, SWITCHES, some(random, topology)), topology);
       Compilation after = compile(protectedFrom(1, SWITCHES, some(random, topology)), topology);
-      if (before instanceof Installed from && after instanceof Installed to) {
+      if (before instanceof Installable from && after instanceof Installable to) {
         inTheMiddle += changesOnlyItsEntry(from, to) ? 0 : 1;
         boolean bothHaveGroups = !from.groups().isEmpty() && !to.groups().isEmpty();
         ofGroups += bothHaveGroups && !from.groups().equals(to.groups()) ? 1 : 0;
@@ -213,7 +213,7 @@ class ChangePlanTest {
     assertThat(ofGroups).as("groups changed in place").isGreaterThan(SEEDS / 10);
   }
 
-  private static boolean changesOnlyItsEntry(Installed from, Installed to) {
+  private static boolean changesOnlyItsEntry(Installable from, Installable to) {
     Set<Object> keys = new HashSet<>();
     from.rules().forEach(rule -> keys.add(rule.key()));
     return to.rules().stream()
@@ -227,7 +227,7 @@ class ChangePlanTest {
     builder.link(1, 2);
     builder.link(2, 3);
     builder.link(1, 3);
-    Installed found = installed(protectedFrom(1, 3), builder.build());
+    Installable found = installed(protectedFrom(1, 3), builder.build());
 
     List<RuleChanges> stages = ChangePlan.between(DesiredRules.NOTHING, found);
 
@@ -240,7 +240,7 @@ class ChangePlanTest {
     assertThat(stages.get(2).missing().rules())
         .extracting(rule -> rule.dpid().value())
         .containsExactly(1L);
-    assertThat(ChangePlan.between(found.desired(), Installed.NOTHING))
+    assertThat(ChangePlan.between(found.desired(), Installable.NOTHING))
         .containsExactly(new RuleChanges(DesiredRules.NOTHING, found.desired()));
   }
 
@@ -273,10 +273,10 @@ class ChangePlanTest {
   void shouldChangeNothingIfNothingDiffers() {
     TopologyBuilder builder = new TopologyBuilder(2);
     builder.link(1, 2);
-    Installed found = installed(pointToPoint(1, 2), builder.build());
+    Installable found = installed(pointToPoint(1, 2), builder.build());
 
     assertThat(ChangePlan.between(found.desired(), found)).isEmpty();
-    assertThat(ChangePlan.between(DesiredRules.NOTHING, Installed.NOTHING)).isEmpty();
+    assertThat(ChangePlan.between(DesiredRules.NOTHING, Installable.NOTHING)).isEmpty();
   }
 
   @Test
@@ -290,8 +290,8 @@ class ChangePlanTest {
     Link old45 = builder.link(4, 5);
     builder.link(4, 5);
     Topology topology = builder.build();
-    Installed before = installed(pointToPoint(1, 5), topology);
-    Installed after =
+    Installable before = installed(pointToPoint(1, 5), topology);
+    Installable after =
         installed(pointToPoint(1, 5, avoiding(avoiding(Constraints.NONE, old23), old45)), topology);
 
     List<List<Long>> changed = new ArrayList<>();

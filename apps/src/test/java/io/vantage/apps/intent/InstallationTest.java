@@ -6,7 +6,7 @@ import static io.vantage.apps.intent.Samples.installed;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.Installation.Progress;
 import io.vantage.kit.Fabric;
 import io.vantage.model.DatapathId;
@@ -60,7 +60,7 @@ class InstallationTest {
   }
 
   /** The rules from the first switch to the third that do not take another one. */
-  private Installed avoiding(long dpid) {
+  private Installable avoiding(long dpid) {
     Constraints constraints = TestConstraints.avoiding(Constraints.NONE, new DatapathId(dpid));
     int port = Fabric.HOST_PORT;
     return installed(

@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.intent.Compilation.Failed;
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.RuleWalk.Outcome;
 import io.vantage.model.ConnectPoint;
@@ -82,7 +82,7 @@ class IntentCompilerTest {
     Intent intent =
         new Intent.PointToPoint(id(1), host(1), other, SELECTOR, Constraints.NONE, true);
 
-    Installed found = installed(intent, topology);
+    Installable found = installed(intent, topology);
 
     assertThat(found.groups()).isEmpty();
     assertThat(found.routes().get(0).backup()).isEmpty();
@@ -93,7 +93,7 @@ class IntentCompilerTest {
 
   @Test
   void shouldMarkItsRulesAndGroups() {
-    Installed found =
+    Installable found =
         installed(
             new Intent.PointToPoint(id(7), host(1), host(11), SELECTOR, Constraints.NONE, true),
             Abilene.builder().build());
@@ -115,7 +115,7 @@ class IntentCompilerTest {
     Random random = new Random(repetition.getCurrentRepetition());
     Topology topology = TopologyBuilder.random(random, 10, 26).build();
     for (int to = 2; to <= 10; to++) {
-      if (compile(protectedFrom(1, to), topology) instanceof Installed found) {
+      if (compile(protectedFrom(1, to), topology) instanceof Installable found) {
         RuleWalk walk = new RuleWalk(topology).install(found);
         Route route = found.routes().get(0);
         assertThat(walk.send(host(1), PACKET)).isEqualTo(Outcome.leftBy(host(to)));
@@ -144,7 +144,7 @@ class IntentCompilerTest {
     waist.link(2, 3);
     Topology topology = waist.build();
 
-    Installed found = installed(protectedFrom(1, 3), topology);
+    Installable found = installed(protectedFrom(1, 3), topology);
     Route route = found.routes().get(0);
     RuleWalk walk = new RuleWalk(topology).install(found);
 
@@ -161,7 +161,7 @@ class IntentCompilerTest {
     Link first = builder.link(1, 2);
     Link second = builder.link(1, 2);
 
-    Installed found = installed(protectedFrom(1, 2), builder.build());
+    Installable found = installed(protectedFrom(1, 2), builder.build());
 
     int one = first.from().port();
     int two = second.from().port();
@@ -185,10 +185,10 @@ class IntentCompilerTest {
     builder.link(1, 3);
     builder.link(3, 4);
     Topology whole = builder.build();
-    Installed before = installed(protectedFrom(1, 4), whole);
+    Installable before = installed(protectedFrom(1, 4), whole);
     RuleWalk walk = new RuleWalk(whole).install(before).cut(first);
 
-    Installed after = installed(protectedFrom(1, 4), builder.cut(first).build());
+    Installable after = installed(protectedFrom(1, 4), builder.cut(first).build());
     RuleChanges change = ChangePlan.between(before.desired(), after).get(0);
 
     assertThat(before.groups()).extracting(Group::dpid).containsExactly(new DatapathId(2));
@@ -208,7 +208,7 @@ class IntentCompilerTest {
     Link link = builder.link(1, 2);
     Topology topology = builder.build();
 
-    Installed found = installed(protectedFrom(1, 2), topology);
+    Installable found = installed(protectedFrom(1, 2), topology);
 
     assertThat(found.routes().get(0).path().links()).containsExactly(link);
     assertThat(found.routes().get(0).unprotected())
@@ -225,7 +225,7 @@ class IntentCompilerTest {
     Topology topology = builder.build();
     Constraints some = withBandwidthMbps(Constraints.NONE, 600);
 
-    Installed found = installed(protectedFrom(1, 2, some), topology);
+    Installable found = installed(protectedFrom(1, 2, some), topology);
 
     assertThat(found.reservations()).isEqualTo(Reservations.on(List.of(first, second), 600));
     assertThat(compile(pointToPoint(1, 2, some), topology, found.reservations()))
@@ -233,7 +233,7 @@ class IntentCompilerTest {
   }
 
   @Test
-  void shouldTellWhyAnIntentCannotBeMet() {
+  void shouldReportWhyAnIntentCannotBeMet() {
     TopologyBuilder builder = new TopologyBuilder(3);
     builder.link(1, 2);
     builder.put(hostAt(1, host(1))).put(hostAt(2, host(1)));
@@ -263,7 +263,7 @@ class IntentCompilerTest {
         Abilene.builder().put(hostAt(1, host(Abilene.SEATTLE))).put(hostAt(2, host(9)));
     Topology topology = builder.build();
 
-    Installed found = installed(hostToHost(1, 2, Constraints.NONE, true), topology);
+    Installable found = installed(hostToHost(1, 2, Constraints.NONE, true), topology);
     RuleWalk walk = new RuleWalk(topology).install(found);
     Route there = found.routes().get(0);
     Route back = found.routes().get(1);
@@ -290,7 +290,7 @@ class IntentCompilerTest {
     Link link = builder.link(1, 2);
     builder.put(hostAt(1, host(1))).put(hostAt(2, host(2)));
 
-    Installed found = installed(hostToHost(1, 2, Constraints.NONE, false), builder.build());
+    Installable found = installed(hostToHost(1, 2, Constraints.NONE, false), builder.build());
 
     List<FlowRule> untagging =
         found.rules().stream()
@@ -311,7 +311,7 @@ class IntentCompilerTest {
     builder.put(hostAt(1, across.from())).put(hostAt(2, host(2)));
     Topology topology = builder.build();
 
-    Installed found = installed(hostToHost(2, 1, Constraints.NONE, false), topology);
+    Installable found = installed(hostToHost(2, 1, Constraints.NONE, false), topology);
 
     RuleWalk walk = new RuleWalk(topology).install(found);
     assertThat(found.rules()).extracting(FlowRule::dpid).containsOnly(across.to().dpid());
@@ -328,7 +328,7 @@ class IntentCompilerTest {
     Reservations busy = Reservations.on(List.of(first.reversed()), 900);
     Intent intent = hostToHost(1, 2, withBandwidthMbps(Constraints.NONE, 500), false);
 
-    Installed found = installed(compile(intent, topology, busy));
+    Installable found = installed(compile(intent, topology, busy));
 
     assertThat(found.routes())
         .extracting(route -> route.path().links().get(0))
@@ -346,7 +346,7 @@ class IntentCompilerTest {
     Topology topology = builder.build();
     ConnectPoint other = topology.hosts().get(1).location();
     if (compile(hostToHost(1, 2, Constraints.NONE, random.nextBoolean()), topology)
-        instanceof Installed found) {
+        instanceof Installable found) {
       RuleWalk walk = new RuleWalk(topology).install(found);
 
       assertThat(walk.send(host(1), packet(1, 2))).isEqualTo(Outcome.leftBy(other));
@@ -376,12 +376,12 @@ class IntentCompilerTest {
     Topology topology = builder.build();
     Constraints some = withBandwidthMbps(Constraints.NONE, 10);
 
-    Installed out = installed(multiPoint(Set.of(host(1)), leaves, some), topology);
+    Installable out = installed(multiPoint(Set.of(host(1)), leaves, some), topology);
     assertThat(new RuleWalk(topology).install(out).send(host(1), PACKET))
         .isEqualTo(Outcome.leftBy(leaves));
     assertThat(out.reservations().mbps().values()).hasSize(8).containsOnly(10L);
 
-    Installed in = installed(multiPoint(leaves, Set.of(host(1)), some), topology);
+    Installable in = installed(multiPoint(leaves, Set.of(host(1)), some), topology);
     RuleWalk walk = new RuleWalk(topology).install(in);
     assertThat(leaves)
         .allSatisfy(leaf -> assertThat(walk.send(leaf, PACKET)).isEqualTo(Outcome.leftBy(host(1))));

@@ -103,7 +103,7 @@ class IntentsTest {
     fabric.network().apply(new RemoveState(partition(where), where, PutState.ANY_VERSION));
   }
 
-  private Optional<IntentStatus> told(String key) {
+  private Optional<IntentStatus> reportedStatus(String key) {
     return fabric
         .network()
         .view()
@@ -111,10 +111,10 @@ class IntentsTest {
         .flatMap(entry -> IntentCodec.decodeStatus(entry.value()));
   }
 
-  /** What is told of the present version. */
+  /** Returns the reported status of the intent's current version. */
   private Optional<IntentStatus> status(String key) {
     long version = fabric.network().view().state(where(key)).map(StateEntry::version).orElse(0L);
-    return told(key).filter(status -> status.version() == version);
+    return reportedStatus(key).filter(status -> status.version() == version);
   }
 
   private void awaitState(String key, State state) {
@@ -132,8 +132,8 @@ class IntentsTest {
     fabric.rest();
     long misses = fabric.misses();
     String text = "message " + said.incrementAndGet();
-    host(a).tell(host(b), text);
-    host(b).tell(host(a), text);
+    host(a).sendText(host(b), text);
+    host(b).sendText(host(a), text);
     fabric.rest();
     assertThat(host(b).heard(text)).isEqualTo(1);
     assertThat(host(a).heard(text)).isEqualTo(1);
@@ -170,7 +170,7 @@ class IntentsTest {
     assertThat(way("a")).containsExactly(2L, 3L);
 
     remove("a");
-    fabric.until("nothing to be left", () -> rules() == 0 && told("a").isEmpty());
+    fabric.until("nothing to be left", () -> rules() == 0 && reportedStatus("a").isEmpty());
   }
 
   @Test
@@ -197,7 +197,7 @@ class IntentsTest {
   }
 
   @Test
-  void shouldTellWhyItFailsAndTryAgainWhenTheCauseIsGone() {
+  void shouldReportWhyItFailsAndTryAgainWhenTheCauseIsGone() {
     put("a", between(1, 1, 5));
     awaitState("a", State.FAILED);
     assertThat(status("a").orElseThrow().reason()).isEqualTo("host 00:00:00:00:00:05 is not known");
@@ -295,7 +295,7 @@ class IntentsTest {
   /** Numbers of the hosts that get a frame of the first, once each. */
   private List<Integer> hearing(String text) {
     fabric.rest();
-    host(1).tell(host(4), text);
+    host(1).sendText(host(4), text);
     fabric.rest();
     return IntStream.rangeClosed(1, SWITCHES)
         .filter(number -> host(number).heard(text) == 1)
@@ -320,14 +320,14 @@ class IntentsTest {
   void shouldDoNothingWhileAnotherReplicaLeadsAndTakeOverFromIt() {
     installed("a", between(1, 1, 3));
     lead(OTHER);
-    fabric.rest(); // a look that has begun ends
+    fabric.rest(); // lets a running reconciliation finish
     put("b", between(2, 1, 4));
     put("c", between(3, 3, 4));
     fabric.cut(at(2, 2), at(3, 1));
     remove("c");
     fabric.rest();
     assertThat(way("a")).containsExactly(2L, 3L);
-    assertThat(told("b")).isEmpty();
+    assertThat(reportedStatus("b")).isEmpty();
 
     lead(fabric.network().cluster().local());
 

@@ -111,7 +111,7 @@ final class RuleWalk {
     return this;
   }
 
-  RuleWalk install(Compilation.Installed installed) {
+  RuleWalk install(Compilation.Installable installed) {
     installed.groups().forEach(this::put);
     installed.rules().forEach(this::put);
     return this;

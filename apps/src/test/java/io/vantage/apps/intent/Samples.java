@@ -88,12 +88,12 @@ final class Samples {
         intent, List.of(), topology, LinkMetrics.unmeasured(topology), others);
   }
 
-  static Compilation.Installed installed(Compilation compilation) {
-    assertThat(compilation).isInstanceOf(Compilation.Installed.class);
-    return (Compilation.Installed) compilation;
+  static Compilation.Installable installed(Compilation compilation) {
+    assertThat(compilation).isInstanceOf(Compilation.Installable.class);
+    return (Compilation.Installable) compilation;
   }
 
-  static Compilation.Installed installed(Intent intent, Topology topology) {
+  static Compilation.Installable installed(Intent intent, Topology topology) {
     return installed(compile(intent, topology));
   }
 }

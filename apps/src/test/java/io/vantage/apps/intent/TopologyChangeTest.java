@@ -11,7 +11,7 @@ import static io.vantage.apps.intent.Samples.protectedFrom;
 import static io.vantage.path.TopologyBuilder.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.apps.intent.Compilation.Installed;
+import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.RuleWalk.Outcome;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
@@ -132,7 +132,7 @@ class TopologyChangeTest {
     for (Compiled each : intents) {
       Intent.PointToPoint intent = (Intent.PointToPoint) each.intent();
       if (each.compilation().isComplete()) {
-        Installed installed = each.compilation().desiredState();
+        Installable installed = each.compilation().desiredState();
         RuleWalk walk = new RuleWalk(whole).install(installed).cut(cut);
         boolean uses =
             installed.routes().get(0).links().anyMatch(Set.of(cut, cut.reversed())::contains);

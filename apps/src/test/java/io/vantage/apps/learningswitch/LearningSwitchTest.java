@@ -61,10 +61,10 @@ class LearningSwitchTest {
 
     hosts.get(0).askFor(hosts.get(1));
     fabric.until("an answer", () -> hosts.get(0).heardArp(Arp.REPLY) == 1);
-    hosts.get(0).tell(hosts.get(1), "hello");
+    hosts.get(0).sendText(hosts.get(1), "hello");
     fabric.rest();
     long misses = fabric.misses();
-    hosts.get(0).tell(hosts.get(1), "again");
+    hosts.get(0).sendText(hosts.get(1), "again");
     fabric.rest();
 
     assertThat(hosts.get(3).heardArp(Arp.REQUEST)).isEqualTo(1);
@@ -123,13 +123,13 @@ class LearningSwitchTest {
     PartitionId partition = fabric.network().view().partitionOf(at(1, 1).dpid()).orElseThrow();
 
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r2")));
-    hosts.get(2).tell(hosts.get(1), "to nobody");
+    hosts.get(2).sendText(hosts.get(1), "to nobody");
     fabric.rest();
     assertThat(hosts.get(1).heard("to nobody")).isZero();
 
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r1")));
     fabric.master(1);
-    hosts.get(2).tell(hosts.get(1), "flooded");
+    hosts.get(2).sendText(hosts.get(1), "flooded");
     fabric.until("the flood", () -> hosts.get(0).heard("flooded") == 1);
     assertThat(hosts.get(1).heard("flooded")).isEqualTo(1);
   }
@@ -144,9 +144,9 @@ class LearningSwitchTest {
     fabric.move(hosts.get(1), at(1, 4));
     fabric.network().cluster().lead(partition, Optional.of(new ReplicaId("r1")));
     fabric.master(1);
-    hosts.get(1).tell(hosts.get(2), "I am here now");
+    hosts.get(1).sendText(hosts.get(2), "I am here now");
     fabric.rest();
-    hosts.get(0).tell(hosts.get(1), "seen");
+    hosts.get(0).sendText(hosts.get(1), "seen");
     fabric.rest();
 
     assertThat(hosts.get(1).heard("seen")).isEqualTo(1);
@@ -176,7 +176,7 @@ class LearningSwitchTest {
     fabric.move(hosts.get(1), at(1, 4));
     for (int second = 0; second < 200; second++) {
       fabric.advance(Duration.ofSeconds(1));
-      hosts.get(0).tell(hosts.get(1), "are you there?");
+      hosts.get(0).sendText(hosts.get(1), "are you there?");
     }
     fabric.rest();
 
@@ -191,10 +191,10 @@ class LearningSwitchTest {
     fabric.introduce(hosts.get(2), hosts.get(1));
 
     fabric.move(hosts.get(1), at(1, 4));
-    hosts.get(1).tell(hosts.get(0), "I am here now");
+    hosts.get(1).sendText(hosts.get(0), "I am here now");
     fabric.rest();
-    hosts.get(0).tell(hosts.get(1), "seen");
-    hosts.get(2).tell(hosts.get(1), "seen too");
+    hosts.get(0).sendText(hosts.get(1), "seen");
+    hosts.get(2).sendText(hosts.get(1), "seen too");
     fabric.rest();
 
     assertThat(hosts.get(1).heard("seen")).isEqualTo(1);
@@ -210,13 +210,13 @@ class LearningSwitchTest {
 
     fabric.move(hosts.get(1), at(1, 4));
     fabric.move(hosts.get(2), at(1, 5));
-    hosts.get(1).tell(hosts.get(0), "I am here now");
-    hosts.get(2).tell(hosts.get(0), "I am, too");
+    hosts.get(1).sendText(hosts.get(0), "I am here now");
+    hosts.get(2).sendText(hosts.get(0), "I am, too");
     fabric.rest();
-    hosts.get(2).tell(hosts.get(0), "as I said");
+    hosts.get(2).sendText(hosts.get(0), "as I said");
     fabric.rest();
-    hosts.get(0).tell(hosts.get(1), "seen");
-    hosts.get(0).tell(hosts.get(2), "seen too");
+    hosts.get(0).sendText(hosts.get(1), "seen");
+    hosts.get(0).sendText(hosts.get(2), "seen too");
     fabric.rest();
 
     assertThat(hosts.get(1).heard("seen")).isEqualTo(1);
@@ -230,7 +230,7 @@ class LearningSwitchTest {
 
     fabric.cut(at(1, 2), at(2, 1));
     fabric.advance(Duration.ofMillis(1200)); // The forward delay starts at the next tick.
-    hosts.get(0).tell(hosts.get(1), "the other way");
+    hosts.get(0).sendText(hosts.get(1), "the other way");
     fabric.rest();
 
     assertThat(hosts.get(1).heard("the other way")).isEqualTo(1);

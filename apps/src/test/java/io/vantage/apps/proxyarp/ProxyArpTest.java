@@ -160,7 +160,7 @@ class ProxyArpTest {
   void shouldLeaveEverythingElseAlone() {
     List<FakeHost> hosts = hosts();
 
-    hosts.get(0).tell(hosts.get(2), "hello");
+    hosts.get(0).sendText(hosts.get(2), "hello");
     hosts
         .get(0)
         .send(Frames.ethernet(MacAddress.BROADCAST, hosts.get(0).mac(), 0, 0x0806, new byte[9]));

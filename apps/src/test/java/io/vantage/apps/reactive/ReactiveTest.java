@@ -43,12 +43,12 @@ class ReactiveTest {
 
     fabric.cut(at(2, 2), at(3, 1));
     fabric.advance(Duration.ofSeconds(2));
-    hosts.get(0).tell(hosts.get(2), "hello");
+    hosts.get(0).sendText(hosts.get(2), "hello");
     fabric.advance(Duration.ofSeconds(2));
     fabric.move(hosts.get(2), at(4, 8));
-    hosts.get(2).tellAll("I have moved");
+    hosts.get(2).broadcastText("I have moved");
     fabric.rest();
-    hosts.get(0).tell(hosts.get(2), "hello");
+    hosts.get(0).sendText(hosts.get(2), "hello");
     fabric.rest();
 
     assertThat(hosts.get(2).heard("hello")).isEqualTo(2);
@@ -60,8 +60,8 @@ class ReactiveTest {
 
     fabric.introduce(hosts.get(0), hosts.get(2));
     long misses = fabric.misses();
-    hosts.get(0).tell(hosts.get(2), "hello");
-    hosts.get(2).tell(hosts.get(0), "welcome");
+    hosts.get(0).sendText(hosts.get(2), "hello");
+    hosts.get(2).sendText(hosts.get(0), "welcome");
     fabric.rest();
 
     assertThat(hosts.get(1).heardArp(Arp.REQUEST)).isEqualTo(1);
@@ -78,7 +78,7 @@ class ReactiveTest {
     List<FakeHost> hosts = fabric.linear(3);
     fabric.network().apply(known(hosts.get(2)));
 
-    hosts.get(0).tell(hosts.get(2), "first");
+    hosts.get(0).sendText(hosts.get(2), "first");
     fabric.rest();
 
     assertThat(hosts.get(2).heard("first")).isEqualTo(1);
@@ -149,7 +149,7 @@ class ReactiveTest {
     long before = fabric.applied();
 
     for (int i = 0; i < 100; i++) {
-      hosts.get(0).tell(hosts.get(2), "burst");
+      hosts.get(0).sendText(hosts.get(2), "burst");
     }
     fabric.rest();
 
@@ -202,7 +202,7 @@ class ReactiveTest {
             new NetworkCommand.UpdateHost(
                 new Host(other.mac(), 0, Set.of(other.address()), back.from(), 1)));
 
-    hosts.get(0).tell(other, "hello");
+    hosts.get(0).sendText(other, "hello");
     fabric.advance(Duration.ofSeconds(2));
     assertThat(other.heard("hello")).isEqualTo(1);
     assertThat(fabric.rules(1)).isEmpty();
@@ -214,27 +214,27 @@ class ReactiveTest {
     fabric.refuse(1, true);
     fabric.network().apply(known(hosts.get(0)), known(hosts.get(1)));
 
-    tellBehindEcho(hosts, /* port= */ 1, Duration.ZERO);
-    tellBehindEcho(hosts, /* port= */ 2, Duration.ofSeconds(1));
-    tellBehindEcho(hosts, /* port= */ 3, Duration.ofSeconds(1));
+    sendBehindEcho(hosts, /* port= */ 1, Duration.ZERO);
+    sendBehindEcho(hosts, /* port= */ 2, Duration.ofSeconds(1));
+    sendBehindEcho(hosts, /* port= */ 3, Duration.ofSeconds(1));
     fabric.advance(Duration.ofSeconds(1));
-    tellBehindEcho(hosts, /* port= */ 4, Duration.ZERO);
+    sendBehindEcho(hosts, /* port= */ 4, Duration.ZERO);
 
     assertThat(hosts.get(1).heardUdp(hosts.get(0), 2)).as("after a pause").isEqualTo(100);
     assertThat(hosts.get(1).heardUdp(hosts.get(0), 3)).as("overload").isEqualTo(16);
     assertThat(hosts.get(1).heardUdp(hosts.get(0), 4)).as("later").isEqualTo(100);
   }
 
-  private void tellBehindEcho(List<FakeHost> hosts, int port, Duration roundTrip) {
+  private void sendBehindEcho(List<FakeHost> hosts, int port, Duration roundTrip) {
     CompletableFuture<Duration> echo = new CompletableFuture<>();
     fabric.delayEchoes(echo);
-    tell(hosts, port, 1);
+    sendUdp(hosts, port, 1);
     fabric.advance(roundTrip);
-    tell(hosts, port, 99);
+    sendUdp(hosts, port, 99);
     echo.complete(roundTrip);
   }
 
-  private void tell(List<FakeHost> hosts, int port, int times) {
+  private void sendUdp(List<FakeHost> hosts, int port, int times) {
     for (int i = 0; i < times; i++) {
       hosts.get(0).sendUdp(hosts.get(1), port);
     }

@@ -84,9 +84,9 @@ class SegmentsTest {
     fabric.until("an answer for " + a.mac(), () -> a.heardArp(Arp.REPLY) > answers);
     for (int i = 0; i < 3; i++) {
       String word = "word " + ++words;
-      a.tell(b, word);
+      a.sendText(b, word);
       fabric.until(word + " to " + b.mac(), () -> b.heard(word) == 1);
-      b.tell(a, word);
+      b.sendText(a, word);
       fabric.until(word + " back to " + a.mac(), () -> a.heard(word) == 1);
     }
     assertThat(a.received()).allMatch(frame -> EthernetFrame.parse(frame).get().vlan() == 0);
@@ -97,9 +97,9 @@ class SegmentsTest {
     long answers = a.heardArp(Arp.REPLY);
     long before = framesExceptProbes(b);
     a.askFor(b);
-    a.tell(b, "secret");
+    a.sendText(b, "secret");
     fabric.advance(Duration.ofSeconds(1));
-    a.tell(b, "secret");
+    a.sendText(b, "secret");
     fabric.advance(Duration.ofSeconds(1));
     assertThat(framesExceptProbes(b))
         .as("frames from %s to %s", a.mac(), b.mac())
@@ -163,8 +163,8 @@ class SegmentsTest {
 
     for (int second = 1; second <= 240; second++) {
       misses = second == 200 ? fabric.misses() : misses;
-      one.tell(other, "still there?");
-      other.tell(one, "yes");
+      one.sendText(other, "still there?");
+      other.sendText(one, "yes");
       fabric.advance(Duration.ofSeconds(1));
     }
 
@@ -236,7 +236,7 @@ class SegmentsTest {
   }
 
   @Test
-  void shouldTellHostsByTheirAddressWhereverTheyAre() {
+  void shouldIdentifyHostsByTheirAddressWhereverTheyAre() {
     run(new Forwarding(), segments);
     FakeHost guest = fabric.addHost(1, at(1, 1));
     FakeHost other = fabric.addHost(2, at(2, 1));
@@ -279,7 +279,7 @@ class SegmentsTest {
 
     server.send(Frames.arpRequest(server.mac(), server.address(), desk.address(), 10));
     fabric.until("an answer", () -> server.heardArp(Arp.REPLY) == 1);
-    desk.tell(server, "hello");
+    desk.sendText(server, "hello");
     fabric.until("a word", () -> !server.received().isEmpty() && vlanOfLast(server) == 10);
     server.send(tagged(server, desk, "welcome"));
     fabric.until("an answer without a tag", () -> desk.heard("welcome") == 1);
@@ -353,8 +353,8 @@ class SegmentsTest {
     (ruleIsFirst ? List.of(install, separate) : List.of(separate, install)).forEach(Runnable::run);
     fabric.rest();
 
-    member.tellAll("inside");
-    stranger.tellAll("outside");
+    member.broadcastText("inside");
+    stranger.broadcastText("outside");
     stranger.send(tagged(stranger, colleague, "forged"));
     fabric.rest();
 
@@ -365,7 +365,7 @@ class SegmentsTest {
     assertThat(outsider.received()).hasSize(1);
 
     configure();
-    member.tellAll("everywhere");
+    member.broadcastText("everywhere");
     fabric.rest();
     assertThat(List.of(colleague.heard("everywhere"), outsider.heard("everywhere")))
         .containsOnly(1L);
@@ -399,7 +399,7 @@ class SegmentsTest {
 
     for (ConnectPoint place : List.of(at(3, 1), at(1, 1))) {
       fabric.move(roams, place);
-      roams.tell(stays, "moved");
+      roams.sendText(stays, "moved");
       fabric.advance(Duration.ofSeconds(1));
       assertThat(placeOf(roams)).isEqualTo(place);
     }

@@ -104,7 +104,7 @@ class StatisticsTest {
   }
 
   @Test
-  void shouldTellRatesOfTheBusierDirectionAndOfAllErrors() {
+  void shouldReportRatesOfTheBusierDirectionAndOfAllErrors() {
     PortCounters before = new PortCounters(1, 0, 0, 1_000, 5_000, 1, 2, 3, 4);
     PortCounters after = new PortCounters(1, 0, 0, 126_000, 255_000, 2, 3, 4, 5);
 
@@ -116,7 +116,7 @@ class StatisticsTest {
   }
 
   @Test
-  void shouldTellNoRateWhenASwitchCountsAnew() {
+  void shouldReportNoRateWhenASwitchCountsAnew() {
     assertThat(PortRates.between(counters(1, 100, 0), counters(1, 99, 0), SECOND)).isEmpty();
     assertThat(PortRates.between(counters(1, 0, 9), counters(1, 0, 8), SECOND)).isEmpty();
     assertThat(PortRates.between(counters(1, 0, 0), counters(1, 8, 0), 0)).isEmpty();

@@ -112,7 +112,7 @@ class NeighboursTest {
   }
 
   @Test
-  void shouldTellWhoTalksToAnAddressThatAnotherHostHasItNow() {
+  void shouldInformWhoeverTalksToAnAddressThatAnotherHostHasItNow() {
     fabric.introduce(one, two);
     InetAddress wanted = two.address();
     two.take(InetAddresses.forString("10.0.0.200"));
@@ -129,7 +129,7 @@ class NeighboursTest {
     fabric.move(two, at(4, 5));
 
     fabric.advance(MINUTE);
-    one.tell(two, "found");
+    one.sendText(two, "found");
     fabric.rest();
 
     assertThat(two.heard("found")).isEqualTo(1);
@@ -221,7 +221,7 @@ class NeighboursTest {
   }
 
   @Test
-  void shouldTellWhoSendsToAHostOfYesterdayWhoHasItsAddressNow() {
+  void shouldInformWhoeverSendsToAHostOfYesterdayWhoHasItsAddressNow() {
     fabric.introduce(one, two);
     fabric.network().apply(TestNetwork.removePort(at(2, HOST_PORT).dpid(), HOST_PORT));
     three.take(two.address());

@@ -37,7 +37,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
   /** The time limit for the TLS handshake and the Hello frame. */
-  private static final long HELLO_SECONDS = 10;
+  private static final long HELLO_TIMEOUT_SECONDS = 10;
 
   private static final int MAX_HELLO_BYTES = 1024;
 
@@ -119,7 +119,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       this.connectionPermit = unidentifiedConnections.open(this::evict);
       setUsageOrEvict(connectionPermit, 1);
       var helloTimer =
-          channel.eventLoop().schedule(this::requireHello, HELLO_SECONDS, TimeUnit.SECONDS);
+          channel.eventLoop().schedule(this::requireHello, HELLO_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       channel.closeFuture().addListener(closed -> helloTimer.cancel(false));
     }
 
@@ -130,7 +130,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
     }
 
     private void setUsageOrEvict(SharedLimit.Usage usage, long amount) {
-      if (!usage.hold(amount)) {
+      if (!usage.trySetAmount(amount)) {
         evict();
       }
     }
@@ -201,8 +201,8 @@ final class PeerServer extends ChannelInitializer<Channel> {
         onHello(hello);
       } else if (from != null && frame instanceof PeerFrame.Request request) {
 
-        connectionPermit.progress();
-        incompleteFrameMemory.progress();
+        connectionPermit.recordProgress();
+        incompleteFrameMemory.recordProgress();
         long id = request.id();
         int cost = request.payload().length + REQUEST_OVERHEAD;
         unansweredBytes += cost;

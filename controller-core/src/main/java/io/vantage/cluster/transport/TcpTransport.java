@@ -146,7 +146,7 @@ public final class TcpTransport implements Transport {
                   member.id(),
                   id ->
                       new Connections(
-                          peer(member, raftLoop, () -> receiver.ended(id)),
+                          peer(member, raftLoop, () -> receiver.processEnded(id)),
                           peer(member, userLoop, () -> {}))));
     }
 

@@ -49,6 +49,6 @@ public interface Transport {
      * Reports that a replica's process has most likely ended, because a connection to it broke and
      * a new one was refused. It is not called for a replica that merely stops responding.
      */
-    default void ended(ReplicaId replica) {}
+    default void processEnded(ReplicaId replica) {}
   }
 }

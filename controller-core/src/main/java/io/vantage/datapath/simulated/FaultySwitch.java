@@ -50,12 +50,12 @@ public class FaultySwitch extends PlainSwitch {
     /** Answers barriers three seconds late. */
     LATE_BARRIERS,
     /** Reads nothing, but still sends. */
-    DEAF,
+    STALLED,
     /**
      * Loses rules, groups and meters just after confirming them, and reports only some of the rules
      * as removed.
      */
-    FORGETFUL
+    DROPS_RULES
   }
 
   /**
@@ -130,7 +130,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   /** Sets whether a port receives nothing although it is up. */
-  public void silence(int port, boolean isSilent) {
+  public void setSilent(int port, boolean isSilent) {
     var unused = isSilent ? silentPorts.add(port) : silentPorts.remove(port);
   }
 
@@ -219,7 +219,7 @@ public class FaultySwitch extends PlainSwitch {
     if (error.isEmpty() && isChange(message)) {
       witness.changes(from.listener, roles.of(from).orElseThrow(), message);
       afterEachChange.accept(message);
-      if (defects.contains(Defect.FORGETFUL)) {
+      if (defects.contains(Defect.DROPS_RULES)) {
         after(RULE_LIFETIME, () -> forget(message));
       }
     }
@@ -246,7 +246,7 @@ public class FaultySwitch extends PlainSwitch {
   }
 
   private void processRequests() {
-    while (!busy && !defects.contains(Defect.DEAF) && !readable.isEmpty()) {
+    while (!busy && !defects.contains(Defect.STALLED) && !readable.isEmpty()) {
       FaultyChannel channel = readable.get(random.nextInt(readable.size()));
       Request next = channel.inbox.remove();
       if (channel.inbox.isEmpty()) {

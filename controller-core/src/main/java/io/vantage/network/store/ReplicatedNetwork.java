@@ -170,7 +170,7 @@ public final class ReplicatedNetwork implements Network {
   /** Returns the receipt of a command that took effect, and throws an exception otherwise. */
   static Receipt receipt(Committed committed) {
     CommandResult result = NetworkStateMachine.decodeResult(committed.result());
-    long value = result instanceof CommandResult.CounterValue counted ? counted.value() : 0;
+    long value = result instanceof CommandResult.CounterValue counter ? counter.value() : 0;
     Receipt receipt = new Receipt(committed.partition(), committed.index(), value);
     if (result instanceof CommandResult.Rejected rejected) {
       throw new CommandRejectedException(rejected.reason());

@@ -9,8 +9,8 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Detects when live data nearly fills the heap. To tell live data from garbage, it runs a garbage
- * collection. That pauses the replica for a moment, so it happens at most every 10 s. Not
+ * Detects when live data nearly fills the heap. To distinguish live data from garbage, it runs a
+ * garbage collection. That pauses the replica for a moment, so it happens at most every 10 s. Not
  * thread-safe.
  */
 public final class MemoryGuard {

@@ -72,7 +72,7 @@ public final class PacketInterceptors {
     return Optional.of(allowed);
   }
 
-  boolean filterOutput() {
+  boolean anyFiltersOutput() {
     return all.stream().anyMatch(PacketInterceptor::filtersOutput);
   }
 }

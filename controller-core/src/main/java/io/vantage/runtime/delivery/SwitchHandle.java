@@ -268,7 +268,7 @@ public final class SwitchHandle implements Switch {
 
   @Override
   public boolean mayFloodByRule(int port) {
-    return !interceptors.filterOutput() || egress().ports().contains(port);
+    return !interceptors.anyFiltersOutput() || egress().ports().contains(port);
   }
 
   @Override

@@ -119,15 +119,15 @@ public abstract class AddPartitionContract extends Contract {
     configured = setting;
 
     CompletableFuture<Void> joined = cluster.launch(id(3));
-    List<PartitionCount> told = new ArrayList<>();
-    cluster.at(3).onPartitionCount(told::add);
+    List<PartitionCount> reportedCounts = new ArrayList<>();
+    cluster.at(3).onPartitionCount(reportedCounts::add);
     joined.join();
     assertThat(cluster.at(3).partitions()).containsOnlyKeys(PartitionId.SYSTEM, P1, P2);
     assertThat(cluster.machine(id(3), P2).applied()).containsExactly("before");
 
     cluster.stop(id(1));
     cluster.at(3).addPartition(P3).join();
-    assertThat(told).containsExactly(new PartitionCount(1, 2), new PartitionCount(1, 3));
+    assertThat(reportedCounts).containsExactly(new PartitionCount(1, 2), new PartitionCount(1, 3));
   }
 
   @ParameterizedTest

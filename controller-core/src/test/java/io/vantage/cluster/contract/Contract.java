@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 
 /**
- * The base of the contract suite, which holds what Vantage promises about a Raft engine. Its tests
- * use only {@link io.vantage.cluster.Cluster} and {@link io.vantage.cluster.PartitionLog}. To judge
- * an engine, extend {@link TestCluster} for it, and pass that constructor to each subclass of this
- * class.
+ * The base of the contract suite, which holds what Vantage guarantees about a Raft engine. Its
+ * tests use only {@link io.vantage.cluster.Cluster} and {@link io.vantage.cluster.PartitionLog}. To
+ * judge an engine, extend {@link TestCluster} for it, and pass that constructor to each subclass of
+ * this class.
  */
 public abstract class Contract {
   /** Creates a cluster of the engine under test, without starting it. */

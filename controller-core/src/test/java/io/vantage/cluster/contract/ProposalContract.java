@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code propose} and {@code awaitApplied} promise about order, limits and errors. */
+/** What {@code propose} and {@code awaitApplied} guarantee about order, limits and errors. */
 @InVirtualTime
 public abstract class ProposalContract extends Contract {
   protected static final PartitionId P1 = PartitionId.data(1);
@@ -124,7 +124,7 @@ public abstract class ProposalContract extends Contract {
   }
 
   @Test
-  void shouldTakeUpdatesOfAMegabyteWhenToldSo() {
+  void shouldTakeUpdatesOfAMegabyteIfConfigured() {
     try (TestCluster cluster =
         cluster(s -> s.withLimits(new Limits(20_000, 2 << 20, 8 << 20, 16 << 20))).start()) {
       ReplicaId follower = cluster.follower(P1);

@@ -105,14 +105,14 @@ public abstract class TransferContract extends Contract {
 
   @Test
   void shouldStayWhenTheTargetIsDeadAndGoOnServing() {
-    // Patient, so that a stall of this machine does not replace the leader that is to stay.
-    TestCluster patient =
+    // Use a long timeout, so that a stall of this machine does not replace the leader.
+    TestCluster withLongTimeout =
         engine.newCluster(
             3,
             directory,
             network,
             settings -> settings.withTiming(ClusterSettings.Timing.of(2_000, 80)));
-    try (TestCluster cluster = patient.start()) {
+    try (TestCluster cluster = withLongTimeout.start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId dead = cluster.follower(P1);
       cluster.stop(dead);
@@ -180,7 +180,7 @@ public abstract class TransferContract extends Contract {
   }
 
   @Test
-  void shouldTellListenersOfEachLeaderInOrderAndOnceItHasSettled() {
+  void shouldNotifyListenersOfEachLeaderInOrderAndOnceItHasSettled() {
     try (TestCluster cluster = inMemory(3, directory, network, 1).start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId target = cluster.follower(P1);

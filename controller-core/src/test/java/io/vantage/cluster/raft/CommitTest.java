@@ -41,7 +41,7 @@ class CommitTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void shouldTellFollowersOfACommitLongBeforeTheNextHeartbeat(int inARow) {
+  void shouldNotifyFollowersOfACommitLongBeforeTheNextHeartbeat(int inARow) {
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       for (int round = 0; round < 12; round++) {

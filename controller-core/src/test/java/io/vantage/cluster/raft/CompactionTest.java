@@ -92,7 +92,7 @@ class CompactionTest {
         try (Stream<Path> files = Files.list(directory.resolve(id.name()).resolve("p1"))) {
           List<Path> segments = files.filter(file -> file.toString().endsWith(".log")).toList();
           if (id.equals(leader)) { // a slow follower may have begun anew, behind a snapshot
-            // Those before may have been compacted away: the number in the name tells of them.
+            // Those before may have been compacted away: the number in the name includes them.
             assertThat(segments).anyMatch(file -> !file.endsWith("p1-1.log"));
           }
           assertThat(segments).allMatch(file -> file.toFile().length() <= 256 << 10);

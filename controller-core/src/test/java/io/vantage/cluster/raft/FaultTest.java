@@ -182,13 +182,13 @@ class FaultTest extends FaultContract {
   /** One that the majority has deposed, without being able to tell it. */
   @Test
   void shouldNotTakeItselfForUpToDateByWhatADeposedLeaderKnows() {
-    LocalCluster patient =
+    LocalCluster withLongTimeout =
         new LocalCluster(
             5,
             directory,
             network,
             settings -> settings.withTiming(ClusterSettings.Timing.of(4_000, 80)));
-    try (LocalCluster cluster = patient.start()) {
+    try (LocalCluster cluster = withLongTimeout.start()) {
       ReplicaId old = cluster.leader(P1);
       ReplicaId late = cluster.follower(P1);
       cluster.log(old, P1).propose(RecordingMachine.update("first")).join();
@@ -215,13 +215,13 @@ class FaultTest extends FaultContract {
   /** A connection that was reset looks as if its process had ended. */
   @Test
   void shouldNotReplaceALeaderAgainThatHasComeBack() {
-    LocalCluster patient =
+    LocalCluster withLongTimeout =
         new LocalCluster(
             3,
             directory,
             network,
             settings -> settings.withTiming(ClusterSettings.Timing.of(8_000, 250)));
-    try (LocalCluster cluster = patient.start()) {
+    try (LocalCluster cluster = withLongTimeout.start()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId other = cluster.follower(P1);
       RaftReplica replica = cluster.at(leader).engine(P1).replica;
@@ -229,7 +229,7 @@ class FaultTest extends FaultContract {
       network.filter(
           (from, to, subject, answer, payload) ->
               !subject.equals("raft/p1-vote") || !(from.equals(other) || to.equals(other)));
-      cluster.at(other).messaging.ended(leader);
+      cluster.at(other).messaging.processEnded(leader);
       Awaitility.await().atMost(SOON).until(() -> replica.getTerm() > term);
       cluster.stand(P1, leader, leader);
       assertThat(cluster.leader(P1)).isEqualTo(leader);

@@ -96,19 +96,19 @@ class LifecycleTest extends LifecycleContract {
 
   /** Or one that comes up then would take itself for up to date. */
   @Test
-  void shouldTellNoCommitIndexOfAnEarlierTermAsANewLeader() {
+  void shouldReportNoCommitIndexOfAnEarlierTermAsANewLeader() {
     Serializer wire = new EngineMessages();
     try (InMemoryNetwork network = new InMemoryNetwork(1);
         LocalCluster cluster = LocalCluster.inMemory(3, directory, network, 1).start()) {
       ReplicaId next = cluster.follower(P1);
       cluster.log(next, P1).propose(RecordingMachine.update("a")).join();
       long before = cluster.log(cluster.leader(P1), P1).appliedIndex();
-      Set<Long> told = ConcurrentHashMap.newKeySet();
+      Set<Long> sentCommitIndexes = ConcurrentHashMap.newKeySet();
       network.filter(
           (from, to, subject, answer, payload) -> {
             if (!answer && from.equals(next) && subject.equals("raft/p1-append")) {
               AppendRequest request = wire.decode(payload);
-              told.add(request.commitIndex());
+              sentCommitIndexes.add(request.commitIndex());
             }
             return true;
           });
@@ -116,7 +116,7 @@ class LifecycleTest extends LifecycleContract {
       cluster.move(P1, next);
       cluster.log(next, P1).propose(RecordingMachine.update("b")).join();
 
-      assertThat(told).contains(0L).noneMatch(index -> index > 0 && index <= before);
+      assertThat(sentCommitIndexes).contains(0L).noneMatch(index -> index > 0 && index <= before);
     }
   }
 

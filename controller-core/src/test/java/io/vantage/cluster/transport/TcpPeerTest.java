@@ -151,7 +151,7 @@ class TcpPeerTest {
     }
 
     @Override
-    public void ended(ReplicaId replica) {
+    public void processEnded(ReplicaId replica) {
       ended.complete(null);
     }
   }

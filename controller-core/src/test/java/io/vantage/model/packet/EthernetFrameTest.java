@@ -85,7 +85,7 @@ class EthernetFrameTest {
 
   /** Else hosts would delete their default route by way of the owner (RFC 4861, section 7.2.5). */
   @Test
-  void shouldNotTellThatTheOwnerOfAnAddressIsNoRouter() {
+  void shouldNotAnnounceThatTheOwnerOfAnAddressIsNoRouter() {
     int flags = 14 + 40 + 4;
 
     assertThat(Frames.neighbourAdvertisement(B, B6, A, A6, 0)[flags]).isEqualTo((byte) 0xe0);
@@ -160,7 +160,7 @@ class EthernetFrameTest {
   }
 
   @Test
-  void shouldTellWhatATruncatedPayloadDoesNotHold() {
+  void shouldReportWhatATruncatedPayloadDoesNotHold() {
     byte[] frame = Arrays.copyOf(Frames.arpRequest(A, A4, B4, 0), 40);
 
     assertThat(parsed(frame).payload()).isEqualTo(new Payload.Other());

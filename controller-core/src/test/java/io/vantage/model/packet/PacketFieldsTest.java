@@ -134,7 +134,7 @@ class PacketFieldsTest {
 
   /** Behind another extension header (RFC 8200, section 4); only the first has ports. */
   @Test
-  void shouldTellFragmentsOfIpv6Apart() {
+  void shouldDistinguishFragmentsOfIpv6() {
     String start = L2 + "86dd60000000001800" + "40" + V6 + "2c00010400000000" + "1100";
     byte[] first = HexFormat.of().parseHex(start + "0001" + "00000abc" + "1111003500080000");
     byte[] later = HexFormat.of().parseHex(start + "0009" + "00000abc" + "1111003500080000");

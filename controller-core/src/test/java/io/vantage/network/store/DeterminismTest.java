@@ -30,7 +30,7 @@ class DeterminismTest {
   private static final PartitionId P1 = PartitionId.data(1);
   private static final int COMMANDS = 1000;
 
-  /** A state machine with the events it told and the answers it gave. */
+  /** A state machine with the events it emitted and the answers it gave. */
   private static final class Copy {
     final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
     final NetworkStateMachine machine = view.stateMachine(P1);

@@ -29,9 +29,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Replicas with the real state machines and views over perfect logs in virtual time, each applying
- * each partition's log with a lag of its own, now and then from a snapshot. A proposal may be
- * answered late or never although it is committed. Leaders are appointed.
+ * Replicas with the real state machines and views over perfect logs in simulated time, each
+ * applying each partition's log with a lag of its own, now and then from a snapshot. A proposal may
+ * be answered late or never although it is committed. Leaders are appointed.
  */
 final class LaggingCluster {
   static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -134,7 +134,7 @@ final class LaggingCluster {
       }
     }
 
-    /** The cluster as parts of this member see it; {@code hooked} if it tells of proposals. */
+    /** The cluster as parts of this member see it; {@code hooked} if it reports proposals. */
     private final class Facade implements FixedCluster {
       private final boolean hooked;
 
@@ -203,11 +203,11 @@ final class LaggingCluster {
               .view
               .stateMachine(id)
               .apply(applied, entry.term(), time.clock().millis(), entry.update());
-      tell();
+      notifyWaiters();
       return result;
     }
 
-    private void tell() {
+    private void notifyWaiters() {
       SortedMap<Integer, List<CompletableFuture<Void>>> done = waiting.headMap(applied + 1);
       List<CompletableFuture<Void>> futures = new ArrayList<>();
       done.values().forEach(futures::addAll);
@@ -244,7 +244,7 @@ final class LaggingCluster {
           int newest = leader.get().log(id).applied;
           member.view.stateMachine(id).restore(newest, new ByteArrayInputStream(snapshot));
           applied = newest;
-          tell();
+          notifyWaiters();
         } catch (IOException e) {
           throw new AssertionError(e);
         }

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Moves on lagging replicas in virtual time. In every run rules are added and removed all the time,
- * and after every event every replica's view is checked: the switch is there once and whole.
+ * Moves on lagging replicas in simulated time. In every run rules are added and removed all the
+ * time, and after every event every replica's view is checked: the switch is there once and whole.
  */
 class MoveTest {
   private static final PartitionId SYSTEM = PartitionId.SYSTEM;

@@ -512,7 +512,7 @@ class NetworkStateMachineTest {
   }
 
   @Test
-  void shouldTellThatASnapshotHasReplacedThePartition() throws IOException {
+  void shouldReportThatASnapshotHasReplacedThePartition() throws IOException {
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 1, 5)));
     ByteArrayOutputStream saved = snapshot(P1);
     Topology then = view.topology();

@@ -71,7 +71,7 @@ class NetworkTypesTest {
 
   /** A host can claim both addresses; a command that cannot be read stops all replicas. */
   @Test
-  void shouldTellAnAddressFromTheSameOneMappedIntoIpv6() throws IOException {
+  void shouldDistinguishAnAddressFromTheSameOneMappedIntoIpv6() throws IOException {
     InetAddress plain = InetAddress.getByName("10.0.0.1");
     byte[] bytes = HexFormat.of().parseHex("00000000000000000000ffff0a000001");
     InetAddress mapped = Inet6Address.getByAddress(null, bytes, -1);

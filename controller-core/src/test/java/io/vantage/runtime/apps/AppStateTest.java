@@ -178,20 +178,21 @@ class AppStateTest {
   }
 
   @Test
-  void shouldTellOfChangesAndOfWhatIsThere() {
+  void shouldReportChangesAndWhatIsThere() {
     AppMap<Integer> map = map("sizes");
     map.put("before", 1).join();
-    Map<String, Optional<Integer>> told = new ConcurrentHashMap<>();
-    map.onChange(told::put);
-    assertThat(told).containsEntry("before", Optional.of(1));
+    Map<String, Optional<Integer>> notified = new ConcurrentHashMap<>();
+    map.onChange(notified::put);
+    assertThat(notified).containsEntry("before", Optional.of(1));
 
     map.put("after", 2).join();
     map.remove("before").join();
-    await().until(() -> told.equals(Map.of("before", Optional.empty(), "after", Optional.of(2))));
+    await()
+        .until(() -> notified.equals(Map.of("before", Optional.empty(), "after", Optional.of(2))));
   }
 
   @Test
-  void shouldTellTheNewestValueLastWhicheverThreadsTell() {
+  void shouldReportTheNewestValueLastWhicheverThreadsNotify() {
     AppMap<String> plain = context.map("words", word -> word, word -> word);
     plain.put("a", "old").join();
     CountDownLatch reading = new CountDownLatch(1);
@@ -207,13 +208,13 @@ class AppStateTest {
               }
               return word;
             });
-    List<String> told = new CopyOnWriteArrayList<>();
+    List<String> notified = new CopyOnWriteArrayList<>();
     Thread first =
         new Thread(
             () ->
                 slow.onChange(
                     (key, word) -> {
-                      told.add(word.orElseThrow());
+                      notified.add(word.orElseThrow());
                       if (word.get().equals("new")) {
                         overtaken.countDown();
                       }
@@ -223,8 +224,8 @@ class AppStateTest {
 
     var unused = plain.put("a", "new");
 
-    await().until(() -> !first.isAlive() && told.contains("new"));
-    assertThat(told).last().isEqualTo("new");
+    await().until(() -> !first.isAlive() && notified.contains("new"));
+    assertThat(notified).last().isEqualTo("new");
   }
 
   @Test

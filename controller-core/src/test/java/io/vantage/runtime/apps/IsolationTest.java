@@ -269,9 +269,12 @@ class IsolationTest {
         app(
             "watcher",
             context -> {
-              AtomicInteger told = new AtomicInteger();
-              listeners.add(new WeakReference<>(told));
-              context.network().subscribe((at, index, event) -> told.incrementAndGet()).close();
+              AtomicInteger notifications = new AtomicInteger();
+              listeners.add(new WeakReference<>(notifications));
+              context
+                  .network()
+                  .subscribe((at, index, event) -> notifications.incrementAndGet())
+                  .close();
             }));
     await()
         .until(
@@ -287,7 +290,7 @@ class IsolationTest {
 
   @Test
   void shouldTellAnAppThatMissedEventsToLookAnew() {
-    AtomicInteger told = new AtomicInteger();
+    AtomicInteger notifications = new AtomicInteger();
     AtomicInteger anew = new AtomicInteger();
     CountDownLatch asleep = new CountDownLatch(1);
     install(
@@ -298,7 +301,7 @@ class IsolationTest {
                     (partition, index, event) -> {
                       asleep.countDown();
                       block();
-                      told.incrementAndGet();
+                      notifications.incrementAndGet();
                       if (event instanceof NetworkEvent.PartitionRestored) {
                         anew.incrementAndGet();
                       }
@@ -314,7 +317,7 @@ class IsolationTest {
     release.countDown();
     await().until(() -> anew.get() == 1);
     assertThat(statistics("sleepy").missedEvents()).isPositive();
-    assertThat(told.get() - 1 + statistics("sleepy").missedEvents()).isEqualTo(changes);
+    assertThat(notifications.get() - 1 + statistics("sleepy").missedEvents()).isEqualTo(changes);
   }
 
   @Test
@@ -387,12 +390,12 @@ class IsolationTest {
     packet(1);
     await().until(() -> last.size() == 1);
     dispatcher.apps().sampleAllocation();
-    List<String> told = new CopyOnWriteArrayList<>();
-    dispatcher.apps().onSuspended((name, reason) -> told.add(name + ": " + reason));
+    List<String> notifications = new CopyOnWriteArrayList<>();
+    dispatcher.apps().onSuspended((name, reason) -> notifications.add(name + ": " + reason));
     dispatcher.apps().suspendTopAllocator("memory is short");
     packet(2);
     await().until(() -> last.size() == 2);
-    assertThat(told).containsExactly("b-greedy: memory is short");
+    assertThat(notifications).containsExactly("b-greedy: memory is short");
     assertThat(statistics("b-greedy").suspended()).contains("memory is short");
     assertThat(statistics("b-greedy").packets()).isEqualTo(1);
     assertThat(statistics("d-small").packets()).isEqualTo(2);
@@ -419,7 +422,7 @@ class IsolationTest {
   }
 
   @Test
-  void shouldTellOnlyOfMemoryThatStaysShortWithoutItsGarbage() {
+  void shouldReportOnlyMemoryThatStaysShortWithoutItsGarbage() {
     double[] share = {0.8};
     double[] withoutGarbage = {0.2};
     long[] seconds = {100};

@@ -43,8 +43,8 @@ class HostLearningTest {
   private final TestNetwork network = TestNetwork.withPartitions(1, Optional.of(time));
   private final DatapathId dpid = network.connect(1, P1, 4);
 
-  /** What all hosts were told, as another replica got it. */
-  private final List<byte[]> told = new ArrayList<>();
+  /** The broadcast frames that were forwarded to another replica. */
+  private final List<byte[]> broadcasts = new ArrayList<>();
 
   /** It is master of no switch, so no host answers. */
   private final Dispatcher dispatcher =
@@ -67,7 +67,7 @@ class HostLearningTest {
 
   private CompletableFuture<byte[]> hear(byte[] message) {
     ForwardedPacket forwarded = ForwardedPacket.DELIVER.requestFormat().decode(message);
-    told.add(((ForwardedPacket.Broadcast) forwarded).frame());
+    broadcasts.add(((ForwardedPacket.Broadcast) forwarded).frame());
     return CompletableFuture.completedFuture(ForwardedPacket.DELIVER.responseFormat().encode(true));
   }
 
@@ -88,7 +88,7 @@ class HostLearningTest {
     assertThat(network.view().topology().host(A, 0)).isPresent();
     learn(A, address, 1);
     assertThat(network.cluster().partition(P1).appliedIndex() - before).isEqualTo(1);
-    assertThat(told).isEmpty();
+    assertThat(broadcasts).isEmpty();
 
     learn(B, address, 2);
 
@@ -100,7 +100,7 @@ class HostLearningTest {
     assertThat(network.view().topology().host(A, 0).orElseThrow().addresses()).isEmpty();
     assertThat(network.view().topology().host(B, 0).orElseThrow().addresses())
         .containsExactly(address);
-    assertThat(told).containsExactly(Frames.announcement(B, address, 0));
+    assertThat(broadcasts).containsExactly(Frames.announcement(B, address, 0));
   }
 
   /** As of a virtual server that moves to another machine. */
@@ -131,7 +131,7 @@ class HostLearningTest {
   }
 
   @Test
-  void shouldKeepAllAddressesThatPacketsTellAtOnce() {
+  void shouldKeepAllAddressesThatPacketsRevealAtOnce() {
     InetAddress one = InetAddresses.forString("10.0.0.1");
     InetAddress two = InetAddresses.forString("fe80::1");
 
@@ -146,7 +146,7 @@ class HostLearningTest {
   }
 
   @Test
-  void shouldGoOnWithWhatPacketsToldMeanwhileWhenACommandIsRefused() {
+  void shouldGoOnWithWhatPacketsRevealedMeanwhileWhenACommandIsRefused() {
     InetAddress address = InetAddresses.forString("10.0.0.1");
 
     learn(A, Set.of(), 5); // which the switch does not have
@@ -177,7 +177,7 @@ class HostLearningTest {
     InetAddress address = InetAddresses.forString("10.0.0.1");
 
     assertThat(commandsFor(i -> learn(i % 2 == 0 ? A : B, address, 1 + i % 2))).isLessThan(10);
-    assertThat(told).hasSizeLessThan(4);
+    assertThat(broadcasts).hasSizeLessThan(4);
   }
 
   @Test

@@ -1,2 +1,2 @@
-/** Tests in virtual time. */
+/** Tests in simulated time. */
 package io.vantage.simulator.junit;

@@ -23,14 +23,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Injects the faults that need whole controllers: those of switches and hosts, and operations. */
+/**
+ * Injects the faults that need a full controller, not only its Raft layer. These are faults of
+ * switches, links and hosts, and operator actions such as a backup.
+ */
 final class ControllerFaults {
   private static final int MAX_PARTITIONS = 5;
 
   /** The approximate time that a switch takes to move to another partition. */
   private static final long MOVE_MILLIS = 700;
 
-  private static final int TROUBLES_PER_MOVE = 6;
+  private static final int MAX_FAULTS_PER_MOVE = 6;
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -54,38 +57,42 @@ final class ControllerFaults {
     ReplicaId one = faults.replica(fault.one());
     ReplicaId other = faults.replica(fault.other());
     PartitionId partition = PartitionId.data(1 + fault.other() % partitions);
-    int number = fault.one() % ring.switches.size();
-    FaultySwitch sw = ring.switches.get(number);
+    int switchIndex = fault.one() % ring.switches.size();
+    FaultySwitch sw = ring.switches.get(switchIndex);
     switch (fault.kind()) {
       case BACKUP -> {
-        long later = fault.millis() % MOVE_MILLIS;
+        long delayMillis = fault.millis() % MOVE_MILLIS;
         if (fault.millis() % 3 > 0) {
           inject(fault.withKind(Kind.MOVE_SWITCH), faults);
         }
-        world.duringLoad(later, () -> ifReady(other, fault.kind(), backups::backUp));
+        world.duringLoad(delayMillis, () -> ifReady(other, fault.kind(), backups::backUp));
       }
       case RESTORE ->
           ifReady(one, fault.kind(), replica -> backups.restore(replica, fault.other()));
       case ADD_PARTITION -> addPartition(one, fault, faults);
       case RESTART_SWITCH -> {
         history.add(fault.kind(), sw.id().toString());
-        ring.restartSwitch(number);
+        ring.restartSwitch(switchIndex);
       }
-      case PULL_CABLE -> faults.during(fault, "of " + sw.id(), on -> ring.cable(number, !on));
+      case PULL_CABLE ->
+          faults.during(fault, "of " + sw.id(), on -> ring.setCable(switchIndex, !on));
       case CUT_CONTROL ->
           cluster
               .replica(one)
               .filter(SimulatedReplica::isReady)
               .ifPresent(
-                  replica -> faults.during(fault, "of " + one, on -> ring.cutControl(replica, on)));
-      case SLOW_SWITCH -> defect(fault, faults, sw, Defect.SLOW);
-      case LATE_BARRIERS -> defect(fault, faults, sw, Defect.LATE_BARRIERS);
-      case STALLED_SWITCH -> defect(fault, faults, sw, Defect.DEAF);
-      case SWITCH_DROPS_RULES -> defect(fault, faults, sw, Defect.FORGETFUL);
+                  replica ->
+                      faults.during(fault, "of " + one, on -> ring.setControlCut(replica, on)));
+      case SLOW_SWITCH -> injectDefect(fault, faults, sw, Defect.SLOW);
+      case LATE_BARRIERS -> injectDefect(fault, faults, sw, Defect.LATE_BARRIERS);
+      case STALLED_SWITCH -> injectDefect(fault, faults, sw, Defect.STALLED);
+      case SWITCH_DROPS_RULES -> injectDefect(fault, faults, sw, Defect.DROPS_RULES);
       case SILENT_LINK ->
           faults.during(
-              fault, "from " + sw.id(), on -> ring.silence(number, fault.other() % 2 == 0, on));
-      case FLAP -> flap(fault, number, faults);
+              fault,
+              "from " + sw.id(),
+              on -> ring.setSilent(switchIndex, fault.other() % 2 == 0, on));
+      case FLAP -> flap(fault, switchIndex, faults);
       case MOVE_HOST -> {
         history.add(fault.kind(), "to switch " + sw.id());
         ring.hosts.move(fault.other(), fault.one());
@@ -97,22 +104,23 @@ final class ControllerFaults {
     }
   }
 
-  private static void defect(Fault fault, FaultInjector faults, FaultySwitch sw, Defect defect) {
+  private static void injectDefect(
+      Fault fault, FaultInjector faults, FaultySwitch sw, Defect defect) {
     faults.during(fault, sw.id().toString(), on -> sw.set(defect, on));
   }
 
-  private void flap(Fault fault, int number, FaultInjector faults) {
+  private void flap(Fault fault, int switchIndex, FaultInjector faults) {
     Consumer<Boolean> up =
         fault.other() % 2 == 0
-            ? plugged -> ring.cable(number, plugged)
-            : plugged -> ring.port(number, fault.other(), plugged);
+            ? plugged -> ring.setCable(switchIndex, plugged)
+            : plugged -> ring.setPort(switchIndex, fault.other(), plugged);
     long period = 20L + fault.other() / 2;
     long end = Math.min(fault.millis(), world.millisLeft());
     for (long step = 1; step * period < end; step++) {
       boolean isUp = step % 2 == 1;
       world.after(step * period, () -> up.accept(isUp));
     }
-    String what = "at " + ring.switches.get(number).id() + " every " + period + " ms";
+    String what = "at " + ring.switches.get(switchIndex).id() + " every " + period + " ms";
     faults.during(fault, what, on -> up.accept(!on));
   }
 
@@ -123,27 +131,30 @@ final class ControllerFaults {
         api -> {
           var unused = api.network().submit(new NetworkCommand.BeginMove(dpid, to));
           PartitionId from = api.network().view().partitionOf(dpid).orElse(to);
-          Kind trouble =
+          Kind leaderFault =
               List.of(Kind.TRANSFER, Kind.ISOLATE_LEADER, Kind.KILL_LEADER).get(fault.one() % 3);
-          // Each bit of the parameter decides about one fault in the course of the move.
-          for (int step = 0; step < TROUBLES_PER_MOVE; step++) {
-            if ((fault.other() >> step & 1) == 1 && (step == 0 || trouble == Kind.TRANSFER)) {
+          // Each bit of the random fault.other() enables one fault during the move.
+          for (int step = 0; step < MAX_FAULTS_PER_MOVE; step++) {
+            if ((fault.other() >> step & 1) == 1 && (step == 0 || leaderFault == Kind.TRANSFER)) {
               Fault next =
                   new Fault(
                       0,
-                      trouble,
+                      leaderFault,
                       fault.one() + step,
                       (step == 0 ? to : from).number(),
                       fault.millis());
               world.duringLoad(
-                  (fault.millis() + step * MOVE_MILLIS / TROUBLES_PER_MOVE) % MOVE_MILLIS,
+                  (fault.millis() + step * MOVE_MILLIS / MAX_FAULTS_PER_MOVE) % MOVE_MILLIS,
                   () -> faults.inject(next));
             }
           }
         });
   }
 
-  /** The controller must refuse these changes. Otherwise, reading the maps fails later. */
+  /**
+   * Writes invalid entries into maps that belong to the core and the intents app. The controller
+   * must refuse these changes. Otherwise, reading the maps fails later.
+   */
   private static void writeForeignMaps(SimulatedReplica replica) {
     Map<String, String> maps = ImmutableMap.of(StateKey.CORE, "damped", Intent.OWNER, Intents.MAP);
     maps.forEach(

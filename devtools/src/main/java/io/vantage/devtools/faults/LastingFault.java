@@ -102,7 +102,7 @@ final class LastingFault {
         "a fault lasts: "
             + cut.map(it -> it.blocks.toString()).orElse(master + " is cut off from the switches"));
     cut.ifPresent(it -> world.links.set(it.blocks, true));
-    ring.cutControl(replica(master), cut.isEmpty());
+    ring.setControlCut(replica(master), cut.isEmpty());
     return cut;
   }
 
@@ -135,15 +135,15 @@ final class LastingFault {
               });
       int cable = random.nextInt(ring.switches.size());
       world.history.add("a cable fails at " + ring.switches.get(cable).id());
-      ring.cable(cable, false);
+      ring.setCable(cable, false);
       world.awaitNo(packets::problems, PROMISED, POLL_INTERVAL);
       return;
     }
     List.copyOf(world.cluster.running()).forEach(replica -> world.kill(replica.id(), false));
     for (int cable = 0; cable < ring.switches.size(); cable++) {
-      ring.cable(cable, false);
+      ring.setCable(cable, false);
       packets.problemsOfIntent().forEach(world.history::violation);
-      ring.cable(cable, true);
+      ring.setCable(cable, true);
     }
   }
 }

@@ -86,7 +86,7 @@ final class SwitchRing {
   }
 
   /** Silently cuts a replica off from all switches, or connects it again. */
-  void cutControl(SimulatedReplica replica, boolean isCut) {
+  void setControlCut(SimulatedReplica replica, boolean isCut) {
     switches.forEach(sw -> sw.cut(replica.controller().southbound(), isCut));
   }
 
@@ -95,20 +95,20 @@ final class SwitchRing {
   }
 
   /** Unplugs the cable from a switch to the next one, or plugs it in again. */
-  void cable(int number, boolean pluggedIn) {
+  void setCable(int number, boolean pluggedIn) {
     switches.get(number).setPort(EAST, pluggedIn);
     next(number).setPort(WEST, pluggedIn);
   }
 
   /** Brings one port of a switch up or down. The other end of its link does not notice. */
-  void port(int number, int port, boolean up) {
+  void setPort(int number, int port, boolean up) {
     switches.get(number).setPort(1 + port % PORTS, up);
   }
 
   /** Makes the link from a switch to the next one drop all frames, or carry them again. */
-  void silence(int number, boolean bothWays, boolean silent) {
-    next(number).silence(WEST, silent);
-    switches.get(number).silence(EAST, silent && bothWays);
+  void setSilent(int number, boolean bothWays, boolean silent) {
+    next(number).setSilent(WEST, silent);
+    switches.get(number).setSilent(EAST, silent && bothWays);
   }
 
   void restartSwitch(int number) {

@@ -58,7 +58,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three real replicas and a ring of emulated switches in virtual time. Settings change at random
+ * Three real replicas and a ring of emulated switches in simulated time. Settings change at random
  * while packets fly, one more after each change of a rule. In every fifth world, the leader of the
  * cluster dies during a change; packets may be lost or repeated until the next settings have
  * settled, but none may leak.
@@ -71,7 +71,7 @@ final class PolicyWorld {
   private static final long SPACING_MILLIS = 10;
   private static final Duration GLANCE = Duration.ofMillis(100);
   private static final Duration QUIET = Duration.ofMillis(1200);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * What a world has seen.
@@ -124,7 +124,7 @@ final class PolicyWorld {
     for (int i = 0; i < Model.SWITCHES; i++) {
       switches.get(i).wire(EAST, switches.get((i + 1) % Model.SWITCHES), WEST);
     }
-    tell("apps: " + apps);
+    logEvent("apps: " + apps);
   }
 
   private FaultySwitch createSwitch(int dpid) {
@@ -202,7 +202,7 @@ final class PolicyWorld {
 
   private void killLeader() {
     ReplicaId leader = cluster.leader(PartitionId.SYSTEM).orElseThrow();
-    tell(leader + " dies");
+    logEvent(leader + " dies");
     diedNanos = simulation.now() - QUIET.toNanos(); // packet-outs may wait behind rules
     SimulatedReplica dead = cluster.kill(leader);
     switches.forEach(each -> each.disconnect(dead.controller().southbound()));
@@ -263,7 +263,7 @@ final class PolicyWorld {
       next.add(new Redirect(from, port, to));
     }
     intents.request(next, now);
-    tell("intents " + next);
+    logEvent("intents " + next);
     if (goes) {
       commit(new NetworkCommand.RemoveState(partition, key, PutState.ANY_VERSION));
     } else {
@@ -282,7 +282,7 @@ final class PolicyWorld {
 
   private void configure(String app, Map<String, ?> settings) {
     String json = new ObjectMapper().valueToTree(new TreeMap<>(settings)).toString();
-    tell(app + " " + json);
+    logEvent(app + " " + json);
     commit(new NetworkCommand.SetConfiguration(Apps.settingsKey(app), json));
   }
 
@@ -319,11 +319,11 @@ final class PolicyWorld {
         });
     Stream.of(acl, limits, segments, service, intents)
         .forEach(each -> each.settle(simulation.now()));
-    tell("settled");
+    logEvent("settled");
   }
 
   private void await(String what, BooleanSupplier condition) {
-    long end = simulation.now() + PATIENCE.toNanos();
+    long end = simulation.now() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (simulation.now() > end) {
         throw new AssertionError(
@@ -333,7 +333,7 @@ final class PolicyWorld {
     }
   }
 
-  private void tell(String event) {
+  private void logEvent(String event) {
     story.add("%.3f s: %s".formatted(simulation.now() / 1e9, event));
   }
 

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Remote apps on three real replicas in virtual time. Numbered frames enter three switches at port
- * 1; the port where one leaves tells which app has claimed it.
+ * Remote apps on three real replicas in simulated time. Numbered frames enter three switches at
+ * port 1; the port where one leaves tells which app has claimed it.
  */
 class RemoteAppsTest {
   private static final int TYPE = 0x88b5;
@@ -100,7 +100,7 @@ class RemoteAppsTest {
           assertThat(world.left(FIRST)).isEmpty();
           assertThat(world.left(SECOND)).containsExactlyInAnyOrderElementsOf(numbers(300));
           assertThat(slow.offered).as("packets that it was still offered").isLessThan(200);
-          assertThat(slow.told).anyMatch(text -> text.contains("did not answer within 1000 ms"));
+          assertThat(slow.notices).anyMatch(text -> text.contains("did not answer within 1000 ms"));
 
           slow.delayMillis = 1;
           world.send(30);
@@ -116,8 +116,8 @@ class RemoteAppsTest {
           Client older = world.subscribe("a", 2, FIRST, false);
           Client newer = world.subscribe("a", 0, SECOND, false);
           world.send(9);
-          assertThat(older.told).containsExactly("another app with the name a has started");
-          assertThat(newer.told).isEmpty();
+          assertThat(older.notices).containsExactly("another app with the name a has started");
+          assertThat(newer.notices).isEmpty();
           assertThat(world.left(SECOND)).hasSize(9);
         });
   }
@@ -165,7 +165,7 @@ class RemoteAppsTest {
           Client cutOff = world.subscribe("a", 0, FIRST, false);
           world.cluster.network().isolate(world.replica(0).id(), world.cluster.ids().subList(1, 3));
           world.send(30);
-          assertThat(cutOff.told)
+          assertThat(cutOff.notices)
               .containsExactly("this replica cannot reach a majority of the cluster");
 
           world.subscribe("a", 1, FIRST, false);
@@ -201,7 +201,7 @@ class RemoteAppsTest {
   private static final class Client implements Subscriber.Outlet {
     private final ScheduledExecutorService thread;
     private final int port;
-    private final List<String> told = new ArrayList<>();
+    private final List<String> notices = new ArrayList<>();
     private Subscriber subscriber;
     private int delayMillis = 20;
     private int offered;
@@ -233,17 +233,17 @@ class RemoteAppsTest {
 
     @Override
     public void warn(String message) {
-      told.add(message);
+      notices.add(message);
     }
 
     @Override
     public void end(String reason) {
-      told.add(reason);
+      notices.add(reason);
     }
 
     @Override
     public void leave(String reason) {
-      told.add(reason);
+      notices.add(reason);
       subscriber.close();
     }
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas of this release and of the next one in one cluster, in virtual time. */
+/** Replicas of this release and of the next one in one cluster, in simulated time. */
 @Tag("slow")
 class SimulatedUpgradeTest {
   private static final List<String> IDS = List.of("r1", "r2", "r3");

@@ -90,7 +90,7 @@ final class FlapDamping {
   }
 
   /** Ends a probe round, and retries the writes that have failed. */
-  void round() {
+  void endRound() {
     round++;
     writesInRound = 0;
     damped.keySet().removeIf(port -> round - losses.get(port).getLast() > STABLE_ROUNDS);

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Tells a change of a latency from noise. A sample is the difference of two arrival times, and
- * either can be late. So noise has both signs, and the median is the best estimate. All values are
- * in microseconds. Not thread-safe.
+ * Distinguishes a change of a latency from noise. A sample is the difference of two arrival times,
+ * and either can be late. So noise has both signs, and the median is the best estimate. All values
+ * are in microseconds. Not thread-safe.
  */
 final class LatencyFilter {
   private static final int MIN_SAMPLES = 3;

@@ -52,7 +52,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
    * Limits the work for late probes, because a busy replica makes the probes of all its links late
    * at once.
    */
-  private static final int INVESTIGATIONS_PER_SECOND = 32;
+  private static final int EXTRA_PROBE_REQUESTS_PER_SECOND = 32;
 
   /** With fewer probes than this, a lossy cable could be taken for an unmanaged switch. */
   private static final int INDIRECT_PROBES_NEEDED = 3;
@@ -73,8 +73,8 @@ public final class LinkDiscovery implements DiscoveredPorts {
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
   private final ConcurrentMap<ConnectPoint, Long> upSince = new ConcurrentHashMap<>();
   private final Map<String, ProbeCodec> codecs = new ConcurrentHashMap<>();
-  private long investigationSecond;
-  private int investigations;
+  private long extraProbeSecond;
+  private int extraProbeRequests;
   private final AtomicBoolean proposing = new AtomicBoolean();
   private final WarningLimiter warnings = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
@@ -207,16 +207,19 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   /** Returns the length of a round, in which every port is probed at least once. */
-  Duration round(Pacer pacer) {
+  Duration roundDuration(Pacer pacer) {
     return Comparators.max(probeInterval(pacer), MIN_ROUND);
   }
 
-  /** Returns whether this replica may send extra probes for one more link whose probes are late. */
-  synchronized boolean mayInvestigate() {
+  /**
+   * Takes a permit to send extra probes over a link whose probes are late. Returns false if this
+   * replica's rate limit is reached.
+   */
+  synchronized boolean tryAcquireExtraProbes() {
     long second = clock.millis() / 1000;
-    investigations = second == investigationSecond ? investigations + 1 : 1;
-    investigationSecond = second;
-    return investigations <= INVESTIGATIONS_PER_SECOND;
+    extraProbeRequests = second == extraProbeSecond ? extraProbeRequests + 1 : 1;
+    extraProbeSecond = second;
+    return extraProbeRequests <= EXTRA_PROBE_REQUESTS_PER_SECOND;
   }
 
   /** Returns whether the other end of the port's cable is known to be a managed switch. */

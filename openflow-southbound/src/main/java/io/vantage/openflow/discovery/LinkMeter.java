@@ -107,7 +107,7 @@ final class LinkMeter {
   }
 
   /** Ends a round of probes, and commits what has changed. */
-  void round() {
+  void endRound() {
     List<Link> links = view().topology().linksTo(context.dpid());
     byPort.values().removeIf(samples -> !view().topology().links().contains(samples.link));
     if (++rounds % ROUNDS_PER_LOAD == 0 && !byPort.isEmpty()) {

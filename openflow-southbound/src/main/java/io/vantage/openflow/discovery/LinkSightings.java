@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
  * Tracks the links that end at one switch, while this replica is its master. Confined to the
  * switch's event loop.
  *
- * <p>A link is removed if no probe has arrived over it for three rounds. Each direction is handled
- * separately. Rounds are counted instead of time, and a new master starts counting from zero. A
- * busy switch or replica may have failed to send the probes. So before a link is removed, the
- * switch at its other end must confirm that it has sent a probe. Without that confirmation, the
- * link stays for ten rounds.
+ * <p>In each round, every port is probed at least once. A link is removed if no probe has arrived
+ * over it for three rounds. Each direction is handled separately. Rounds are counted instead of
+ * time, and a new master starts counting from zero. A busy switch or replica may have failed to
+ * send the probes. So before a link is removed, the switch at its other end must confirm that it
+ * has sent a probe. Without that confirmation, the link stays for ten rounds.
  *
  * <p>BDDP is the broadcast variant of LLDP (see {@link Probe.Kind}). A link that is seen only by
  * BDDP crosses an unmanaged switch, or a managed switch that has no rules yet. It is accepted if
@@ -37,10 +37,10 @@ import org.slf4j.LoggerFactory;
 final class LinkSightings {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSightings.class);
 
-  private static final int ROUNDS_MISSED = 3;
-  private static final int ROUNDS_UNCONFIRMED = 10;
-  private static final int ROUNDS_CONGESTED = 30;
-  private static final int ROUNDS_OF_BDDP = 2;
+  private static final int TIMEOUT_ROUNDS = 3;
+  private static final int UNCONFIRMED_TIMEOUT_ROUNDS = 10;
+  private static final int CONGESTED_TIMEOUT_ROUNDS = 30;
+  private static final int MIN_BDDP_ROUNDS = 2;
 
   private final SwitchContext context;
   private final LinkDiscovery discovery;
@@ -57,7 +57,7 @@ final class LinkSightings {
   /** The round in which the other switch confirmed that it sent a probe over a missing link. */
   private final Map<Link, Integer> probeConfirmedRound = new HashMap<>();
 
-  /** The round in which the port of a link last received traffic, but no probe. */
+  /** The round in which a link was last congested: its port received traffic, but no probe. */
   private final Map<Link, Integer> lastCongestedRound = new HashMap<>();
 
   private final Set<NetworkCommand> inFlight = new HashSet<>();
@@ -102,7 +102,7 @@ final class LinkSightings {
    *
    * @param usable false if the link must not be used although it works
    */
-  void seen(Link link, Probe.Kind kind, boolean usable) {
+  void recordProbe(Link link, Probe.Kind kind, boolean usable) {
     if (kind == Probe.Kind.DIRECT) {
       lastDirectRound.put(link.to().port(), round);
       discovery.setDirect(link.to(), true);
@@ -126,7 +126,7 @@ final class LinkSightings {
   }
 
   /** Records that a link loses its probes while its port receives other traffic. */
-  void congested(Link link) {
+  void recordCongestion(Link link) {
     lastCongestedRound.put(link, round);
     lastDirectRound.replace(link.to().port(), round);
   }
@@ -135,7 +135,7 @@ final class LinkSightings {
    * Ends a probe round, and removes the links that have timed out. A switch without a master sends
    * no probes, but may still forward traffic, so its links stay until a port goes down.
    */
-  void round() {
+  void endRound() {
     round++;
     for (int port : List.copyOf(lastDirectRound.keySet())) {
       if (isExpired(lastDirectRound.get(port))) {
@@ -165,14 +165,14 @@ final class LinkSightings {
   private boolean isLost(Link link) {
     int last = lastSeenRound.computeIfAbsent(link, unseen -> round - 1);
     if (lastCongestedRound.containsKey(link) && !isExpired(lastCongestedRound.get(link))) {
-      return round - last > ROUNDS_CONGESTED;
+      return round - last > CONGESTED_TIMEOUT_ROUNDS;
     }
     int confirmedRound = probeConfirmedRound.getOrDefault(link, last);
     if (confirmedRound > last) {
       // The confirmed probe has had a whole round to arrive.
       return isExpired(last) && round - confirmedRound > 1;
-    } else if (round - last >= ROUNDS_MISSED - 1) {
-      if (!discovery.mayInvestigate()) {
+    } else if (round - last >= TIMEOUT_ROUNDS - 1) {
+      if (!discovery.tryAcquireExtraProbes()) {
         // So many links are late that the cause is probably a busy replica.
         lastDirectRound.replace(link.to().port(), round);
         return false;
@@ -188,11 +188,11 @@ final class LinkSightings {
           },
           error -> {});
     }
-    return round - last > ROUNDS_UNCONFIRMED;
+    return round - last > UNCONFIRMED_TIMEOUT_ROUNDS;
   }
 
   private boolean isExpired(int lastRound) {
-    return round - lastRound > ROUNDS_MISSED;
+    return round - lastRound > TIMEOUT_ROUNDS;
   }
 
   /** Records that the port may have a link, so that it is not classified as an edge port yet. */
@@ -240,9 +240,9 @@ final class LinkSightings {
             new BddpSighting(round, 1),
             (old, first) ->
                 old.lastRound() == round ? old : new BddpSighting(round, old.rounds() + 1));
-    int lastLldp = lastLldpRound.getOrDefault(link.to().port(), round - ROUNDS_MISSED);
-    return round - lastLldp >= ROUNDS_MISSED
-        && (sighting.rounds() >= ROUNDS_OF_BDDP || isKnown(link));
+    int lastLldp = lastLldpRound.getOrDefault(link.to().port(), round - TIMEOUT_ROUNDS);
+    return round - lastLldp >= TIMEOUT_ROUNDS
+        && (sighting.rounds() >= MIN_BDDP_ROUNDS || isKnown(link));
   }
 
   private boolean hasNoMaster(DatapathId other) {

@@ -179,7 +179,7 @@ final class LinkWatch {
       if (remaining.toMillis() > 0) {
         checkAfter(remaining);
       } else if (!context.network().view().topology().connected().contains(link.from().dpid())
-          || !discovery.mayInvestigate()) {
+          || !discovery.tryAcquireExtraProbes()) {
         giveUp();
       } else {
         isUnderInvestigation = true;

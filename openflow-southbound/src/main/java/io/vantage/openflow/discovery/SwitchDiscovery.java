@@ -116,11 +116,12 @@ public final class SwitchDiscovery {
     this.discovery = discovery;
     this.sightings = new LinkSightings(context, discovery, requests, hasMaster);
     this.watch =
-        new LinkWatch(context, discovery, requests, this::onSilentLink, sightings::congested);
+        new LinkWatch(
+            context, discovery, requests, this::onSilentLink, sightings::recordCongestion);
     this.damping = new FlapDamping(context);
     this.meter = new LinkMeter(context);
     context.paced(() -> discovery.probeInterval(context.pacer()), this::probeAllPorts);
-    context.paced(() -> discovery.round(context.pacer()), this::round);
+    context.paced(() -> discovery.roundDuration(context.pacer()), this::endRound);
   }
 
   /**
@@ -241,7 +242,7 @@ public final class SwitchDiscovery {
       }
     } else {
       boolean damped = damping.isDamped(link);
-      sightings.seen(link, probe.kind(), !damped);
+      sightings.recordProbe(link, probe.kind(), !damped);
       if (mode == Mode.OWNER) {
         watch.heard(link, age);
       }
@@ -310,12 +311,12 @@ public final class SwitchDiscovery {
    * Ends a round. Without the cluster's signing key, probes can be neither sent nor checked, so all
    * links then stay as they are.
    */
-  private void round() {
+  private void endRound() {
     if (context.isMaster() && mode != Mode.PAUSED && discovery.codec().isPresent()) {
       watchLinks();
-      sightings.round();
-      damping.round();
-      meter.round();
+      sightings.endRound();
+      damping.endRound();
+      meter.endRound();
     }
   }
 

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Tells a dead connection from a slow switch, as the indirect probes of SWIM do (Das, Gupta and
- * Motivala, DSN 2002). If a switch does not answer an echo request of this replica, the other
+ * Distinguishes a dead connection from a slow switch, as the indirect probes of SWIM do (Das, Gupta
+ * and Motivala, DSN 2002). If a switch does not answer an echo request of this replica, the other
  * replicas send one. If the switch answers them, this replica closes its connection, so that a
  * relay can take its place. A switch that answers nobody keeps its connections until their own,
  * much longer timeout, but counts as {@linkplain Reachability#isUnresponsive unresponsive} after

@@ -21,7 +21,7 @@ public final class SimulatedChannel extends PlainChannel {
   /** Maximum number of messages in flight to the switch. */
   public static final int QUEUE = 1000;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final SimulatedSwitch sw;
   private int onTheWay;
@@ -215,8 +215,8 @@ public final class SimulatedChannel extends PlainChannel {
 
   @Override
   public void expectAnswer() {
-    if (distance.compareTo(PATIENCE) > 0) {
-      loop.schedule(() -> close("no answer"), PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    if (distance.compareTo(TIMEOUT) > 0) {
+      loop.schedule(() -> close("no answer"), TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -130,7 +130,7 @@ public final class SimulatedSwitch extends PlainSwitch {
     hasNoSlaves = true;
   }
 
-  /** Makes the switch refuse to tell which groups and meters it has. */
+  /** Makes the switch refuse to report which groups and meters it has. */
   public void listRulesOnly() {
     listsRulesOnly = true;
   }
@@ -143,7 +143,7 @@ public final class SimulatedSwitch extends PlainSwitch {
     return super.listed(resources);
   }
 
-  /** Makes the switch refuse to tell which rules it has, until further notice. */
+  /** Makes the switch refuse to report which rules it has, until further notice. */
   public void listNothing(boolean now) {
     listsNothing = now;
   }

@@ -37,7 +37,7 @@ class ConnectionRelaysTest {
   private static final int ECHO_REQUEST = 2;
 
   private Side owner = new Side(R1, ServerTest.settings());
-  private final Side borrower = new Side(R2, ServerTest.settings());
+  private final Side leader = new Side(R2, ServerTest.settings());
   private RawSwitch sw;
 
   /** What deadlines are divided by. */
@@ -70,7 +70,7 @@ class ConnectionRelaysTest {
     @Override
     public CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration timeout) {
-      return (id.equals(R1) ? borrower : owner)
+      return (id.equals(R1) ? leader : owner)
           .handlers
           .get(subject)
           .apply(id, payload)
@@ -95,13 +95,13 @@ class ConnectionRelaysTest {
   void close() throws IOException {
     sw.close();
     owner.server.close();
-    borrower.server.close();
+    leader.server.close();
   }
 
   private SwitchChannel open() throws Exception {
-    var unused = borrower.relays.open(DPID, R1);
+    var unused = leader.relays.open(DPID, R1);
     sw.handshake13(DPID.value());
-    return borrower.listener.connected();
+    return leader.listener.connected();
   }
 
   @Test
@@ -124,14 +124,14 @@ class ConnectionRelaysTest {
     byte[] packet =
         RawSwitch.message(4, MessageType.PACKET_IN, 0, RawSwitch.packetIn13("", "00".repeat(60)));
     sw.raw(Arrays.copyOf(packet, 20));
-    var unused = borrower.relays.open(DPID, R1);
+    var unused = leader.relays.open(DPID, R1);
     owner.listener.next();
     sw.raw(Arrays.copyOfRange(packet, 20, packet.length));
     sw.handshake13(DPID.value());
 
-    borrower.listener.connected();
+    leader.listener.connected();
 
-    Awaitility.await().until(() -> borrower.listener.packets.size() == 1);
+    Awaitility.await().until(() -> leader.listener.packets.size() == 1);
   }
 
   @Test
@@ -143,19 +143,19 @@ class ConnectionRelaysTest {
     sw.handshake13(DPID.value());
 
     assertThat(owner.listener.connected().isRelayed()).isFalse();
-    assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
+    assertThat(leader.listener.next().what()).isEqualTo("disconnected");
   }
 
   @Test
   void shouldRelayAConnectionForLongerThanItsOwnSwitchesMayBeSilent() throws Exception {
     sw.close();
     owner.server.close();
-    Duration patience = Duration.ofMillis(500);
-    owner = new Side(R1, ServerTest.echoAfter(patience, patience));
+    Duration timeout = Duration.ofMillis(500);
+    owner = new Side(R1, ServerTest.echoAfter(timeout, timeout));
     connect();
     open();
 
-    assertThat(borrower.listener.events.poll(2, TimeUnit.SECONDS)).isNull();
+    assertThat(leader.listener.events.poll(2, TimeUnit.SECONDS)).isNull();
   }
 
   /** As the timeout of a switch whose datapath ID was in use does, if it comes late. */
@@ -166,7 +166,7 @@ class ConnectionRelaysTest {
 
     own.close("another switch has its datapath id");
 
-    assertThat(borrower.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
+    assertThat(leader.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
   }
 
   @Test
@@ -180,7 +180,7 @@ class ConnectionRelaysTest {
       owner.listener.connected();
       owner.reachability.connected(DPID);
       assertThat(sw.isClosedByServer()).isTrue();
-      assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
+      assertThat(leader.listener.next().what()).isEqualTo("disconnected");
 
       assertThat(owner.reachability.of(DPID)).containsExactly(R1);
     }
@@ -191,11 +191,11 @@ class ConnectionRelaysTest {
     SwitchChannel channel = open();
     haste = 10;
     fill(channel);
-    assertThat(borrower.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
+    assertThat(leader.listener.events.poll(1, TimeUnit.SECONDS)).isNull();
 
     sw.close();
 
-    assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
+    assertThat(leader.listener.next().what()).isEqualTo("disconnected");
   }
 
   /** Sends as much as all buffers on the way hold. */
@@ -213,12 +213,12 @@ class ConnectionRelaysTest {
     owner.reachability.connected(DPID);
     Runnable twoAtOnce =
         () -> {
-          var unused = borrower.relays.open(DPID, R1);
-          unused = borrower.relays.open(DPID, R1);
+          var unused = leader.relays.open(DPID, R1);
+          unused = leader.relays.open(DPID, R1);
         };
     owner.server.ownConnection(DPID).orElseThrow().eventLoop().execute(twoAtOnce);
     sw.handshake13(DPID.value());
-    borrower.listener.connected();
+    leader.listener.connected();
 
     assertThat(owner.reachability.relay(DPID)).contains(R1);
   }
@@ -229,6 +229,6 @@ class ConnectionRelaysTest {
 
     sw.close();
 
-    assertThat(borrower.listener.next().what()).isEqualTo("disconnected");
+    assertThat(leader.listener.next().what()).isEqualTo("disconnected");
   }
 }

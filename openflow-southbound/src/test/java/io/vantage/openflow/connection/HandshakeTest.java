@@ -252,7 +252,7 @@ class HandshakeTest extends ServerTest {
   void shouldKeepASwitchThatAnswersWhenADuplicateConnects() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
-      try (RawSwitch twin = new RawSwitch(address()).handshake13(1)) {
+      try (RawSwitch duplicate = new RawSwitch(address()).handshake13(1)) {
         older.send(4, 3, older.read(2).xid(), "");
         assertThat(listener.events.poll(3, TimeUnit.SECONDS)).isNull();
 

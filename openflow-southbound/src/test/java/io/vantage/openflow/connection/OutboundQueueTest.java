@@ -141,7 +141,7 @@ class OutboundQueueTest extends ServerTest {
     }
   }
 
-  /** Sends until the queue refuses; tells how many messages it took. */
+  /** Sends until the queue refuses. Returns how many messages it took. */
   private static int fill(SwitchChannel channel) {
     int taken = 0;
     while (channel.send(LARGE)) {

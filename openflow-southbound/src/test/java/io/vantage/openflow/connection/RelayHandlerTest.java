@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A relayed connection whose switch is silent or slow, in virtual time. */
+/** A relayed connection whose switch is silent or slow, in simulated time. */
 class RelayHandlerTest {
   private final ClusterMessaging messages =
       new FakeCluster(new VirtualTime(), 2, 1).member(1).messaging();
@@ -25,7 +25,7 @@ class RelayHandlerTest {
   private boolean replaced;
 
   @BeforeEach
-  void lend() {
+  void startRelay() {
     channel.freezeTime();
     channel
         .pipeline()

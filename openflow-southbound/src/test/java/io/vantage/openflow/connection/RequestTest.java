@@ -43,7 +43,7 @@ class RequestTest extends ServerTest {
   }
 
   @Test
-  void shouldTellRolesAndRefusals() throws Exception {
+  void shouldReportRolesAndRefusals() throws Exception {
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
       CompletableFuture<RoleReply> master = channel.requestRole(Role.MASTER, 42);

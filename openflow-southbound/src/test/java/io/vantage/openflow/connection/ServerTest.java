@@ -36,7 +36,7 @@ abstract class ServerTest {
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.SIMPLE);
   }
 
-  /** Patient with a slow machine: no echo request comes between what a test expects to read. */
+  /** Uses long timeouts, so that no unexpected echo request arrives on a slow machine. */
   static OpenFlowSettings settings() {
     return settings(new Timeouts(NEVER, NEVER, NEVER, NEVER));
   }
@@ -85,7 +85,7 @@ abstract class ServerTest {
   void stopServer() {
     server.close();
     log.close();
-    assertThat(log.lines()).noneMatch(ServerTest::tellsOfALeakOfOurs);
+    assertThat(log.lines()).noneMatch(ServerTest::reportsOurLeak);
   }
 
   /** Once for all tests, since collecting all garbage takes longer than most of them. */
@@ -97,12 +97,12 @@ abstract class ServerTest {
         System.gc();
         PooledByteBufAllocator.DEFAULT.buffer(1).release();
       }
-      assertThat(log.lines()).noneMatch(ServerTest::tellsOfALeakOfOurs);
+      assertThat(log.lines()).noneMatch(ServerTest::reportsOurLeak);
     }
   }
 
   /** Leaks are found late: buffers that another test gave to the library alone do not count. */
-  private static boolean tellsOfALeakOfOurs(String line) {
+  private static boolean reportsOurLeak(String line) {
     return line.contains("LEAK") && line.contains("io.vantage.openflow.connection.");
   }
 

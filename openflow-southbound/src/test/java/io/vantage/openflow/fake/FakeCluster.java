@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Replicas with the real state machine and a perfect log in virtual time: an update is committed
+ * Replicas with the real state machine and a perfect log in simulated time: an update is committed
  * and applied a millisecond after it was proposed. Leaders are appointed; a replica that was cut
  * off neither learns of new leaders and updates nor commits any, and catches up when it is healed.
  */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 final class FakeRelays {
   private final Scenario scenario;
   private final Map<DatapathId, SimulatedSwitch> switches = new HashMap<>();
-  private final Map<DatapathId, SimulatedChannel> lent = new HashMap<>();
+  private final Map<DatapathId, SimulatedChannel> relayed = new HashMap<>();
 
   FakeRelays(Scenario scenario) {
     this.scenario = scenario;
@@ -24,11 +24,11 @@ final class FakeRelays {
     switches.put(sw.id(), sw);
   }
 
-  SwitchRelays of(Southbound borrower, ReplicaId local) {
+  SwitchRelays of(Southbound leader, ReplicaId local) {
     return (id, relay) -> {
       SimulatedSwitch sw = switches.get(id);
       Southbound owner = scenario.replica(Integer.parseInt(relay.name().substring(1)));
-      SimulatedChannel before = lent.remove(id);
+      SimulatedChannel before = relayed.remove(id);
       if (before != null) {
         before.close("relayed to another replica");
       } else if (!sw.isConnectedTo(owner)) {
@@ -38,26 +38,26 @@ final class FakeRelays {
       if (relay.equals(local)) {
         over.complete(null);
       } else {
-        lend(sw, owner, borrower, over);
+        startRelay(sw, owner, leader, over);
       }
       return over;
     };
   }
 
-  private void lend(
-      SimulatedSwitch sw, Southbound owner, Southbound borrower, CompletableFuture<Void> over) {
+  private void startRelay(
+      SimulatedSwitch sw, Southbound owner, Southbound leader, CompletableFuture<Void> over) {
     scenario
         .time()
         .execute(
             () -> {
-              if (borrower.channel(sw.id()).isPresent()) { // it has connected meanwhile
+              if (leader.channel(sw.id()).isPresent()) { // it has connected meanwhile
                 over.complete(null);
                 return;
               }
               owner.reachability().relayed(sw.id(), true);
               sw.disconnect(owner);
-              SimulatedChannel channel = sw.connect(borrower);
-              lent.put(sw.id(), channel);
+              SimulatedChannel channel = sw.connect(leader);
+              relayed.put(sw.id(), channel);
               channel.open(
                   () -> {
                     owner.reachability().relayed(sw.id(), false);

@@ -80,7 +80,7 @@ class FlowRoundTripTest {
   void shouldReadBackInStatisticsWhatWasSentInVersion10(FlowRule rule) {
     ByteBuf sent = flowMod(OpenFlowVersion.OF_1_0, rule);
     ByteBuf entry = Unpooled.buffer();
-    int hardwareTable = 100; // as some switches tell, though no flow-mod can name it
+    int hardwareTable = 100; // as some switches report, though no flow-mod can name it
     entry.writeByte(hardwareTable).writeByte(0).writeBytes(sent, 8, 40);
     entry.writeInt(3).writeInt(500_000_000);
     entry.writeShort(sent.getShort(62)).writeInt(sent.getInt(58)).writeZero(6);

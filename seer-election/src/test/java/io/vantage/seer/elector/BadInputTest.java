@@ -1,7 +1,7 @@
 package io.vantage.seer.elector;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
-import static io.vantage.seer.elector.SeerCluster.PATIENCE;
+import static io.vantage.seer.elector.SeerCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -76,7 +76,7 @@ class BadInputTest {
       assertThat(cluster.status(elector).counters().failures())
           .as(cluster.status(elector).counters().newestFailure())
           .isZero();
-      await("operations go on").atMost(PATIENCE).until(() -> clients.samples() > 20);
+      await("operations go on").atMost(TIMEOUT).until(() -> clients.samples() > 20);
       assertThat(clients.failures).isEmpty();
       long terms = cluster.at(elector).cluster().partition(P1).leadership().term() - termBefore;
       assertThat(terms).isLessThanOrEqualTo(DefaultSettings.LIMITS.transfersPerMinute());
@@ -87,7 +87,7 @@ class BadInputTest {
   private static void awaitDecision(SeerCluster cluster, ReplicaId elector) {
     cluster.lead(PartitionId.SYSTEM, elector);
     await("a decision after all that")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .untilAsserted(() -> decidedLately(cluster, elector));
   }
 
@@ -160,10 +160,10 @@ class BadInputTest {
               .get();
       cluster.roundTrips(new int[][] {{}, {10}, {10, 10}});
       cluster.at(silent).seer().close();
-      await().atMost(PATIENCE).until(() -> cluster.status(elector).silent().contains(silent));
+      await().atMost(TIMEOUT).until(() -> cluster.status(elector).silent().contains(silent));
       cluster.lead(P1, other);
 
-      await("measurements by the others").atMost(PATIENCE).until(() -> clients.samples() > 100);
+      await("measurements by the others").atMost(TIMEOUT).until(() -> clients.samples() > 100);
       awaitDecision(cluster, elector);
 
       assertThat(cluster.leader(P1)).isNotEqualTo(silent);

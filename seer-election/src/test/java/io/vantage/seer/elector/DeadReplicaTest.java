@@ -1,7 +1,7 @@
 package io.vantage.seer.elector;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
-import static io.vantage.seer.elector.SeerCluster.PATIENCE;
+import static io.vantage.seer.elector.SeerCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +32,7 @@ class DeadReplicaTest {
       cluster.lead(PartitionId.SYSTEM, NEAR);
       cluster.lead(P1, FAR);
       cluster.choose("vantage");
-      await().atMost(PATIENCE).until(() -> cluster.moves() == 1);
+      await().atMost(TIMEOUT).until(() -> cluster.moves() == 1);
       Thread.sleep(5_000);
       TrackRecord before = record(cluster);
 

@@ -1,7 +1,7 @@
 package io.vantage.seer.elector;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
-import static io.vantage.seer.elector.SeerCluster.PATIENCE;
+import static io.vantage.seer.elector.SeerCluster.TIMEOUT;
 import static io.vantage.seer.elector.SeerCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -53,7 +53,7 @@ class HandoverTest {
       cluster.lead(P1, id(1));
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 assertThat(successorsAt(cluster, 1)).containsExactly(id(2), id(3));

@@ -1,7 +1,7 @@
 package io.vantage.seer.elector;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
-import static io.vantage.seer.elector.SeerCluster.PATIENCE;
+import static io.vantage.seer.elector.SeerCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,10 +63,10 @@ class LivePlacementTest {
       cluster.roundTrips(after);
 
       await(name + ": best by search " + found)
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.at(best).cluster().partition(P1).isUpToDateLeader());
       await("a settled opinion")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 assertThat(cluster.leader(P1)).isEqualTo(best);
@@ -85,9 +85,9 @@ class LivePlacementTest {
       cluster.lead(P1, candidate);
       // What was held during the change of leader, and what it made wait, is no property of it.
       clients.forgetDelays();
-      await("quiet with " + candidate).atMost(PATIENCE).until(() -> clients.samples() >= 15);
+      await("quiet with " + candidate).atMost(TIMEOUT).until(() -> clients.samples() >= 15);
       clients.forgetDelays();
-      await("delays with " + candidate).atMost(PATIENCE).until(() -> clients.samples() >= 30);
+      await("delays with " + candidate).atMost(TIMEOUT).until(() -> clients.samples() >= 30);
       delays.put(candidate, clients.delayMillis());
     }
     return delays;
@@ -100,7 +100,7 @@ class LivePlacementTest {
       cluster.roundTrips(THREE_BEFORE);
 
       await("predictions near measurements")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 Explanation explanation = explanation(cluster);
@@ -123,7 +123,7 @@ class LivePlacementTest {
       Thread.sleep(30_000);
 
       cluster.lead(PartitionId.SYSTEM, second);
-      await().atMost(PATIENCE).until(() -> cluster.status(second).partitions().containsKey(P1));
+      await().atMost(TIMEOUT).until(() -> cluster.status(second).partitions().containsKey(P1));
 
       assertThat(explanation(cluster).candidates()).allMatch(each -> !Double.isNaN(each.score()));
       assertThat(explanation(cluster).decision()).isNotInstanceOf(Decision.Explore.class);
@@ -186,12 +186,12 @@ class LivePlacementTest {
   }
 
   @Test
-  void shouldDoNothingWhileOffAndBeginWhenTold() {
+  void shouldDoNothingWhileOffAndBeginWhenTurnedOn() {
     try (SeerCluster cluster = cluster(3, SeerSettings.OFF);
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(30))) {
       cluster.lead(P1, SeerCluster.id(1));
       cluster.roundTrips(THREE_BEFORE);
-      await().atMost(PATIENCE).until(() -> clients.samples() >= 30);
+      await().atMost(TIMEOUT).until(() -> clients.samples() >= 30);
 
       for (ReplicaId replica : cluster.ids()) {
         SeerStatus status = cluster.status(replica);
@@ -201,9 +201,9 @@ class LivePlacementTest {
       assertThat(cluster.moves()).isZero();
 
       cluster.choose("rtt-only");
-      await().atMost(PATIENCE).until(() -> !cluster.leader(P1).equals(SeerCluster.id(1)));
+      await().atMost(TIMEOUT).until(() -> !cluster.leader(P1).equals(SeerCluster.id(1)));
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.status(cluster.elector()).observations().size() == 3);
       assertThat(clients.failures).isEmpty();
     }
@@ -226,21 +226,21 @@ class LivePlacementTest {
       assertThat(explanation(cluster).decision().reason()).startsWith("moved here manually");
 
       cluster.submit(far, new NetworkCommand.SetConfiguration(ManualTransfers.key(P1), ""));
-      await().atMost(PATIENCE).until(() -> !cluster.leader(P1).equals(far));
+      await().atMost(TIMEOUT).until(() -> !cluster.leader(P1).equals(far));
       assertThat(clients.failures).isEmpty();
     }
   }
 
   @Test
-  void shouldKeepItsStrategyWhenToldOneThatDoesNotExist() {
+  void shouldKeepItsStrategyWhenGivenOneThatDoesNotExist() {
     try (SeerCluster cluster = cluster(1, "native")) {
       ReplicaId only = SeerCluster.id(1);
-      await().atMost(PATIENCE).until(() -> cluster.status(only).deciding());
+      await().atMost(TIMEOUT).until(() -> cluster.status(only).deciding());
       cluster.submit(
           only, new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, "astrology"));
       double now = cluster.status(only).nowMillis();
 
-      await().atMost(PATIENCE).until(() -> explanation(cluster).atMillis() > now + 500);
+      await().atMost(TIMEOUT).until(() -> explanation(cluster).atMillis() > now + 500);
       assertThat(cluster.status(only).strategy()).isEqualTo("native");
     }
   }
@@ -251,7 +251,7 @@ class LivePlacementTest {
 
   private static Explanation explanation(SeerCluster cluster) {
     return await("a decision")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> cluster.status(cluster.elector()).partitions().get(P1), found -> found != null);
   }

@@ -1,7 +1,7 @@
 package io.vantage.seer.elector;
 
 import static io.vantage.seer.elector.SeerCluster.P1;
-import static io.vantage.seer.elector.SeerCluster.PATIENCE;
+import static io.vantage.seer.elector.SeerCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -36,12 +36,12 @@ class MovesTest {
 
       await("a hundred moves").atMost(Duration.ofMinutes(3)).until(() -> cluster.moves() >= 100);
 
-      await("the last answers").atMost(PATIENCE).until(clients::finish);
+      await("the last answers").atMost(TIMEOUT).until(clients::finish);
       assertThat(clients.failures).isEmpty();
       assertThat(clients.acknowledged.get()).isGreaterThan(1_000);
       for (ReplicaId replica : cluster.ids()) {
         await("all operations at " + replica)
-            .atMost(PATIENCE)
+            .atMost(TIMEOUT)
             .until(() -> cluster.hostsAt(replica) == clients.acknowledged.get());
       }
     }
@@ -53,7 +53,7 @@ class MovesTest {
     try (SeerCluster cluster = restless(600, moving::countDown);
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(20))) {
       cluster.roundTrips(FAR);
-      await().atMost(PATIENCE).until(() -> cluster.moves() >= 2);
+      await().atMost(TIMEOUT).until(() -> cluster.moves() >= 2);
       assertThat(moving.await(30, TimeUnit.SECONDS)).isTrue();
       ReplicaId first = cluster.elector();
 
@@ -63,14 +63,14 @@ class MovesTest {
       assertThat(second).isNotEqualTo(first);
       int acknowledged = clients.acknowledged.get();
       await("operations go on")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> clients.acknowledged.get() > acknowledged + 50);
       long moves = cluster.moves();
-      await("moves go on").atMost(PATIENCE).until(() -> cluster.moves() >= moves + 2);
-      await("the last answers").atMost(PATIENCE).until(clients::finish);
+      await("moves go on").atMost(TIMEOUT).until(() -> cluster.moves() >= moves + 2);
+      await("the last answers").atMost(TIMEOUT).until(clients::finish);
       assertThat(clients.failures).isEmpty();
       await("equal states")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.running().stream().map(cluster::hostsAt).distinct().count() == 1);
       assertThat(cluster.hostsAt(second)).isGreaterThanOrEqualTo(clients.acknowledged.get());
     }
@@ -82,16 +82,16 @@ class MovesTest {
     try (SeerCluster cluster = restless(bound, () -> {})) {
       cluster.roundTrips(NEAR);
       long termBefore = cluster.at(cluster.leader(P1)).cluster().partition(P1).leadership().term();
-      await().atMost(PATIENCE).until(() -> cluster.moves() >= 3);
+      await().atMost(TIMEOUT).until(() -> cluster.moves() >= 3);
       ReplicaId first = cluster.elector();
       ReplicaId second = cluster.ids().get((cluster.ids().indexOf(first) + 1) % 3);
       await("the track record to be told")
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(() -> cluster.status(second).trackRecord().orElseThrow().moves() >= 3);
       cluster.lead(PartitionId.SYSTEM, second);
 
       await()
-          .atMost(PATIENCE)
+          .atMost(TIMEOUT)
           .until(
               () ->
                   cluster.status(second).partitions().containsKey(P1)
@@ -113,7 +113,7 @@ class MovesTest {
   void shouldGoOnWithTheTrackRecordAfterATimeOff() {
     try (SeerCluster cluster = restless(600, () -> {})) {
       cluster.roundTrips(NEAR);
-      await().atMost(PATIENCE).until(() -> cluster.moves() >= 3);
+      await().atMost(TIMEOUT).until(() -> cluster.moves() >= 3);
 
       cluster.choose(SeerSettings.OFF);
       long moves = cluster.moves();
@@ -133,13 +133,13 @@ class MovesTest {
     try (SeerCluster cluster = new SeerCluster(3, directory, DefaultSettings.of("native"))) {
       cluster.lead(P1, one);
       cluster.lead(PartitionId.SYSTEM, one);
-      await().atMost(PATIENCE).until(() -> cluster.status(one).partitions().containsKey(P1));
+      await().atMost(TIMEOUT).until(() -> cluster.status(one).partitions().containsKey(P1));
       cluster.lead(PartitionId.SYSTEM, two);
 
       List.of(two, three, one).forEach(next -> cluster.lead(P1, next));
 
       cluster.lead(PartitionId.SYSTEM, one);
-      await().atMost(PATIENCE).until(() -> cluster.status(one).partitions().containsKey(P1));
+      await().atMost(TIMEOUT).until(() -> cluster.status(one).partitions().containsKey(P1));
       assertThat(cluster.status(one).partitions().get(P1).moves())
           .extracting(each -> (Decision.Move) each.decision())
           .extracting(Decision.Move::from, Decision.Move::to)

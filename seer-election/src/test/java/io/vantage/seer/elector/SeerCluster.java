@@ -43,7 +43,7 @@ import java.util.function.Function;
 /** Replicas with SEER on a network of chosen delays, and a switch in partition p1. */
 final class SeerCluster implements AutoCloseable {
   static final PartitionId P1 = PartitionId.data(1);
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final DatapathId DPID = new DatapathId(1);
 
@@ -78,7 +78,7 @@ final class SeerCluster implements AutoCloseable {
     Port port = new Port(DPID, 1, "eth1", new MacAddress(1), true, 1_000);
     // Everywhere: a replica refuses commands for a switch that it does not know yet.
     await()
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 running.values().stream()
@@ -167,7 +167,7 @@ final class SeerCluster implements AutoCloseable {
     submit(
         running().get(0), new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, strategy));
     for (ReplicaId replica : running()) {
-      await().atMost(PATIENCE).until(() -> status(replica).strategy().equals(strategy));
+      await().atMost(TIMEOUT).until(() -> status(replica).strategy().equals(strategy));
     }
   }
 
@@ -178,7 +178,7 @@ final class SeerCluster implements AutoCloseable {
   /** Waits for the one replica that decides. */
   ReplicaId elector() {
     return await("elector")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () -> running().stream().filter(replica -> status(replica).deciding()).findFirst(),
             Optional::isPresent)
@@ -196,7 +196,7 @@ final class SeerCluster implements AutoCloseable {
 
   ReplicaId leader(PartitionId partition) {
     return await("leader of " + partition)
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 running().stream()
@@ -209,7 +209,7 @@ final class SeerCluster implements AutoCloseable {
   void lead(PartitionId partition, ReplicaId replica) {
     var log = at(replica).cluster().partition(partition);
     var outcome = log.transfer(replica, Duration.ofSeconds(3)).join();
-    await("leadership after " + outcome).atMost(PATIENCE).until(log::isUpToDateLeader);
+    await("leadership after " + outcome).atMost(TIMEOUT).until(log::isUpToDateLeader);
   }
 
   @Override

@@ -27,7 +27,7 @@ class AgentTest {
   private final SingleReplicaCluster cluster =
       new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
   private final RequestCounters traffic = new RequestCounters();
-  private final List<Telemetry> told = new CopyOnWriteArrayList<>();
+  private final List<Telemetry> received = new CopyOnWriteArrayList<>();
   private double cpu = 0.1;
   private final Agent agent =
       new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false);
@@ -37,7 +37,7 @@ class AgentTest {
     Agent.TELEMETRY.serve(
         cluster.messaging(),
         (from, telemetry) -> {
-          told.add(telemetry);
+          received.add(telemetry);
           return Rpc.acknowledge();
         });
   }
@@ -54,40 +54,40 @@ class AgentTest {
     cluster.comeBack(false);
     agent.start(Duration.ofMillis(100), task -> task);
     Thread.sleep(2_000);
-    assertThat(told).isEmpty();
+    assertThat(received).isEmpty();
 
     cluster.comeBack(true);
     Thread.sleep(2_000);
-    assertThat(told).isNotEmpty();
+    assertThat(received).isNotEmpty();
   }
 
   @Test
   void shouldReportLessOftenWhileStarved() throws InterruptedException {
     agent.start(Duration.ofMillis(100), task -> task);
     serve(3_000);
-    assertThat(told).hasSizeGreaterThan(25);
+    assertThat(received).hasSizeGreaterThan(25);
 
     cpu = 1;
     serve(2_000);
-    told.clear();
+    received.clear();
     serve(3_000);
-    assertThat(told).hasSizeBetween(7, 10);
+    assertThat(received).hasSizeBetween(7, 10);
   }
 
   @Test
-  void shouldTellANewElectorOfAllSwitches() throws InterruptedException {
+  void shouldNotifyANewElectorOfAllSwitches() throws InterruptedException {
     for (int id = 1; id <= SWITCHES; id++) {
       agent.switchRtt(new DatapathId(id), Duration.ofMillis(5));
     }
     agent.start(Duration.ofMillis(100), task -> task);
     Thread.sleep(5_000);
-    assertThat(told.get(told.size() - 1).switches()).hasSizeLessThan(SWITCHES);
+    assertThat(received.get(received.size() - 1).switches()).hasSizeLessThan(SWITCHES);
 
-    told.clear();
+    received.clear();
     cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
     Thread.sleep(1_000);
 
-    assertThat(told.get(0).switches()).hasSize(SWITCHES);
+    assertThat(received.get(0).switches()).hasSize(SWITCHES);
   }
 
   private void serve(int millis) throws InterruptedException {

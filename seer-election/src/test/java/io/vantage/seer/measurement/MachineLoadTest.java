@@ -19,7 +19,7 @@ class MachineLoadTest {
   private long process;
 
   @Test
-  void shouldTellTheShareOfTheCoresThatIsBusy() {
+  void shouldReportTheShareOfTheCoresThatIsBusy() {
     proc("self/status", "Cpus_allowed_list:\t1-2");
     proc("self/cgroup", "0::/");
     stat(100, 100);
@@ -34,7 +34,7 @@ class MachineLoadTest {
   }
 
   @Test
-  void shouldTellTheShareOfItsOwnLimitUnderVersion2() {
+  void shouldReportTheShareOfItsOwnLimitUnderVersion2() {
     groupOfVersion2();
     MachineLoad load = load();
 
@@ -77,7 +77,7 @@ class MachineLoadTest {
   }
 
   @Test
-  void shouldTellTheShareOfALimitAboveItsGroupUnderVersion1() {
+  void shouldReportTheShareOfALimitAboveItsGroupUnderVersion1() {
     proc("self/status", "Cpus_allowed_list:\t0-3");
     proc("self/cgroup", "4:cpu,cpuacct:/a/b\n5:memory:/a/b\n0::/");
     stat(0, 0);
@@ -114,7 +114,7 @@ class MachineLoadTest {
   }
 
   @Test
-  void shouldTellTheShareOfTheTighterOfTwoNestedLimits() {
+  void shouldReportTheShareOfTheTighterOfTwoNestedLimits() {
     machineWithABurner();
     group("cpu/machine/replica/cpu.cfs_quota_us", "1000");
     group("cpu/machine/replica/cpu.cfs_period_us", "10000");

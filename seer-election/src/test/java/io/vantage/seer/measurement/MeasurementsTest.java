@@ -177,7 +177,7 @@ class MeasurementsTest {
   }
 
   @Test
-  void shouldNotTellOfErrorsOfMeasurement() {
+  void shouldNotReportErrorsOfMeasurement() {
     measurements.switchRtt(SWITCH, 0, 10_001);
     measurements.replicaRtt(PEER, 0, 10_001);
 

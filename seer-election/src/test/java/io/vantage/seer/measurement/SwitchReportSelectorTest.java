@@ -26,7 +26,7 @@ class SwitchReportSelectorTest {
   }
 
   @Test
-  void shouldTellAtOnceOfWhatIsNewOrHasChanged() {
+  void shouldReportAtOnceWhatIsNewOrHasChanged() {
     measure(40, 10);
     assertThat(next()).hasSize(40);
     next();
@@ -36,7 +36,7 @@ class SwitchReportSelectorTest {
   }
 
   @Test
-  void shouldTellOfEverySwitchInTurnThoughNothingChanges() {
+  void shouldReportEverySwitchInTurnThoughNothingChanges() {
     measure(40, 10);
     next();
     Set<DatapathId> reported = new HashSet<>();

@@ -26,9 +26,9 @@ class TelemetryInboxTest {
 
   @Test
   void shouldPutTheSwitchesOfSeveralTelemetryTogether() {
-    inbox.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
+    inbox.arrived(R1, telemetryWith(new SwitchReading(ONE, 5, 0)), 0);
 
-    var observation = inbox.arrived(R1, telling(new SwitchReading(TWO, Double.NaN, 7)), 100);
+    var observation = inbox.arrived(R1, telemetryWith(new SwitchReading(TWO, Double.NaN, 7)), 100);
 
     assertThat(observation.atMillis()).isEqualTo(100);
     assertThat(observation.switchRtts()).isEqualTo(Map.of(ONE, 5.0));
@@ -36,10 +36,10 @@ class TelemetryInboxTest {
   }
 
   @Test
-  void shouldForgetSwitchesThatAreNotToldOfAnyMore() {
-    inbox.arrived(R1, telling(new SwitchReading(ONE, 5, 0)), 0);
+  void shouldForgetSwitchesThatAreNoLongerReported() {
+    inbox.arrived(R1, telemetryWith(new SwitchReading(ONE, 5, 0)), 0);
 
-    var observation = inbox.arrived(R1, telling(new SwitchReading(TWO, 6, 0)), 7_001);
+    var observation = inbox.arrived(R1, telemetryWith(new SwitchReading(TWO, 6, 0)), 7_001);
 
     assertThat(observation.switchRtts()).isEqualTo(Map.of(TWO, 6.0));
   }
@@ -95,7 +95,7 @@ class TelemetryInboxTest {
         all);
   }
 
-  private static Telemetry telling(SwitchReading... switches) {
+  private static Telemetry telemetryWith(SwitchReading... switches) {
     return new Telemetry(
         new Load(0, 0, 0), Map.of(), Map.of(), Map.of(), List.of(switches), List.of());
   }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every predictor promises. */
+/** Tests the guarantees of every predictor. */
 class PredictorsTest {
   static Stream<Predictor> predictors() {
     return Stream.of(

@@ -245,7 +245,7 @@ class PlacementTest {
   }
 
   @Test
-  void shouldTellWhatItsMovesSave() {
+  void shouldReportWhatItsMovesSave() {
     cluster.commitRates.get(replica(1)).put(P1, 100.0);
     strategy.candidates = List.of(candidate(1, 10), candidate(2, 4), candidate(3, 7));
     decideAt(0, 1);
@@ -289,7 +289,7 @@ class PlacementTest {
   }
 
   @Test
-  void shouldTellHowSureTheSavingsAre() {
+  void shouldReportHowSureTheSavingsAre() {
     TrackRecord.Minutes minutes = TrackRecord.Minutes.NONE;
     double saved = 0;
     for (double each : new double[] {10, 20, 30, 20, 10, 30}) {
@@ -340,7 +340,7 @@ class PlacementTest {
 
   @Test
   void shouldGoOnWithTheTrackRecordOfThePredecessorButNotWithALeaderThatHasDied() {
-    TrackRecord told =
+    TrackRecord inherited =
         new TrackRecord(
             -5_000,
             7,
@@ -352,7 +352,7 @@ class PlacementTest {
     observeAll(0);
     placement.moved(P1, replica(2), 1_500, Double.NaN);
 
-    placement.continueRecord(told, 1_000);
+    placement.continueRecord(inherited, 1_000);
 
     TrackRecord record = placement.trackRecord(0);
     assertThat(record.moves()).isEqualTo(7);

@@ -13,66 +13,66 @@ class TransferRateLimiterTest {
   private static final ReplicaId R1 = new ReplicaId("r1");
   private static final PartitionId P2 = PartitionId.data(2);
 
-  private final TransferRateLimiter budget =
+  private final TransferRateLimiter limiter =
       new TransferRateLimiter(new PlacementSettings(3, 500, 2_000));
 
   @Test
   void shouldAllowAShortBurstAndThenAnEvenRateInEachPartition() {
     List<Integer> seconds = new ArrayList<>();
     for (int second = 0; second <= 60; second++) {
-      if (budget.allows(P1, 1_000.0 * second)) {
-        budget.acquire(P1, 1_000.0 * second);
+      if (limiter.allows(P1, 1_000.0 * second)) {
+        limiter.acquire(P1, 1_000.0 * second);
         seconds.add(second);
       }
     }
 
     assertThat(seconds).containsExactly(0, 1, 2, 20, 40, 60);
-    assertThat(budget.allows(P2, 60_000)).isTrue();
+    assertThat(limiter.allows(P2, 60_000)).isTrue();
   }
 
   @Test
   void shouldWaitLongerAfterEachTransferThatFails() {
-    budget.failed(P1, R1, 0);
-    assertThat(budget.allows(P1, 1_999)).isFalse();
-    assertThat(budget.allows(P1, 2_000)).isTrue();
-    assertThat(budget.allows(P2, 0)).isTrue();
+    limiter.failed(P1, R1, 0);
+    assertThat(limiter.allows(P1, 1_999)).isFalse();
+    assertThat(limiter.allows(P1, 2_000)).isTrue();
+    assertThat(limiter.allows(P2, 0)).isTrue();
     for (int i = 0; i < 20; i++) {
-      budget.failed(P1, R1, 10_000);
+      limiter.failed(P1, R1, 10_000);
     }
-    assertThat(budget.allows(P1, 12_000)).isTrue();
-    assertThat(budget.isBackingOff(P1, R1, 300_000)).isTrue();
-    assertThat(budget.isBackingOff(P1, R1, 310_000)).isFalse();
-    assertThat(budget.isBackingOff(P1, new ReplicaId("r2"), 10_000)).isFalse();
+    assertThat(limiter.allows(P1, 12_000)).isTrue();
+    assertThat(limiter.isBackingOff(P1, R1, 300_000)).isTrue();
+    assertThat(limiter.isBackingOff(P1, R1, 310_000)).isFalse();
+    assertThat(limiter.isBackingOff(P1, new ReplicaId("r2"), 10_000)).isFalse();
 
-    budget.succeeded(P1, R1, 390_000);
-    budget.failed(P1, R1, 400_000);
-    assertThat(budget.isBackingOff(P1, R1, 402_000)).isFalse();
+    limiter.succeeded(P1, R1, 390_000);
+    limiter.failed(P1, R1, 400_000);
+    assertThat(limiter.isBackingOff(P1, R1, 402_000)).isFalse();
   }
 
   @Test
   void shouldStillAvoidAReplicaThatFailedWhenAnotherTakesOver() {
-    budget.failed(P1, R1, 0);
-    budget.failed(P1, R1, 10_000);
+    limiter.failed(P1, R1, 0);
+    limiter.failed(P1, R1, 10_000);
 
-    budget.succeeded(P1, new ReplicaId("r2"), 11_000);
+    limiter.succeeded(P1, new ReplicaId("r2"), 11_000);
 
-    assertThat(budget.isBackingOff(P1, R1, 13_000)).isTrue();
+    assertThat(limiter.isBackingOff(P1, R1, 13_000)).isTrue();
   }
 
   @Test
   void shouldForgetFailuresOfLongAgo() {
-    budget.failed(P1, R1, 0);
-    budget.failed(P1, R1, 10_000_000);
+    limiter.failed(P1, R1, 0);
+    limiter.failed(P1, R1, 10_000_000);
 
-    assertThat(budget.isBackingOff(P1, R1, 10_002_000)).isFalse();
+    assertThat(limiter.isBackingOff(P1, R1, 10_002_000)).isFalse();
   }
 
   @Test
   void shouldKeepTheMinimumTerm() {
-    budget.succeeded(P1, R1, 1_000);
+    limiter.succeeded(P1, R1, 1_000);
 
-    assertThat(budget.allows(P1, 1_499)).isFalse();
-    assertThat(budget.allows(P1, 1_500)).isTrue();
+    assertThat(limiter.allows(P1, 1_499)).isFalse();
+    assertThat(limiter.allows(P1, 1_500)).isTrue();
   }
 
   @Test

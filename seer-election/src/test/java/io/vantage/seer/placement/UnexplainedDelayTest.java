@@ -10,7 +10,7 @@ class UnexplainedDelayTest {
   private double now;
 
   @Test
-  void shouldTellHowMuchSlowerAReplicaIs() {
+  void shouldReportHowMuchSlowerAReplicaIs() {
     serve(8_000, 40);
     assertThat(surcharge.millis()).isZero();
     serve(12_000, 40);

@@ -134,13 +134,13 @@ final class DirectConnector extends ServerConnector {
             limitsByTokenName.computeIfAbsent(
                 name, unused -> SharedLimit.ofConnections(MAX_CONNECTIONS)));
       }
-      currentShare.get().progress();
+      currentShare.get().recordProgress();
     }
 
     private void moveTo(SharedLimit limit) {
       SharedLimit.Usage share = limit.open(this::close);
       currentShare.getAndSet(share).close();
-      share.hold(1);
+      share.trySetAmount(1);
       if (!isOpen()) {
         share.close();
       }

@@ -111,7 +111,7 @@ final class Transfers {
         filled += count;
         size += count;
         if (filled == CHUNK_BYTES) {
-          share.progress();
+          share.recordProgress();
         }
         checkLimits().ifPresent(this::fail);
       }
@@ -125,7 +125,7 @@ final class Transfers {
       } else if (System.nanoTime() - startNanos > allowed.toNanos()) {
         String rule = "the body must arrive at " + (MIN_BYTES_PER_SECOND >> 10) + " kB/s or faster";
         return Optional.of(new ApiException(408, rule));
-      } else if (!share.hold((long) parts.size() * CHUNK_BYTES)) {
+      } else if (!share.trySetAmount((long) parts.size() * CHUNK_BYTES)) {
         return Optional.of(ApiException.unavailable("too many large bodies are arriving"));
       }
       return Optional.empty();
@@ -170,7 +170,7 @@ final class Transfers {
     // the limit.
     if (first.length < CHUNK_BYTES) {
       context.res().setContentLength(first.length);
-    } else if (!share.hold(retained + CHUNK_BYTES)) {
+    } else if (!share.trySetAmount(retained + CHUNK_BYTES)) {
       HttpServer.fail(context, ApiException.unavailable("too many large answers are being sent"));
       send(context);
       return;
@@ -207,7 +207,7 @@ final class Transfers {
           return;
         }
         out.write(next);
-        share.progress();
+        share.recordProgress();
         next = remaining.readNBytes(CHUNK_BYTES);
       }
     }

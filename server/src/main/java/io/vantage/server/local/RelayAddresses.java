@@ -8,7 +8,8 @@ import io.vantage.model.DatapathId;
  * Computes the loopback addresses of the emulated wide-area network. A connection to such an
  * address reaches a replica through the WAN emulator. The address tells the emulator both the
  * source and the destination, and the port is the replica's own port. {@code
- * mininet-topologies/cluster.py} uses the same scheme.
+ * mininet-topologies/cluster.py} uses the same scheme. These addresses are unrelated to the switch
+ * connections that one replica relays to another.
  */
 public final class RelayAddresses {
   /** Host of the emulator's API. */

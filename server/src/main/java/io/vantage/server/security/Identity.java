@@ -110,17 +110,17 @@ public final class Identity {
     String name = settings.replica().name();
     Path file = files.certificate(name);
     List<X509Certificate> chain = Pem.certificates(file);
-    Keys read =
+    Keys loaded =
         new Keys(
             Pem.key(files.key(name), chain.get(0)),
             chain,
             Pem.certificates(files.certificate(Credentials.AUTHORITY)));
     try {
-      peers.use(settings.replica(), read.key, read.chain, read.authorities);
+      peers.use(settings.replica(), loaded.key, loaded.chain, loaded.authorities);
     } catch (GeneralSecurityException e) {
       throw new IOException(file + " cannot be used: " + e.getMessage(), e);
     }
-    return read;
+    return loaded;
   }
 
   private boolean needsIssuing() throws IOException {

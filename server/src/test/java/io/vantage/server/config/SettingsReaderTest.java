@@ -37,7 +37,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void shouldCountOnePartitionPerMemberUnlessTold() throws IOException {
+  void shouldCountOnePartitionPerMemberByDefault() throws IOException {
     String members =
         "replica = r2, members = [{id=r1,host=127.0.0.1,port=1},{id=r2,host=127.0.0.2,port=1}]";
 
@@ -154,7 +154,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void shouldTellWhereSyntaxIsBroken() throws IOException {
+  void shouldReportWhereSyntaxIsBroken() throws IOException {
     assertThat(problemsOf(file("vantage {\n  replica = r1\n  http { port = \n")))
         .singleElement()
         .satisfies(problem -> assertThat(problem.toString()).contains("vantage.conf:"));
@@ -164,7 +164,7 @@ class SettingsReaderTest {
   }
 
   @Test
-  void shouldTellThatTheFileIsMissing() {
+  void shouldReportThatTheFileIsMissing() {
     assertThat(problemsOf(directory.resolve("none.conf")))
         .extracting(ConfigProblem::toString)
         .containsExactly(directory.resolve("none.conf") + ": does not exist");

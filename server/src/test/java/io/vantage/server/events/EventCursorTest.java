@@ -45,7 +45,7 @@ class EventCursorTest {
   private final RecentEvents recent = new RecentEvents(MAX_EVENTS_PER_PARTITION);
 
   @Test
-  void shouldTellWhatHappensFromNowOnWithTheVectorOfAllPartitions() {
+  void shouldReportWhatHappensFromNowOnWithTheVectorOfAllPartitions() {
     link(P1, 5, 1);
     EventCursor cursor = cursor(ALL, "");
 
@@ -62,18 +62,18 @@ class EventCursorTest {
   @Test
   void shouldGoOnAfterAnIdAtAnotherReplica() {
     RecentEvents other = new RecentEvents(MAX_EVENTS_PER_PARTITION);
-    List<String> told = new ArrayList<>();
+    List<String> eventIds = new ArrayList<>();
     for (int index = 1; index <= 10; index++) {
       link(P1, index, 1);
       other.onEvent(P1, index, linkOf(1));
     }
     EventCursor cursor = cursor(ALL, "p1:0");
-    told.addAll(ids(read(cursor)));
-    String id = told.get(6);
+    eventIds.addAll(ids(read(cursor)));
+    String id = eventIds.get(6);
 
     EventCursor moved = new EventCursor(other, ALL, EventPosition.parseId(id, PARTITIONS), BEHIND);
 
-    assertThat(ids(read(moved))).containsExactlyElementsOf(told.subList(7, 10));
+    assertThat(ids(read(moved))).containsExactlyElementsOf(eventIds.subList(7, 10));
   }
 
   @Test
@@ -108,9 +108,9 @@ class EventCursorTest {
     }
   }
 
-  /** The events of a log entry are told before it counts as applied. */
+  /** The events of a log entry are delivered before it counts as applied. */
   @Test
-  void shouldTellNoGapWhileAnEntryIsBeingApplied() {
+  void shouldReportNoGapWhileAnEntryIsBeingApplied() {
     LocalView view = new LocalView(PARTITIONS);
     try (SingleReplicaCluster busy =
         new SingleReplicaCluster(new ReplicaId("r1"), 2, view::stateMachine)) {
@@ -128,23 +128,23 @@ class EventCursorTest {
   }
 
   @Test
-  void shouldTellAGapOnceAndThenWhatIsThere() {
+  void shouldReportAGapOnceAndThenWhatIsThere() {
     links(P1, 1, 2 * MAX_EVENTS_PER_PARTITION);
 
     EventCursor cursor = cursor(ALL, "p1:3.0");
-    List<String> told = read(cursor);
+    List<String> eventIds = read(cursor);
 
-    assertThat(told).hasSize(1 + MAX_EVENTS_PER_PARTITION);
-    assertThat(told.get(0))
+    assertThat(eventIds).hasSize(1 + MAX_EVENTS_PER_PARTITION);
+    assertThat(eventIds.get(0))
         .contains("event: gap")
         .contains("\"reason\":\"dropped\",\"from\":" + (MAX_EVENTS_PER_PARTITION + 1) + "}")
         .contains("id: system:0.0,p1:" + MAX_EVENTS_PER_PARTITION + ".0,p2:0.0");
-    assertThat(told.get(1)).contains("\"index\":" + (MAX_EVENTS_PER_PARTITION + 1));
+    assertThat(eventIds.get(1)).contains("\"index\":" + (MAX_EVENTS_PER_PARTITION + 1));
     assertThat(read(cursor)).isEmpty();
   }
 
   @Test
-  void shouldTellAGapToThoseForWhomASnapshotHasTakenThePlaceOfEvents() {
+  void shouldReportAGapToThoseForWhomASnapshotHasTakenThePlaceOfEvents() {
     link(P1, 1, 1);
     EventCursor early = cursor(ALL, "p1:1.0");
     EventCursor ahead = cursor(ALL, "p1:12.0");
@@ -152,10 +152,10 @@ class EventCursorTest {
     recent.onEvent(P1, 10, new PartitionRestored(P1));
     link(P1, 13, 1);
 
-    List<String> told = read(early);
-    assertThat(told).hasSize(2);
-    assertThat(told.get(0)).contains("\"reason\":\"restored\",\"from\":13}");
-    assertThat(ids(told).get(0)).contains("p1:10,");
+    List<String> eventIds = read(early);
+    assertThat(eventIds).hasSize(2);
+    assertThat(eventIds.get(0)).contains("\"reason\":\"restored\",\"from\":13}");
+    assertThat(ids(eventIds).get(0)).contains("p1:10,");
     assertThat(ids(read(ahead))).containsExactly("system:0.0,p1:13.0,p2:0.0");
   }
 
@@ -166,10 +166,10 @@ class EventCursorTest {
     String last = lastId(read(cursor));
 
     links(P1, 4, BEHIND + 1);
-    List<String> told = read(cursor);
+    List<String> eventIds = read(cursor);
 
-    assertThat(told).hasSize(1);
-    assertThat(told.get(0))
+    assertThat(eventIds).hasSize(1);
+    assertThat(eventIds.get(0))
         .contains("event: overrun")
         .contains("\"behind\":" + (BEHIND + 1))
         .doesNotContain("id:");
@@ -210,7 +210,7 @@ class EventCursorTest {
   }
 
   @Test
-  void shouldTellLeadershipWithoutAPlaceInTheLogAndOnlyWhenItChanges() {
+  void shouldReportLeadershipWithoutAPlaceInTheLogAndOnlyWhenItChanges() {
     recent.onLeadership(leader(1, "r1"));
     EventCursor cursor = cursor(ALL, "");
     assertThat(read(cursor)).isEmpty();
@@ -219,10 +219,10 @@ class EventCursorTest {
     recent.onLeadership(new Leadership(P1, 2, Optional.empty()));
     recent.onLeadership(leader(2, "r2"));
 
-    List<String> told = read(cursor);
-    assertThat(told).hasSize(2).noneMatch(block -> block.contains("id:"));
-    assertThat(told.get(0)).contains("\"term\":2,\"leader\":null");
-    assertThat(told.get(1)).contains("event: leadership-changed").contains("\"leader\":\"r2\"");
+    List<String> eventIds = read(cursor);
+    assertThat(eventIds).hasSize(2).noneMatch(block -> block.contains("id:"));
+    assertThat(eventIds.get(0)).contains("\"term\":2,\"leader\":null");
+    assertThat(eventIds.get(1)).contains("event: leadership-changed").contains("\"leader\":\"r2\"");
   }
 
   @Test
@@ -232,9 +232,9 @@ class EventCursorTest {
     recent.onEvent(SYSTEM, 1, new ConfigurationChanged("discovery.key", Optional.of("s3cret")));
     recent.onEvent(SYSTEM, 2, new ConfigurationChanged("seer.strategy", Optional.of("native")));
 
-    List<String> told = read(cursor);
-    assertThat(told.get(0)).contains("discovery.key").doesNotContain("s3cret");
-    assertThat(told.get(1)).contains("\"value\":\"native\"");
+    List<String> eventIds = read(cursor);
+    assertThat(eventIds.get(0)).contains("discovery.key").doesNotContain("s3cret");
+    assertThat(eventIds.get(1)).contains("\"value\":\"native\"");
   }
 
   @Test

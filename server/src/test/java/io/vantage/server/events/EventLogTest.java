@@ -120,7 +120,7 @@ class EventLogTest {
   }
 
   @Test
-  void shouldTellEveryLossWhileAReaderIsTooSlow() throws Exception {
+  void shouldReportEveryLossWhileAReaderIsTooSlow() throws Exception {
     long events = 1_000_000;
     EventLog busy = new EventLog(P1, 50);
     Entry last = busy.newest();
@@ -131,8 +131,8 @@ class EventLogTest {
     while (last.position.index() < events && !writer.isCompletedExceptionally()) {
       Entry next = next(busy, last);
       long step = next.position.index() - last.position.index();
-      boolean told = next.before.equals(last.position);
-      if (told ? step != 1 : step <= 1) {
+      boolean isContiguous = next.before.equals(last.position);
+      if (isContiguous ? step != 1 : step <= 1) {
         throw new AssertionError(next.position + " after " + last.position);
       }
       last = next;

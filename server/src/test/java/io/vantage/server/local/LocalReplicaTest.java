@@ -88,7 +88,7 @@ class LocalReplicaTest {
   }
 
   @Test
-  void shouldInsistIfTheProcessDoesNotStop() throws IOException {
+  void shouldKillAProcessThatDoesNotStop() throws IOException {
     LocalReplica replica = setUp();
     ProcessHandle process = replica.start(STUBBORN);
     // The child exists once the trap is set; before that the process would stop.

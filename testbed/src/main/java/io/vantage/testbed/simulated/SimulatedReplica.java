@@ -176,7 +176,7 @@ public final class SimulatedReplica {
   /** Notifies this replica that another process has exited, as a refused TCP connection would. */
   public void notifyExit(ReplicaId other) {
     if (inbox != null) {
-      networkThread.execute(() -> inbox.ended(other));
+      networkThread.execute(() -> inbox.processEnded(other));
     }
   }
 

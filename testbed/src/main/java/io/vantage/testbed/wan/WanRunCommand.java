@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"  vantage wan run --topology internet2 --replicas 3"})
 final class WanRunCommand extends ReplicaSitesCommand {
-  private static final int REPLICAS = 3;
+  private static final int DEFAULT_REPLICAS = 3;
 
   @Option(
       names = "--replicas",
@@ -30,7 +30,7 @@ final class WanRunCommand extends ReplicaSitesCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Sites sites = orUsageError(this::sites);
-    int[] replicaSites = orUsageError(() -> replicaSites(sites, replicas, REPLICAS));
+    int[] replicaSites = orUsageError(() -> replicaSites(sites, replicas, DEFAULT_REPLICAS));
     try (WanEmulator emulator = new WanEmulator(sites, replicaSites)) {
       emulator.status().replicas().stream()
           .map(replica -> replica.id() + " is at " + replica.site())

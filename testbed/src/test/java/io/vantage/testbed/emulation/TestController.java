@@ -23,21 +23,21 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Vantage's own OpenFlow server, and a listener that keeps what switches tell. */
+/** Vantage's own OpenFlow server, and a listener that records what switches send. */
 final class TestController implements SwitchListener, AutoCloseable {
 
   private final OpenFlowServer server;
   private final InetSocketAddress address;
-  private final BlockingQueue<Object> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
 
   TestController() throws Exception {
     InetAddress here = InetAddress.getLoopbackAddress();
-    Duration patient = Duration.ofMinutes(2);
+    Duration longTimeout = Duration.ofMinutes(2);
     server =
         new OpenFlowServer(
             new OpenFlowSettings(
                 new InetSocketAddress(here, 0),
-                new Timeouts(patient, patient, patient, patient),
+                new Timeouts(longTimeout, longTimeout, longTimeout, longTimeout),
                 10_000,
                 4 << 20,
                 2,
@@ -51,13 +51,13 @@ final class TestController implements SwitchListener, AutoCloseable {
   }
 
   /**
-   * The next that a switch tells of this kind: a {@link SwitchChannel} when it has connected, a
-   * {@link PacketIn}, {@link Port}, {@link FlowRemoved}, or a {@link String} when it has gone.
-   * Forgets what came before.
+   * Returns the next event of this kind from a switch: a {@link SwitchChannel} when it has
+   * connected, a {@link PacketIn}, {@link Port}, {@link FlowRemoved}, or a {@link String} when it
+   * has gone. Forgets what came before.
    */
   <T> T next(Class<T> kind) throws InterruptedException {
     while (true) {
-      Object next = told.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      Object next = received.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       if (next == null) {
         throw new AssertionError("no " + kind.getSimpleName());
       } else if (kind.isInstance(next)) {
@@ -81,17 +81,17 @@ final class TestController implements SwitchListener, AutoCloseable {
   @Override
   public void connected(
       SwitchChannel channel, SwitchDescription description, int tables, List<Port> ports) {
-    told.add(channel);
+    received.add(channel);
   }
 
   @Override
   public void packetIn(SwitchChannel channel, PacketIn packet) {
-    told.add(packet);
+    received.add(packet);
   }
 
   @Override
   public void portChanged(SwitchChannel channel, Port port) {
-    told.add(port);
+    received.add(port);
   }
 
   @Override
@@ -99,12 +99,12 @@ final class TestController implements SwitchListener, AutoCloseable {
 
   @Override
   public void flowRemoved(SwitchChannel channel, FlowRemoved removed) {
-    told.add(removed);
+    received.add(removed);
   }
 
   @Override
   public void disconnected(SwitchChannel channel, String reason) {
-    told.add(reason);
+    received.add(reason);
   }
 
   @Override

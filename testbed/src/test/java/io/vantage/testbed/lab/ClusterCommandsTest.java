@@ -41,17 +41,18 @@ class ClusterCommandsTest {
   @TempDir private Path directory;
 
   /** Replicas start slowly on a machine that does much else. */
-  private static final String PATIENCE = "--timeout=180";
+  private static final String TIMEOUT_OPTION = "--timeout=180";
 
   private static final InetSocketAddress FIRST =
       new InetSocketAddress("127.0.0.1", LocalReplica.OPENFLOW_PORT);
   private static final Key APP = new Key("test");
   private static final Key MAP = new Key("big");
 
-  private record Said(int code, String text) {}
+  private record CommandOutput(int code, String text) {}
 
   /** Runs a command of a user whose home lies below the test's directory. */
-  private Said type(String user, String... words) throws IOException, InterruptedException {
+  private CommandOutput type(String user, String... words)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     String home = System.getProperty("vantage.home");
     String classPath =
@@ -68,7 +69,7 @@ class ClusterCommandsTest {
     assertThat(process.waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
         .as("ends: " + command)
         .isTrue();
-    return new Said(process.exitValue(), Files.readString(said));
+    return new CommandOutput(process.exitValue(), Files.readString(said));
   }
 
   @AfterEach
@@ -80,7 +81,8 @@ class ClusterCommandsTest {
   void shouldMeanTheClusterThatRunsWhoeverStartedItAndBringItBackInAnyOrder()
       throws IOException, InterruptedException {
     String ours = directory.resolve("ann/.vantage/cluster").toString();
-    Said started = type("ann", "cluster", "start", "--apps", "learning-switch", PATIENCE);
+    CommandOutput started =
+        type("ann", "cluster", "start", "--apps", "learning-switch", TIMEOUT_OPTION);
     assertThat(started.code()).as(started.text()).isZero();
 
     assertThat(directory.resolve("ann/.vantage/logs/r1.log"))
@@ -91,7 +93,8 @@ class ClusterCommandsTest {
         .containsPattern("r1 +ready")
         .containsPattern("r3 +ready")
         .contains(ours);
-    Said another = type("bob", "cluster", "start", "--dir", directory.resolve("bob/x").toString());
+    CommandOutput another =
+        type("bob", "cluster", "start", "--dir", directory.resolve("bob/x").toString());
     assertThat(another.code()).isEqualTo(ExitCode.FAILED);
     assertThat(another.text())
         .contains("would lose its switches: r1, r2, r3 in " + ours, "'vantage cluster stop'");
@@ -114,7 +117,8 @@ class ClusterCommandsTest {
     String disk = Files.createDirectories(small.data()).toString();
     assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk), "may mount a disk");
     try {
-      assertThat(type("ann", "cluster", "start", "--partitions=1", "--apps=", PATIENCE).code())
+      assertThat(
+              type("ann", "cluster", "start", "--partitions=1", "--apps=", TIMEOUT_OPTION).code())
           .isZero();
 
       makeFirstReplicaLead();
@@ -175,11 +179,11 @@ class ClusterCommandsTest {
     type("ann", "cluster", "kill", "r2");
     type("ann", "cluster", "kill", "r3");
 
-    Said alone = type("ann", "cluster", "restart", "r3", PATIENCE);
-    Said second = type("ann", "cluster", "restart", "r1", PATIENCE);
-    Said rest = type("ann", "cluster", "start", PATIENCE);
+    CommandOutput alone = type("ann", "cluster", "restart", "r3", TIMEOUT_OPTION);
+    CommandOutput second = type("ann", "cluster", "restart", "r1", TIMEOUT_OPTION);
+    CommandOutput rest = type("ann", "cluster", "start", TIMEOUT_OPTION);
 
-    assertThat(alone).isEqualTo(new Said(0, alone.text()));
+    assertThat(alone).isEqualTo(new CommandOutput(0, alone.text()));
     assertThat(alone.text())
         .contains("r3 started. It becomes ready once a majority of the 3 replicas is running");
     assertThat(second.text()).contains("r1 ready after");
@@ -191,12 +195,12 @@ class ClusterCommandsTest {
 
   @Test
   void shouldSayHowSwitchesFindANewReplica() throws Exception {
-    assertThat(type("ann", "cluster", "start", "--replicas=1", PATIENCE).code()).isZero();
+    assertThat(type("ann", "cluster", "start", "--replicas=1", TIMEOUT_OPTION).code()).isZero();
     try (EmulatedNetwork network = new EmulatedNetwork(Topologies.of("linear,2"), List.of(FIRST))) {
       String last = "s" + network.size().switches();
       await().until(() -> type("ann", "switches", "--json").text().contains(last));
 
-      assertThat(type("ann", "member", "add", PATIENCE).text())
+      assertThat(type("ann", "member", "add", TIMEOUT_OPTION).text())
           .contains("2 of 2 switches are not connected to r2")
           .contains("set-controller BRIDGE tcp:127.0.0.1:6653 tcp:127.0.0.2:6653");
     }
@@ -205,7 +209,7 @@ class ClusterCommandsTest {
   @Test
   void shouldAcceptNoSwitchBeforeItsBackupIsRestored() throws Exception {
     String backup = directory.resolve("backup").toString();
-    type("ann", "cluster", "start", "--replicas=1", PATIENCE);
+    type("ann", "cluster", "start", "--replicas=1", TIMEOUT_OPTION);
     type("ann", "app", "start", "acl");
     assertThat(type("ann", "backup", backup).code()).isZero();
     type("ann", "cluster", "stop", "--clean");
@@ -218,7 +222,8 @@ class ClusterCommandsTest {
       await().until(ClusterCommandsTest::acceptsSwitches);
     }
 
-    Said started = type("ann", "cluster", "start", "--replicas=1", "--restore", backup, PATIENCE);
+    CommandOutput started =
+        type("ann", "cluster", "start", "--replicas=1", "--restore", backup, TIMEOUT_OPTION);
     assertThat(started.code()).as(started.text()).isZero();
     await().until(ClusterCommandsTest::acceptsSwitches);
     assertThat(type("ann", "apps").text()).containsPattern("acl .*running");

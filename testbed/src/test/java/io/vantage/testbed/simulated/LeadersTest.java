@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @InVirtualTime
 class LeadersTest {
   private static final int PARTITIONS = 4;
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 
@@ -75,7 +75,7 @@ class LeadersTest {
   }
 
   private void await(BooleanSupplier condition) {
-    long end = simulation.now() + PATIENCE.toNanos();
+    long end = simulation.now() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(simulation.now()).isLessThan(end);
       simulation.sleep(Duration.ofMillis(10));

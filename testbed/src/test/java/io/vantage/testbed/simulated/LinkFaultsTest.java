@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinkFaultsTest {
   private static final int PARTITIONS = 2;
   private static final Duration SECOND = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final long GLANCE_MILLIS = 20;
 
   private static final FaultySwitch.Witness NOBODY =
@@ -106,7 +106,7 @@ class LinkFaultsTest {
           .forEach(other -> cluster.network().delay(id, other, delay));
       cluster.launch(id, this::connect, error -> fail("no start", error));
     }
-    within(PATIENCE, () -> cluster.isComplete() && everywhere(view -> links(view) == 2 * count));
+    within(TIMEOUT, () -> cluster.isComplete() && everywhere(view -> links(view) == 2 * count));
     simulation.sleep(SECOND.multipliedBy(3));
   }
 
@@ -174,10 +174,10 @@ class LinkFaultsTest {
       FaultySwitch sw = switches.get(i % 4);
       int port = 1 + i / 4;
       pause(1, 300);
-      sw.silence(port, true);
+      sw.setSilent(port, true);
       within(SECOND, () -> everywhere(view -> links(view) == 7));
       assertThat(isSettled(sw.at(port))).as("may pass for an edge").isFalse();
-      sw.silence(port, false);
+      sw.setSilent(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
     }
   }
@@ -187,7 +187,7 @@ class LinkFaultsTest {
     start(4, 2, 1);
     congested = true;
 
-    switches.get(0).silence(1, true);
+    switches.get(0).setSilent(1, true);
     simulation.sleep(SECOND.multipliedBy(40));
     assertThat(linksLost).isZero();
 
@@ -198,9 +198,9 @@ class LinkFaultsTest {
   @Test
   void shouldKeepTheLinksOfASwitchThatStallsForSomeRoundsOfProbes() {
     start(4, 2, 1);
-    switches.get(0).set(Defect.DEAF, true);
+    switches.get(0).set(Defect.STALLED, true);
     simulation.sleep(SECOND.multipliedBy(14));
-    switches.get(0).set(Defect.DEAF, false);
+    switches.get(0).set(Defect.STALLED, false);
     simulation.sleep(SECOND.multipliedBy(10));
     assertThat(linksLost).isZero();
   }
@@ -217,7 +217,7 @@ class LinkFaultsTest {
           switch (i % 6) {
             case 0 -> machine::freeze;
             case 1 -> on -> machine.contention(on ? 0.98 : 0);
-            case 2 -> on -> sw.set(Defect.DEAF, on);
+            case 2 -> on -> sw.set(Defect.STALLED, on);
             case 3 -> on -> moveLeader(partition);
             case 4 -> on -> packetInsLost = on ? 0.9 : 0;
             default -> on -> sw.restart();
@@ -235,7 +235,7 @@ class LinkFaultsTest {
   void shouldHoldBackAFlappingLinkWithAnAlarmThoughLeadersMove(boolean silently) {
     start(4, 2, 1);
     FaultySwitch sw = switches.get(0);
-    Consumer<Boolean> works = silently ? up -> sw.silence(1, !up) : up -> sw.setPort(1, up);
+    Consumer<Boolean> works = silently ? up -> sw.setSilent(1, !up) : up -> sw.setPort(1, up);
     for (int i = 1; i <= 10; i++) {
       works.accept(false);
       pause(900, 1000);

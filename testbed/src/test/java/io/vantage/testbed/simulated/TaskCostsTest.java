@@ -16,7 +16,7 @@ class TaskCostsTest {
     "dispatch, dispatch",
     "123, others",
   })
-  void shouldTellKindsOfThreadsByTheirNames(String thread, String kind) {
+  void shouldIdentifyKindsOfThreadsByTheirNames(String thread, String kind) {
     assertThat(TaskCosts.kind(thread)).isEqualTo(kind);
   }
 

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells distant replicas from near ones, by the fastest recent response to any request. A mean
- * would make a busy replica seem distant, and it would then get many small batches just when it
- * needs few large ones. Thread-safe.
+ * Distinguishes distant replicas from near ones, by the fastest recent response to any request. A
+ * mean would make a busy replica seem distant, and it would then get many small batches just when
+ * it needs few large ones. Thread-safe.
  */
 public final class Distances {
   private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(4);

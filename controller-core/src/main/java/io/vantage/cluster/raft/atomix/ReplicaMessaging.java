@@ -125,7 +125,7 @@ public final class ReplicaMessaging
   }
 
   @Override
-  public void ended(ReplicaId replica) {
+  public void processEnded(ReplicaId replica) {
     endListeners.forEach(listener -> listener.accept(replica));
   }
 

@@ -37,9 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * {@code vantage flow list --json} and {@code ovs-ofctl} tell the same of every rule of a switch.
- */
+/** {@code vantage flow list --json} and {@code ovs-ofctl} agree on every rule of a switch. */
 @Tag("slow")
 class FlowsOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();

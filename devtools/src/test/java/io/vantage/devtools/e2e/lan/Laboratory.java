@@ -92,13 +92,13 @@ final class Laboratory implements AutoCloseable {
     try {
       ClusterProcesses.await(what, timeout, condition);
     } catch (IllegalStateException e) {
-      Object told;
+      Object diagnostics;
       try {
-        told = clues.call();
+        diagnostics = clues.call();
       } catch (Exception none) {
-        told = none;
+        diagnostics = none;
       }
-      throw new AssertionError(e.getMessage() + " " + told, e);
+      throw new AssertionError(e.getMessage() + " " + diagnostics, e);
     }
   }
 

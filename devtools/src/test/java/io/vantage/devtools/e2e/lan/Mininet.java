@@ -44,7 +44,7 @@ final class Mininet extends MininetNetwork {
         answer.path("longestGapMs").asDouble());
   }
 
-  /** Switches, links and hosts by their names in Mininet, as the script tells. */
+  /** Switches, links and hosts by their names in Mininet, as the script reports them. */
   JsonNode topology() {
     return run(Map.of("cmd", "topology"));
   }

@@ -104,7 +104,7 @@ final class SharedReplicas {
     return none;
   }
 
-  /** With the settings that it has by default, whatever another test has told it. */
+  /** With the settings that it has by default, whatever another test has configured. */
   private void start(String app) {
     ClusterProcesses.await(
         app + " to be started",
