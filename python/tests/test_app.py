@@ -277,3 +277,17 @@ def test_reports_what_the_switch_says():
         net.until(lambda: refused)
         assert "group:4" in refused[0].request and "BAD_OUT_GROUP" in refused[0].error
     assert stopped
+
+
+def test_shows_and_accepts_names():
+    app, seen = App("names", deadline=60), set()
+    app.on_switch(lambda switch: seen.add(switch.name))
+    app.on_packet_in(lambda packet: packet.flood())
+    with Network("linear,2", app) as net:
+        assert net.reaches("h1", "h2", timeout=120)
+        assert seen == {"s1", "s2"}
+        assert [host.name for host in app.hosts()] == ["h1", "h2"]
+        app.add_flow("s2", "icmp", "drop", table="forwarding")
+        assert "because a rule of names on switch s2 (table 5" in app.trace("h1", "h2")
+        with pytest.raises(VantageError, match="Known: s1, s2"):
+            app.ports("core")

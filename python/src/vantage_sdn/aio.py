@@ -56,6 +56,7 @@ class AsyncClient:
     hosts = _awaitable(Client.hosts)
     path = _awaitable(Client.path)
     paths = _awaitable(Client.paths)
+    trace = _awaitable(Client.trace)
     graph = _awaitable(Client.graph)
     routes = _awaitable(Client.routes)
     change_routes = _awaitable(Client.change_routes)

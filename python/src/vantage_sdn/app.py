@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import collections
 import contextlib
+import dataclasses
 import functools
 import inspect
 import itertools
@@ -190,9 +191,9 @@ class App(Client):
 
     # ---- calls that need the connection
 
-    def packet_out(self, switch: int | Switch, actions: Actions, data: Frame, in_port: int | None = None) -> None:
+    def packet_out(self, switch: int | str | Switch, actions: Actions, data: Frame, in_port: int | None = None) -> None:
         """Sends an Ethernet frame from a switch, and returns at once."""
-        self._send(packet_out(switch_json(switch), in_port or "controller", actions, data))
+        self._send(packet_out(self._dpid(switch), in_port or "controller", actions, data))
 
     def broadcast(self, data: Frame) -> None:
         """Sends an Ethernet frame, such as an ARP request, out of all `edge_ports`. It crosses no link."""
@@ -352,6 +353,10 @@ class App(Client):
     def _notify(self, kind: str, item: Any) -> None:
         if isinstance(item, Switch):
             self._tables[switch_json(item)] = item.forwarding_table
+        if isinstance(item, (Switch, Host)) and item.name is None and self._handlers[kind]:  # Events have no names.
+            path = f"hosts/{item.mac}" if isinstance(item, Host) else f"switches/{switch_json(item)}"
+            with contextlib.suppress(VantageError):
+                item = dataclasses.replace(item, name=self.request("GET", path).get("name"))
         for handler in self._handlers[kind]:
             if rest := self._call(handler, item):
                 self._spawn(rest)

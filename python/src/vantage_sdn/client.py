@@ -45,6 +45,8 @@ class Client:
     If a replica fails, a call is retried at another one. If none answers for ten seconds, it raises `Unavailable`.
     A request that Vantage refuses raises `VantageError` or `NotFound`.
 
+    Switches and tables can be given by name, such as `"s1"`. That costs one more request than a number.
+
     Args:
         name: the owner of this client's rules and shared maps.
         url: one or more replicas. The default is `$VANTAGE_URL`, or else this machine. One replica is enough to find
@@ -60,8 +62,21 @@ class Client:
         """Calls any operation of the REST API, such as `request("PUT", "switches/1/meters/3", {...})`."""
         return self._replicas.request(method, path, body, query, repeat=method != "POST")
 
-    def _list(self, what: str, switch: int | Switch | None = None, **query: Any) -> list[Json]:
-        dpid = None if switch is None else switch_json(switch)
+    def _dpid(self, switch: int | str | Switch) -> str:
+        if isinstance(switch, str):
+            return str(self.request("GET", f"switches/{quote(switch, '')}")["id"])
+        return switch_json(switch)
+
+    def _table(self, table: int | str) -> int:
+        if isinstance(table, int):
+            return table
+        numbers = {each["name"]: int(each["id"]) for each in self._list("names", kind="table")}
+        if table not in numbers:
+            raise NotFound(f"no table is named {table!r}. Known: {', '.join(numbers)}", 404)
+        return numbers[table]
+
+    def _list(self, what: str, switch: int | str | Switch | None = None, **query: Any) -> list[Json]:
+        dpid = None if switch is None else self._dpid(switch)
         items: list[Json] = self.request("GET", what, dpid=dpid, **query)[what]
         return items
 
@@ -69,7 +84,7 @@ class Client:
         """Returns the connected switches."""
         return [Switch.from_json(each) for each in self._list("switches") if each["connected"]]
 
-    def ports(self, switch: int | Switch | None = None) -> list[Port]:
+    def ports(self, switch: int | str | Switch | None = None) -> list[Port]:
         """Returns the ports of all switches or one."""
         return [Port.from_json(each) for each in self._list("ports", switch)]
 
@@ -108,6 +123,10 @@ class Client:
         except NotFound:
             return []
 
+    def trace(self, src: str, dst: str, traffic: str = "ping") -> str:
+        """Returns one sentence that says whether a host can reach another, and why not, as `vantage trace` does."""
+        return str(self.request("POST", "trace", **_endpoints(src, dst), traffic=traffic)["verdict"]["sentence"])
+
     def graph(self) -> Any:
         """Returns the switches and links as a `networkx.MultiDiGraph`. It needs NetworkX.
 
@@ -130,38 +149,38 @@ class Client:
         added = [{"prefix": prefix, "via": via} for prefix, via in (add or {}).items()]
         self.request("POST", "routes", {"add": added, "withdraw": list(withdraw)})
 
-    def counters(self, switch: int | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
+    def counters(self, switch: int | str | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
         """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
-        reading = self.request("GET", "counters", dpid=None if switch is None else switch_json(switch), seconds=seconds)
+        reading = self.request("GET", "counters", dpid=None if switch is None else self._dpid(switch), seconds=seconds)
         return [PortCounters.from_json({**each, "readAt": reading["time"]}) for each in reading["counters"]]
 
-    def flows(self, switch: int | Switch | None = None) -> list[Flow]:
+    def flows(self, switch: int | str | Switch | None = None) -> list[Flow]:
         """Reads the rules of all switches or one, whoever has added them, with their current counters."""
         return [Flow.from_json(each) for each in self._list("flows", switch, all=True, fresh=True)]
 
-    def groups(self, switch: int | Switch | None = None) -> list[Group]:
+    def groups(self, switch: int | str | Switch | None = None) -> list[Group]:
         """Reads the groups of all switches or one, with their current counters."""
         return [Group.from_json(each) for each in self._list("groups", switch)]
 
-    def meters(self, switch: int | Switch | None = None) -> list[Meter]:
+    def meters(self, switch: int | str | Switch | None = None) -> list[Meter]:
         """Reads the meters of all switches or one, with their current counters."""
         return [Meter.from_json(each) for each in self._list("meters", switch)]
 
-    def tables(self, switch: int | Switch | None = None) -> list[Table]:
+    def tables(self, switch: int | str | Switch | None = None) -> list[Table]:
         """Reads the current counters of the flow tables that are in use, of all switches or one."""
         return [Table.from_json(each) for each in self._list("tables", switch)]
 
     def add_flow(
         self,
-        switch: int | Switch,
+        switch: int | str | Switch,
         match: Match,
         actions: Actions,
         *,
         priority: int = 100,
         idle_timeout: int = 0,
         hard_timeout: int = 0,
-        table: int | None = None,
-        goto_table: int | None = None,
+        table: int | str | None = None,
+        goto_table: int | str | None = None,
         meter: int | None = None,
         cookie: int = 0,
         ephemeral: bool = False,
@@ -187,6 +206,7 @@ class Client:
             if len(rule["actions"]) == 1 and "controller" in rule["actions"][0].lower():
                 return  # the table-miss rule already does this
             raise ValueError("the table-miss rule belongs to Vantage. Give a rule for all packets priority 1")
+        goto_table = None if goto_table is None else self._table(goto_table)
         if goto_table is not None and goto_table <= rule["table"]:
             raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 15")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout), ("cookie", cookie)
@@ -196,17 +216,17 @@ class Client:
         else:
             self._store("POST", "flows", rule, wait="ADDED")
 
-    def add_flows(self, switch: int | Switch, text: str) -> None:
+    def add_flows(self, switch: int | str | Switch, text: str) -> None:
         """Adds rules as `ovs-ofctl add-flows` does, one from each line. The default table is 0, as it is there."""
-        self._store("POST", f"switches/{switch_json(switch)}/flows/text", {"text": text}, wait="ADDED")
+        self._store("POST", f"switches/{self._dpid(switch)}/flows/text", {"text": text}, wait="ADDED")
 
     def remove_flow(
         self,
-        switch: int | Switch,
+        switch: int | str | Switch,
         match: Match,
         *,
         priority: int = 100,
-        table: int | None = None,
+        table: int | str | None = None,
         ephemeral: bool = False,
     ) -> None:
         """Removes a rule, if it exists. The arguments must be those with which it was added."""
@@ -217,7 +237,7 @@ class Client:
             self._remove("flows", key)
 
     def add_group(
-        self, switch: int | Switch, group: int, kind: str, buckets: Iterable[Actions], weights: Sequence[int] = ()
+        self, switch: int | str | Switch, group: int, kind: str, buckets: Iterable[Actions], weights: Sequence[int] = ()
     ) -> None:
         """Adds or replaces a group for the action `group:ID`, for example `add_group(1, 7, "select", [2, 3])`.
 
@@ -236,9 +256,9 @@ class Client:
         for item in items if kind == "fast-failover" else []:
             outputs = re.findall(r"output:(\w+)", ",".join(item["actions"]))
             item["watchPort"] = outputs[0] if outputs else None
-        self._put(f"switches/{switch_json(switch)}/groups/{group}", {"type": kind, "buckets": items})
+        self._put(f"switches/{self._dpid(switch)}/groups/{group}", {"type": kind, "buckets": items})
 
-    def add_meter(self, switch: int | Switch, meter: int, kbps: int = 0, *, pps: int = 0, burst: int = 0) -> None:
+    def add_meter(self, switch: int | str | Switch, meter: int, kbps: int = 0, *, pps: int = 0, burst: int = 0) -> None:
         """Adds or replaces a meter for `add_flow(..., meter=ID)`, which drops the traffic above a rate.
 
         Returns when the switch has it, and raises `VantageError` if the switch refuses it.
@@ -251,15 +271,15 @@ class Client:
         if bool(kbps) == bool(pps):
             raise ValueError("a meter needs either kbps or pps")
         definition = {"unit": "kbps" if kbps else "packets-per-second", "rate": kbps or pps, "burst": burst}
-        self._put(f"switches/{switch_json(switch)}/meters/{meter}", definition)
+        self._put(f"switches/{self._dpid(switch)}/meters/{meter}", definition)
 
-    def remove_group(self, switch: int | Switch, group: int) -> None:
+    def remove_group(self, switch: int | str | Switch, group: int) -> None:
         """Removes a group, if it exists. Remove the rules that use it first."""
-        self._remove(f"switches/{switch_json(switch)}/groups/{group}")
+        self._remove(f"switches/{self._dpid(switch)}/groups/{group}")
 
-    def remove_meter(self, switch: int | Switch, meter: int) -> None:
+    def remove_meter(self, switch: int | str | Switch, meter: int) -> None:
         """Removes a meter, if it exists. Remove the rules that use it first."""
-        self._remove(f"switches/{switch_json(switch)}/meters/{meter}")
+        self._remove(f"switches/{self._dpid(switch)}/meters/{meter}")
 
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name."""
@@ -269,13 +289,13 @@ class Client:
         """Returns a dictionary that the cluster stores under this client's name."""
         return SharedMap(self._replicas, f"apps/{quote(self.name, '')}/maps/{quote(name, '')}/entries")
 
-    def _key(self, switch: int | Switch, match: Match, priority: int, table: int | None) -> Json:
-        dpid = switch_json(switch)
+    def _key(self, switch: int | str | Switch, match: Match, priority: int, table: int | str | None) -> Json:
+        dpid = self._dpid(switch)
         if table is None:
             if dpid not in self._tables:
                 self._tables[dpid] = self.request("GET", f"switches/{dpid}").get("forwardingTable", 0)
             table = self._tables[dpid]
-        return {"dpid": dpid, "table": table, "priority": priority, "match": match_json(match)}
+        return {"dpid": dpid, "table": self._table(table), "priority": priority, "match": match_json(match)}
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
         for warning in self._replicas.request(method, path, {**item, "owner": self.name}, query).get("warnings", []):

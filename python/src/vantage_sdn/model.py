@@ -1,6 +1,6 @@
 """Defines the values that describe a network, and their JSON forms.
 
-A switch is identified by its datapath ID, which is an int.
+A switch is identified by its datapath ID, which is an int. The methods of a client also take its name.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ _RESERVED_PORTS = {"controller": 0xFFFFFFFD, "local": 0xFFFFFFFE}
 def switch_json(switch: int | Switch) -> str:
     number = switch.id if isinstance(switch, Switch) else switch
     if not isinstance(number, int):
-        raise TypeError(f"a switch is named by its datapath ID, such as 1 for s1, but got {switch!r}")
+        raise TypeError(f"this needs the datapath ID of a switch, such as 1 for s1, but got {switch!r}")
     return f"{number:016x}"
 
 
@@ -83,11 +83,15 @@ class Switch:
     """`"1.0"`, `"1.3"` or `"1.4"`."""
     forwarding_table: int
     """The default table for rules. Packets pass firewall, limits and other policies before it."""
+    name: str | None = field(default=None, compare=False)
+    """For example `"s1"`."""
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Switch:
         connected = present and json["connected"]
-        return Switch(int(json["id"], 16), connected, json.get("openflow", ""), json.get("forwardingTable", 0))
+        return Switch(
+            int(json["id"], 16), connected, json.get("openflow", ""), json.get("forwardingTable", 0), json.get("name")
+        )
 
 
 @dataclass(frozen=True)
@@ -138,6 +142,8 @@ class Host:
     switch: int
     port: int
     present: bool = True
+    name: str | None = field(default=None, compare=False)
+    """For example `"web"`. A host that is gone has none."""
 
     @property
     def ip(self) -> str | None:
@@ -146,7 +152,14 @@ class Host:
 
     @staticmethod
     def from_json(json: Json, present: bool = True) -> Host:
-        return Host(json["mac"], json["vlan"], tuple(json["addresses"]), *_connect_point(json["location"]), present)
+        return Host(
+            json["mac"],
+            json["vlan"],
+            tuple(json["addresses"]),
+            *_connect_point(json["location"]),
+            present,
+            json.get("name"),
+        )
 
 
 @dataclass(frozen=True)
