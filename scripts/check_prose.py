@@ -19,6 +19,9 @@ from pathlib import Path
 HOME = Path(__file__).resolve().parent.parent
 SHIPPED_MODULES = ("controller-core", "openflow-southbound", "seer-election", "apps", "server", "testbed")
 
+GENERATED = {HOME / "docs/reference/commands.md", HOME / "docs/reference/rest.md"}
+"""The texts of these pages are checked in the code."""
+
 JAVA_STRING = r'"""(?:\\.|[^\\])*?"""|"(?:\\.|[^"\\\n])*"'
 JAVA_TOKEN = re.compile(rf"//.*?\n|/\*.*?\*/|'(?:\\.|[^'\\])+'|((?:{JAVA_STRING})(?:\s*\+\s*(?:{JAVA_STRING}))*)", re.S)
 """Matches a comment, a character, or, as group 1, strings that are joined with '+'."""
@@ -40,8 +43,10 @@ Text = tuple[str, str]
 
 def pages() -> list[Path]:
     """Returns the pages to check."""
-    docs = HOME.glob("docs/**/*.md")
-    return sorted([*docs, HOME / "README.md", HOME / "CONTRIBUTING.md", HOME / "python" / "README.md"])
+    docs = set(HOME.glob("docs/**/*.md")) - GENERATED
+    return sorted(
+        [*docs, HOME / "README.md", HOME / "CONTRIBUTING.md", HOME / "SECURITY.md", HOME / "python" / "README.md"]
+    )
 
 
 def sources() -> list[Path]:

@@ -23,7 +23,12 @@ SOURCES = [
         for file in HOME.glob(f"{folder}/**/*.py")
     ),
 ]
-PAGES = [HOME / "CONTRIBUTING.md", *HOME.glob("docs/development/*.md"), *HOME.glob("docs/adr/*.md")]
+PAGES = [
+    HOME / "CONTRIBUTING.md",
+    HOME / "docs/concepts/guarantees.md",
+    *HOME.glob("docs/development/*.md"),
+    *HOME.glob("docs/adr/*.md"),
+]
 
 
 def test_should_name_only_code_that_exists():

@@ -12,6 +12,9 @@ from harness import HOME, LAUNCHER
 
 pytestmark = pytest.mark.slow
 
+COMMITTED = {page: page.read_text() for page in check_prose.GENERATED}
+"""The generated pages as they were before any test has built the site."""
+
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Path:
@@ -62,6 +65,12 @@ def test_should_not_build_with_a_broken_link(tmp_path: Path) -> None:
 
     assert build.returncode != 0
     assert [line.split()[-1] for line in build.stderr.splitlines()] == ["gone.md", "page.md#nowhere"]
+
+
+@pytest.mark.usefixtures("site")
+def test_should_keep_the_reference_in_the_repository_up_to_date() -> None:
+    outdated = [page.name for page, text in COMMITTED.items() if page.read_text() != text]
+    assert not outdated, "'./vantage docs' has updated these pages. Commit them"
 
 
 def test_should_follow_the_rules_for_prose() -> None:
