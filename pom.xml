@@ -208,6 +208,14 @@
         <version>${micrometer.version}</version>
         <exclusions>
           <exclusion>
+            <groupId>org.hdrhistogram</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+          <exclusion>
             <groupId>org.jspecify</groupId>
             <artifactId>*</artifactId>
           </exclusion>
@@ -257,6 +265,14 @@
         <version>${openflowjava.version}</version>
         <exclusions>
           <exclusion>
+            <groupId>org.opendaylight.openflowplugin.openflowjava</groupId>
+            <artifactId>openflow-protocol-spi</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.opendaylight.mdsal.model</groupId>
+            <artifactId>ietf-type-util</artifactId>
+          </exclusion>
+          <exclusion>
             <groupId>org.opendaylight.infrautils</groupId>
             <artifactId>*</artifactId>
           </exclusion>
@@ -269,8 +285,8 @@
             <artifactId>*</artifactId>
           </exclusion>
           <exclusion>
-            <groupId>tech.pantheon.triemap</groupId>
-            <artifactId>*</artifactId>
+            <groupId>org.opendaylight.yangtools</groupId>
+            <artifactId>util</artifactId>
           </exclusion>
         </exclusions>
       </dependency>

@@ -138,7 +138,7 @@ class RyuGateway(Gateway):
         python = python_with_os_ken()
         environment = {**os.environ, "RYU_SOURCE": self._settings.ryu_source}
         if python != sys.executable:
-            environment["VANTAGE_SKIPPED_PYTHON"] = sys.executable
+            environment["VANTAGE_PYTHON_WITHOUT_OS_KEN"] = sys.executable
         return await self._start(
             python, "-B", "-m", "vantage_ryu.manager", *listen, *self._words, env=environment, stop_signal=signal.SIGINT
         )

@@ -51,7 +51,7 @@ def load(manager: AppManager, names: list[str]) -> None:
             sys.exit("this app needs tinyrpc. Run 'sudo apt-get install python3-tinyrpc' or 'pip install tinyrpc'")
         if any(missing and name.split(".")[0] == missing for name in names):
             sys.exit(f"there is no file or module {next(name for name in names if name.split('.')[0] == missing)}")
-        if isinstance(error, ModuleNotFoundError) and (python := os.environ.get("VANTAGE_SKIPPED_PYTHON")):
+        if isinstance(error, ModuleNotFoundError) and (python := os.environ.get("VANTAGE_PYTHON_WITHOUT_OS_KEN")):
             sys.exit(
                 f"{error}. The apps run with {sys.executable}, because {python} lacks os-ken. To use its packages, "
                 f"run: {python} -m pip install os-ken routes webob tinyrpc"

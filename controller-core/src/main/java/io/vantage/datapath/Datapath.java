@@ -232,7 +232,7 @@ public final class Datapath {
       check(out.actions(), /* packetOut= */ true);
       new Pipeline(new FrameContext(Frame.of(out.data())), out.inPort(), out.data())
           .apply(out.actions());
-    } else if (message instanceof SwitchMessage.ClearCookies clear) {
+    } else if (message instanceof SwitchMessage.DeleteByCookie clear) {
       removeIf(
           each -> (each.rule.cookie() & clear.mask()) == clear.cookie(), FlowRemoved.Reason.DELETE);
     } else if (message instanceof SwitchMessage.GroupMod mod) {

@@ -1,7 +1,7 @@
 package io.vantage.southbound;
 
 import io.vantage.model.rule.FlowRule;
-import io.vantage.southbound.SwitchMessage.ClearCookies;
+import io.vantage.southbound.SwitchMessage.DeleteByCookie;
 
 /**
  * Converts between the cookie that a rule's owner chose and the cookie on the switch. On the
@@ -39,8 +39,8 @@ public final class Cookies {
    * @param cookie the cookie as the owner chose it
    * @param mask the bits to compare, or 0 to delete all ephemeral rules
    */
-  public static ClearCookies clearEphemeral(long cookie, long mask) {
-    return new ClearCookies(EPHEMERAL | (cookie & mask & OWNER_BITS), ~OWNER_BITS | mask);
+  public static DeleteByCookie clearEphemeral(long cookie, long mask) {
+    return new DeleteByCookie(EPHEMERAL | (cookie & mask & OWNER_BITS), ~OWNER_BITS | mask);
   }
 
   /** Returns whether a cookie from a switch belongs to a replicated rule. */

@@ -127,14 +127,14 @@ public interface SwitchChannel {
   }
 
   /**
-   * Deletes rules by cookie like {@link SwitchMessage.ClearCookies}, but also works with OpenFlow
+   * Deletes rules by cookie like {@link SwitchMessage.DeleteByCookie}, but also works with OpenFlow
    * 1.0. It reads the rules and deletes them one by one. A rule with the same key that is installed
    * meanwhile is deleted too.
    *
    * @param shouldContinue returns whether to continue after the rules have been read
    */
   default CompletableFuture<Void> clearOneByOne(
-      SwitchMessage.ClearCookies filter, BooleanSupplier shouldContinue) {
+      SwitchMessage.DeleteByCookie filter, BooleanSupplier shouldContinue) {
     return flowStatistics()
         .thenAccept(
             flows -> {

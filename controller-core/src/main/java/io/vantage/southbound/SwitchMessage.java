@@ -26,8 +26,8 @@ public sealed interface SwitchMessage {
    * Deletes the flow rules of all tables whose cookie equals {@code cookie} in the bits of {@code
    * mask}. OpenFlow 1.0 can only delete {@link #ALL}.
    */
-  record ClearCookies(long cookie, long mask) implements SwitchMessage {
-    public static final ClearCookies ALL = new ClearCookies(0, 0);
+  record DeleteByCookie(long cookie, long mask) implements SwitchMessage {
+    public static final DeleteByCookie ALL = new DeleteByCookie(0, 0);
   }
 
   /**

@@ -28,7 +28,7 @@ import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
-import io.vantage.southbound.SwitchMessage.ClearCookies;
+import io.vantage.southbound.SwitchMessage.DeleteByCookie;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -256,7 +256,7 @@ final class SwitchSession {
    * mastership, so that it does not remove new rules.
    */
   private void clearEphemeralRules() {
-    ClearCookies all = Cookies.clearEphemeral(0, 0);
+    DeleteByCookie all = Cookies.clearEphemeral(0, 0);
     if (channel.version() == OpenFlowVersion.OF_1_0 || !channel.send(all)) {
       context.whenDone(
           channel.clearOneByOne(all, context::isMaster),

@@ -23,19 +23,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps broadcasts and multicasts from the hosts to which the list denies them. Such a frame does
- * not name its receivers, so the list is applied once more at their ports, as if the frame were
- * addressed to the hosts there. The app "forwarding" sends its floods through these rules, and
- * {@link ReceiverGuard} applies them to packet-outs.
+ * Stops broadcasts and multicasts from reaching the hosts that the access list protects. Such a
+ * frame does not name its receivers, so the list is applied once more at their ports, as if the
+ * frame were addressed to the hosts there. The app "forwarding" sends its floods through these
+ * rules, and {@link ReceiverGuard} applies them to packet-outs.
  */
 record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
   /** All multicast addresses, and the two broadcast addresses of IPv4. */
-  private static final List<IpPrefix> GROUPS =
+  private static final List<IpPrefix> MULTICAST_AND_BROADCAST =
       List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
 
   List<FlowRule> all() {
     List<Endpoint> denied = rules.stream().flatMap(AccessRule::deniedReceivers).distinct().toList();
-    List<ConnectPoint> guarded =
+    List<ConnectPoint> portsWithDeniedReceivers =
         view.topology().portsOf(sw.id()).stream()
             .map(Port::connectPoint)
             .filter(port -> !view.topology().hasLinkFrom(port))
@@ -45,7 +45,7 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
     for (AccessRule rule : rules) {
       list.add(
           rule.cookie(),
-          guarded.stream().flatMap(port -> matches(rule, port)).toList(),
+          portsWithDeniedReceivers.stream().flatMap(port -> matches(rule, port)).toList(),
           flow -> {
             if (rule.allow()) {
               flow.output(ForwardingLayout.guardedPort(flow.build()).orElseThrow());
@@ -53,27 +53,31 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
           });
     }
     List<FlowRule> all = new ArrayList<>(list.rules(view));
-    for (ConnectPoint port : guarded) {
+    for (ConnectPoint port : portsWithDeniedReceivers) {
       Neighbours.DISCOVERY.forEach(
           match ->
               all.add(
-                  aboveLines(Stage.RECEIVERS, match.and(Field.IN_PORT.is(port.port())))
+                  ruleAboveTheList(Stage.RECEIVERS, match.and(Field.IN_PORT.is(port.port())))
                       .output(port.port())
                       .build()));
     }
-    guarded.stream()
+    portsWithDeniedReceivers.stream()
         .flatMap(this::hostsAt)
         .filter(host -> denied.stream().anyMatch(to -> !to.isHost() && to.includes(host)))
-        .forEach(host -> GROUPS.forEach(groups -> all.add(dropInFramesTo(host, groups))));
+        .forEach(
+            host ->
+                MULTICAST_AND_BROADCAST.forEach(groups -> all.add(dropInFramesTo(host, groups))));
     return all;
   }
 
   private Stream<Match> matches(AccessRule rule, ConnectPoint port) {
     return rule.traffic().directions().stream()
         .flatMap(
-            way ->
-                destinationAt(port, way.dst(), rule).map(to -> way.between(way.src(), to)).stream())
-        .flatMap(way -> way.matches(hosts, /* strict= */ rule.allow()).stream())
+            direction ->
+                destinationAt(port, direction.dst(), rule)
+                    .map(to -> direction.between(direction.src(), to))
+                    .stream())
+        .flatMap(direction -> direction.matches(hosts, /* strict= */ rule.allow()).stream())
         .distinct()
         .map(match -> match.and(Field.IN_PORT.is(port.port())));
   }
@@ -89,19 +93,23 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
     if (rule.allow()
         ? hostsAt(port).allMatch(to::includes)
         : hostsAt(port).anyMatch(to::includes)) {
-      return Optional.of(to.wholeFamilies());
+      return Optional.of(to.anyAddressOfSameVersion());
     }
     return to.prefix()
         .filter(
             prefix ->
                 rule.allow()
-                    && GROUPS.stream().anyMatch(groups -> groups.contains(prefix.address())))
+                    && MULTICAST_AND_BROADCAST.stream()
+                        .anyMatch(groups -> groups.contains(prefix.address())))
         .map(Endpoint::of);
   }
 
-  /** A packet to a group inside a frame to one host is not flooded, and would evade a prefix. */
+  /**
+   * Drops IP multicasts that are sent to a host's own MAC address. They are not flooded, so they
+   * would evade a rule that denies the host's prefix.
+   */
   private FlowRule dropInFramesTo(Host host, IpPrefix groups) {
-    return aboveLines(
+    return ruleAboveTheList(
             Stage.ACCESS,
             Match.of(
                 Field.ETH_DST.is(host.mac()),
@@ -110,7 +118,7 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
         .build();
   }
 
-  private FlowRule.Builder aboveLines(Stage stage, Match match) {
+  private FlowRule.Builder ruleAboveTheList(Stage stage, Match match) {
     return DesiredRules.rule(sw, stage, AclRules.EXEMPT + 1, match, Acl.NAME);
   }
 

@@ -105,7 +105,7 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
   }
 
   /** Returns the endpoint for all addresses of the families that this one can match. */
-  public Endpoint wholeFamilies() {
+  public Endpoint anyAddressOfSameVersion() {
     return isHost ? ANY : prefix.map(some -> of(new IpPrefix(some.address(), 0))).orElse(ANY);
   }
 

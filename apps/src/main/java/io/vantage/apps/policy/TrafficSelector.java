@@ -180,10 +180,10 @@ public record TrafficSelector(
    */
   public List<Match> matches(NamedHosts hosts, boolean strict) {
     Set<Match> matches = new LinkedHashSet<>();
-    for (TrafficSelector way : directions()) {
+    for (TrafficSelector direction : directions()) {
       for (boolean v4 : families(src, dst, protocol)) {
-        for (var from : way.src.conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, strict)) {
-          for (var to : way.dst.conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, strict)) {
+        for (var from : direction.src.conditions(v4, Field.ETH_SRC, Field.IP_SRC, hosts, strict)) {
+          for (var to : direction.dst.conditions(v4, Field.ETH_DST, Field.IP_DST, hosts, strict)) {
             matches.addAll(matches(v4, Stream.concat(from.stream(), to.stream()).toList()));
           }
         }

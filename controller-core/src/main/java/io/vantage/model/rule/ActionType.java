@@ -1,5 +1,7 @@
 package io.vantage.model.rule;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
@@ -22,6 +24,13 @@ public record ActionType<A extends Action>(
     Class<A> type,
     IntFunction<A> maker,
     ToIntFunction<A> number) {
+  public ActionType {
+    checkArgument(
+        code < NICIRA || bits == 0,
+        "%s has an argument, so it needs its own code in NiciraActions",
+        name);
+  }
+
   /** Marks the code of an extension of Open vSwitch. */
   public static final int NICIRA = 1 << 16;
 

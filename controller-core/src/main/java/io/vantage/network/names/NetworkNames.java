@@ -1,10 +1,7 @@
 package io.vantage.network.names;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
-import io.vantage.model.Port;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.GatewayMode;
@@ -61,7 +58,10 @@ public final class NetworkNames {
   private Map<String, String> read(Names.Kind kind) {
     Map<String, String> names = new LinkedHashMap<>();
     switch (kind) {
-      case SWITCH -> topology.switches().forEach((id, sw) -> names.put(id.toString(), ownName(sw)));
+      case SWITCH ->
+          topology
+              .switches()
+              .forEach((id, sw) -> names.put(id.toString(), sw.description().datapath()));
       case PORT -> topology.ports().forEach((at, port) -> names.put(at.toString(), port.name()));
       case HOST -> addHosts(names);
       case TABLE -> addTables(names);
@@ -76,19 +76,6 @@ public final class NetworkNames {
             });
     names.values().removeIf(name -> !Names.isName(name));
     return names;
-  }
-
-  /**
-   * Open vSwitch describes a datapath as "None" by default, but names the local port after the
-   * bridge.
-   */
-  private String ownName(SwitchInfo sw) {
-    String described = sw.description().datapath();
-    Port local = topology.ports().get(new ConnectPoint(sw.id(), PortNumbers.LOCAL));
-    if (Names.isName(described) && !described.equals("None")) {
-      return described;
-    }
-    return local == null ? "" : local.name();
   }
 
   private void addHosts(Map<String, String> names) {

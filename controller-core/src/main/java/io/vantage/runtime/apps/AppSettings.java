@@ -18,7 +18,7 @@ final class AppSettings<C extends Record> implements NetworkListener {
   private final NetworkView view;
   private final AppSettingsReader reader;
   private final Consumer<C> onChange;
-  final AtomicBoolean changed = new AtomicBoolean();
+  final AtomicBoolean isDeliveryPending = new AtomicBoolean();
   private C current;
 
   /**
@@ -44,13 +44,13 @@ final class AppSettings<C extends Record> implements NetworkListener {
   @Override
   public void onEvent(PartitionId partition, long index, NetworkEvent event) {
     boolean affectsApp =
-        event instanceof NetworkEvent.ConfigurationChanged setting
-                && setting.key().equals(Apps.settingsKey(app.name))
+        event instanceof NetworkEvent.ConfigurationChanged change
+                && change.key().equals(Apps.settingsKey(app.name))
             || event instanceof NetworkEvent.PartitionRestored;
-    if (affectsApp && changed.compareAndSet(false, true)) {
+    if (affectsApp && isDeliveryPending.compareAndSet(false, true)) {
       app.thread.execute(
           () -> {
-            changed.set(false);
+            isDeliveryPending.set(false);
             apply();
           });
     }

@@ -308,7 +308,9 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   private boolean mayAct() {
     return hasCaughtUp()
-        && settings.map(current -> current.readable && !current.changed.get()).orElse(true)
+        && settings
+            .map(current -> current.readable && !current.isDeliveryPending.get())
+            .orElse(true)
         && app.isEnabled();
   }
 

@@ -20,7 +20,7 @@ import io.vantage.runtime.flooding.PortLists;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
 import io.vantage.southbound.SwitchMessage;
-import io.vantage.southbound.SwitchMessage.ClearCookies;
+import io.vantage.southbound.SwitchMessage.DeleteByCookie;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.time.Duration;
@@ -301,7 +301,7 @@ public final class SwitchHandle implements Switch {
 
   @Override
   public boolean removeEphemeral(long cookie, long mask) {
-    ClearCookies clear = Cookies.clearEphemeral(cookie, mask);
+    DeleteByCookie clear = Cookies.clearEphemeral(cookie, mask);
     if (version() != OpenFlowVersion.OF_1_0 || !isActive()) {
       return isActive() && channel.send(clear);
     }

@@ -20,7 +20,18 @@ final class Javadoc {
   private static final List<String> MODULES = List.of("controller-core", "seer-election");
   private static final List<String> PACKAGES =
       Stream.of(
-              "northbound", "model", "model.packet", "network", "path", "cluster", "seer.placement")
+              "northbound",
+              "model",
+              "model.rule",
+              "model.counters",
+              "model.layout",
+              "model.packet",
+              "network",
+              "network.topology",
+              "network.names",
+              "path",
+              "cluster",
+              "seer.placement")
           .map("io.vantage."::concat)
           .toList();
 

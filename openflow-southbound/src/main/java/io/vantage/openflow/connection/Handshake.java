@@ -1,6 +1,7 @@
 package io.vantage.openflow.connection;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -9,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Hello;
@@ -257,8 +259,30 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
               features.ports().forEach(this::addPort); // in OpenFlow 1.0
               found.forEach(this::addPort);
               List<SwitchDescription> known = descriptions.join();
-              complete(features, known.isEmpty() ? SwitchDescription.UNKNOWN : known.get(0));
+              complete(
+                  features,
+                  withBridgeName(
+                      Iterables.getFirst(known, SwitchDescription.UNKNOWN),
+                      Iterables.concat(features.ports(), found)));
             });
+  }
+
+  /**
+   * By default, Open vSwitch describes a datapath as "None", but names its local port after the
+   * bridge.
+   */
+  private static SwitchDescription withBridgeName(SwitchDescription given, Iterable<Port> ports) {
+    for (Port port : ports) {
+      if (port.number() == PortNumbers.LOCAL && given.datapath().equals("None")) {
+        return new SwitchDescription(
+            given.manufacturer(),
+            given.hardware(),
+            given.software(),
+            given.serialNumber(),
+            port.name());
+      }
+    }
+    return given;
   }
 
   private List<SwitchDescription> withoutDescription(Throwable failure) {

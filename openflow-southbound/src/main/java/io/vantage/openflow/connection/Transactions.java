@@ -67,7 +67,7 @@ final class Transactions {
   private static final int MULTIPART_HEADER_BYTES = 16;
 
   /** The timeout of a whole multipart reply, as a multiple of the timeout of one part. */
-  private static final int MAX_EXTENSIONS = 10;
+  private static final int WHOLE_REPLY_TIMEOUT_FACTOR = 10;
 
   /** The maximum memory of a parsed reply, as a multiple of its length on the wire. */
   private static final int MEMORY_PER_BYTE = 4;
@@ -452,7 +452,7 @@ final class Transactions {
   }
 
   /**
-   * Returns the first of {@code count} consecutive IDs. The IDs never wrap around the end of the
+   * Returns the first of {@code count} consecutive IDs. One such range never crosses the end of the
    * 32-bit range, so they can be compared as unsigned numbers.
    */
   private int reserveXids(int count) {
@@ -490,7 +490,8 @@ final class Transactions {
             || request.replyType == MessageType.GET_CONFIG_REPLY
             || request.replyType == MessageType.MULTIPART_REPLY;
     long timeoutNanos = timeout.toNanos() * (slow ? SLOW_REQUEST_FACTOR : 1);
-    long remainingNanos = request.beganNanos + MAX_EXTENSIONS * timeoutNanos - System.nanoTime();
+    long remainingNanos =
+        request.beganNanos + WHOLE_REPLY_TIMEOUT_FACTOR * timeoutNanos - System.nanoTime();
     request.timer =
         new Deadline(
             channel.eventLoop(),

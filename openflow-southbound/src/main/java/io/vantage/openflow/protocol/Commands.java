@@ -1,6 +1,6 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.UnsupportedFeatureException.STRICT;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.FAIL_IF_UNSUPPORTED;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -15,8 +15,8 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Meter;
 import io.vantage.southbound.SwitchMessage;
-import io.vantage.southbound.SwitchMessage.ClearCookies;
 import io.vantage.southbound.SwitchMessage.Command;
+import io.vantage.southbound.SwitchMessage.DeleteByCookie;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchMessage.GroupMod;
 import io.vantage.southbound.SwitchMessage.MeterMod;
@@ -64,8 +64,8 @@ public final class Commands {
       } else if (message instanceof PacketOut packet) {
         MessageType.begin(version, MessageType.PACKET_OUT, xid, out);
         write(packet, v10, out);
-      } else if (message instanceof ClearCookies clear) {
-        check(!v10 || clear.equals(ClearCookies.ALL), "OpenFlow 1.0 has no cookie masks");
+      } else if (message instanceof DeleteByCookie clear) {
+        check(!v10 || clear.equals(DeleteByCookie.ALL), "OpenFlow 1.0 has no cookie masks");
         MessageType.begin(version, MessageType.FLOW_MOD, xid, out);
         write(clear, v10, out);
       } else if (message instanceof GroupMod mod) {
@@ -134,7 +134,7 @@ public final class Commands {
   }
 
   /** Writes the deletion of all rules whose cookie matches. */
-  private static void write(ClearCookies clear, boolean v10, ByteBuf out) {
+  private static void write(DeleteByCookie clear, boolean v10, ByteBuf out) {
     FlowRule any = ANY_RULE.withCookie(clear.cookie());
     write(any, clear.mask(), ALL_TABLES << 8 | DELETE, /* notify= */ false, v10, out);
   }
@@ -180,9 +180,9 @@ public final class Commands {
       match = Oxm.readMatch(in.skipBytes(2));
     }
     if (command == DELETE && match.equals(Match.ANY)) {
-      return new ClearCookies(cookie & cookieMask, cookieMask);
+      return new DeleteByCookie(cookie & cookieMask, cookieMask);
     } else if (command == ADD) {
-      Actions.readInstructions(in, v10, match, rule, STRICT);
+      Actions.readInstructions(in, v10, match, rule, FAIL_IF_UNSUPPORTED);
     } else if (command != DELETE_STRICT) {
       throw new UnsupportedFeatureException("flow-mod command " + command);
     }
@@ -214,7 +214,8 @@ public final class Commands {
     int inPort = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
     int length = in.readUnsignedShort();
     in.skipBytes(v10 ? 0 : 6);
-    List<Action> actions = Actions.read(in.readSlice(length), v10, /* udp= */ false, STRICT);
+    List<Action> actions =
+        Actions.read(in.readSlice(length), v10, /* udp= */ false, FAIL_IF_UNSUPPORTED);
     return new PacketOut(buffer, inPort, actions, ByteBufUtil.getBytes(in));
   }
 
@@ -253,7 +254,8 @@ public final class Commands {
         throw new UnsupportedFeatureException("a bucket that watches a group");
       }
       List<Action> actions =
-          Actions.read(bucket.skipBytes(4), /* v10= */ false, /* udp= */ false, STRICT);
+          Actions.read(
+              bucket.skipBytes(4), /* v10= */ false, /* udp= */ false, FAIL_IF_UNSUPPORTED);
       buckets.add(new Group.Bucket(weight, watchPort, actions));
     }
     return new GroupMod(command, new Group(dpid, id, type, buckets, ""));

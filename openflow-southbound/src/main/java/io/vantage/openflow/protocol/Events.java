@@ -62,7 +62,7 @@ public final class Events {
         reason > PacketIn.INVALID_TTL ? PacketIn.ACTION : reason,
         message.getUnsignedByte(start + 15),
         Cookies.withoutTag(message.getLong(start + 16)),
-        Oxm.context(message, match + 4, match + length),
+        Oxm.readPipelineFields(message, match + 4, match + length),
         data);
   }
 

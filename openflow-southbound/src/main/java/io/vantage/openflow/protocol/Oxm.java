@@ -1,6 +1,6 @@
 package io.vantage.openflow.protocol;
 
-import static io.vantage.openflow.protocol.UnsupportedFeatureException.STRICT;
+import static io.vantage.openflow.protocol.UnsupportedFeatureException.FAIL_IF_UNSUPPORTED;
 import static io.vantage.openflow.protocol.UnsupportedFeatureException.skipIfUnsupported;
 
 import io.netty.buffer.ByteBuf;
@@ -143,7 +143,7 @@ final class Oxm {
    * Returns the fields for {@link PacketIn#context} from the OXMs between two indices. Unknown ones
    * are skipped.
    */
-  static Match context(ByteBuf in, int from, int end) {
+  static Match readPipelineFields(ByteBuf in, int from, int end) {
     if (end - from <= 8) {
       return Match.ANY; // There is only the ingress port.
     }
@@ -176,7 +176,7 @@ final class Oxm {
    * @throws IllegalArgumentException if {@link Match} does not allow the combination of fields
    */
   static Match readMatch(ByteBuf in) {
-    return readMatch(in, STRICT);
+    return readMatch(in, FAIL_IF_UNSUPPORTED);
   }
 
   /** Reads an ofp_match, but skips unsupported fields and passes the reasons to {@code skipped}. */

@@ -11,7 +11,7 @@ public final class UnsupportedFeatureException extends RuntimeException {
    * A handler that rethrows the exception. Pass this handler as {@code skipped} if an unsupported
    * part must fail the whole message.
    */
-  static final Consumer<RuntimeException> STRICT =
+  static final Consumer<RuntimeException> FAIL_IF_UNSUPPORTED =
       part -> {
         throw part;
       };

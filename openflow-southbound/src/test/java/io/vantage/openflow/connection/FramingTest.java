@@ -98,7 +98,7 @@ class FramingTest extends ServerTest {
       }
       assertThat(listener.next().what()).isEqualTo("disconnected");
       try (RawSwitch again = new RawSwitch(address()).handshake13(3)) {
-        assertThat(listener.connected().send(SwitchMessage.ClearCookies.ALL)).isTrue();
+        assertThat(listener.connected().send(SwitchMessage.DeleteByCookie.ALL)).isTrue();
       }
       assertThat(first.socket.isClosed()).isFalse();
     }

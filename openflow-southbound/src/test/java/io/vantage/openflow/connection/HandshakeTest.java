@@ -200,7 +200,7 @@ class HandshakeTest extends ServerTest {
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel channel = listener.connected();
       org.awaitility.Awaitility.await().pollDelay(Duration.ofMillis(2500)).until(() -> true);
-      channel.send(io.vantage.southbound.SwitchMessage.ClearCookies.ALL);
+      channel.send(io.vantage.southbound.SwitchMessage.DeleteByCookie.ALL);
       assertThat(peer.read(14).version()).isEqualTo(4);
     }
   }
@@ -231,7 +231,7 @@ class HandshakeTest extends ServerTest {
         listener.next();
         SwitchChannel channel = listener.connected();
         awaitPackets(1);
-        channel.eventLoop().execute(() -> channel.send(SwitchMessage.ClearCookies.ALL));
+        channel.eventLoop().execute(() -> channel.send(SwitchMessage.DeleteByCookie.ALL));
         newer.socket.setSoTimeout(TIMEOUT_MILLIS);
         assertThat(newer.read(14).version()).isEqualTo(4);
       }

@@ -147,7 +147,7 @@ class OpenVSwitchTest {
     }
     check("slave", get(channel.requestRole(Role.SLAVE, 11)), new RoleReply(Role.SLAVE, 11));
     Map<Integer, SwitchError> errors =
-        get(channel.sendAndConfirm(List.of(SwitchMessage.ClearCookies.ALL)));
+        get(channel.sendAndConfirm(List.of(SwitchMessage.DeleteByCookie.ALL)));
     check("slaves cannot write", errors.get(0).kind(), Kind.IS_SLAVE);
     get(channel.requestRole(Role.MASTER, 12));
   }
@@ -203,7 +203,7 @@ class OpenVSwitchTest {
             : SampleRules.ofVersion13(channel.dpid()).stream()
                 .filter(rule -> !SampleRules.hasLargePort(rule))
                 .toList();
-    confirm(SwitchMessage.ClearCookies.ALL);
+    confirm(SwitchMessage.DeleteByCookie.ALL);
     confirm(
         rules.stream()
             .map(rule -> new FlowMod(FlowMod.Command.ADD, rule, false))
@@ -231,7 +231,7 @@ class OpenVSwitchTest {
             .map(rule -> new FlowMod(FlowMod.Command.DELETE, rule, false))
             .toArray(SwitchMessage[]::new));
     check("rules after removal", readRules(), Set.of());
-    confirm(SwitchMessage.ClearCookies.ALL);
+    confirm(SwitchMessage.DeleteByCookie.ALL);
     check(
         "flows shown after clearing",
         ovs("ovs-ofctl", "-O", ofctl(), "dump-flows", BRIDGE).contains("actions"),
@@ -246,7 +246,7 @@ class OpenVSwitchTest {
     }
     confirm(many.toArray(SwitchMessage[]::new));
     check("many rules, in parts", readRules().size(), 2_000);
-    confirm(SwitchMessage.ClearCookies.ALL);
+    confirm(SwitchMessage.DeleteByCookie.ALL);
   }
 
   private Set<FlowRule> readRules() throws Exception {
@@ -267,7 +267,7 @@ class OpenVSwitchTest {
 
   private void packets() throws Exception {
     FlowRule miss = FlowRule.on(channel.dpid()).priority(0).output(PortNumbers.CONTROLLER).build();
-    confirm(SwitchMessage.ClearCookies.ALL, add(miss, false));
+    confirm(SwitchMessage.DeleteByCookie.ALL, add(miss, false));
     byte[] frame = new byte[60];
     frame[12] = 0x12;
     channel.send(

@@ -92,7 +92,7 @@ final class SampleMessages {
       Meter meter = new Meter(DPID, 3, Meter.Unit.PACKETS_PER_SECOND, 1000, 50, "");
       commands.add(new GroupMod(Command.MODIFY, group));
       commands.add(new MeterMod(Command.MODIFY, meter));
-      commands.add(new SwitchMessage.ClearCookies(0x1200, 0xff00));
+      commands.add(new SwitchMessage.DeleteByCookie(0x1200, 0xff00));
     }
     return commands;
   }

@@ -80,12 +80,12 @@ class WireBytesTest {
 
   @Test
   void shouldClearAllTables() {
-    assertThat(write(out -> Commands.write(V13, SwitchMessage.ClearCookies.ALL, 7, out)))
+    assertThat(write(out -> Commands.write(V13, SwitchMessage.DeleteByCookie.ALL, 7, out)))
         .isEqualTo(
             hex(
                 "04 0e 0038 00000007 0000000000000000 0000000000000000 ff 03 0000 0000 0000 ffffffff"
                     + "ffffffff ffffffff 0000 0000 0001 0004 00000000"));
-    assertThat(write(out -> Commands.write(V10, SwitchMessage.ClearCookies.ALL, 7, out)))
+    assertThat(write(out -> Commands.write(V10, SwitchMessage.DeleteByCookie.ALL, 7, out)))
         .isEqualTo(
             hex(
                 "01 0e 0048 00000007 003820ff"
@@ -95,7 +95,7 @@ class WireBytesTest {
 
   @Test
   void shouldClearByCookie() {
-    SwitchMessage clear = new SwitchMessage.ClearCookies(0x5645_0000_0000_0000L, 0xffffL << 48);
+    SwitchMessage clear = new SwitchMessage.DeleteByCookie(0x5645_0000_0000_0000L, 0xffffL << 48);
     assertThat(write(out -> Commands.write(V13, clear, 7, out)))
         .isEqualTo(
             hex(

@@ -64,7 +64,7 @@ public record ManualMoves(
             limit.plusSeconds(10),
             "the result of the transfer is not known yet");
     if (outcome instanceof TransferOutcome.Aborted aborted) {
-      String text = Types.word(aborted.reason()) + ": " + aborted.detail();
+      String text = Types.jsonName(aborted.reason()) + ": " + aborted.detail();
       throw aborted.reason() == TransferOutcome.Reason.TIMEOUT
           ? ApiException.timeout(text)
           : ApiException.conflict(text);

@@ -89,6 +89,9 @@ public record ReplicatedState(Cluster cluster, Network network) {
     }
   }
 
+  /**
+   * Commits a command. This replica may show it only later, unless you call {@link #awaitApplied}.
+   */
   public Commit commit(NetworkCommand command) {
     return Commit.of(Await.commit(network.submit(command)));
   }

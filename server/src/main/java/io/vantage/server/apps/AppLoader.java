@@ -27,6 +27,7 @@ final class AppLoader extends URLClassLoader {
           "io.vantage.model.",
           "io.vantage.network.",
           "io.vantage.path.",
+          "io.vantage.concurrent.",
           "io.vantage.cluster.",
           "io.vantage.seer.placement.",
           "org.slf4j.");

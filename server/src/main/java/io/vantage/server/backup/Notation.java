@@ -19,12 +19,11 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
-import com.google.common.base.Throwables;
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.FieldError;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
@@ -124,7 +123,7 @@ enum Notation {
       }
       return document == null ? MissingNode.getInstance() : document;
     } catch (JsonProcessingException e) {
-      if (Throwables.getRootCause(e) instanceof CharConversionException) {
+      if (!Utf8.isWellFormed(text)) {
         throw invalid(1, "it is not text in UTF-8. A backup is for 'vantage restore'");
       } else if (e.getCause() instanceof MarkedYAMLException yaml) {
         throw invalid(yaml.getProblemMark().getLine() + 1, yaml.getProblem());

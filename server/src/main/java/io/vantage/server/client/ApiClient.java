@@ -223,7 +223,7 @@ public final class ApiClient {
     String where =
         failures.size() == 1
             ? failures.get(0)
-            : "any of %d addresses from %s. Start one with 'vantage run' or 'vantage cluster start'"
+            : "any of %d addresses from %s. Start one with 'vantage run' or 'vantage cluster start', or wait if it is starting"
                 .formatted(failures.size(), failures.get(0));
     throw ApiException.unavailable("no replica answers at " + where);
   }

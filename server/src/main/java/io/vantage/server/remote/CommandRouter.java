@@ -32,7 +32,7 @@ final class CommandRouter {
   /** The outcome of a command. */
   enum Outcome {
     SENT,
-    LOST,
+    POSSIBLY_LOST,
     TRY_AGAIN
   }
 
@@ -62,9 +62,9 @@ final class CommandRouter {
       // was not sent is retried.
       return sent
           ? Outcome.SENT
-          : request.command() instanceof ClearRules ? Outcome.TRY_AGAIN : Outcome.LOST;
+          : request.command() instanceof ClearRules ? Outcome.TRY_AGAIN : Outcome.POSSIBLY_LOST;
     } catch (UnsupportedOperationException | IllegalArgumentException unsupported) {
-      return Outcome.LOST;
+      return Outcome.POSSIBLY_LOST;
     }
   }
 
@@ -101,7 +101,7 @@ final class CommandRouter {
    */
   private void finish(Command request, Outcome outcome) {
     if (outcome != Outcome.SENT && !(request.command() instanceof ClearRules)) {
-      remoteApps.lost(request.app());
+      remoteApps.countLostCommand(request.app());
     }
   }
 
@@ -116,7 +116,7 @@ final class CommandRouter {
         .exceptionally(
             error ->
                 Throwables.getRootCause(error) instanceof TimeoutException
-                    ? Outcome.LOST
+                    ? Outcome.POSSIBLY_LOST
                     : Outcome.TRY_AGAIN);
   }
 }

@@ -294,7 +294,7 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   /** Counts a command of an app that has not reached its switch. */
-  void lost(String app) {
+  void countLostCommand(String app) {
     Optional.ofNullable(running.get(app)).ifPresent(each -> each.lost.incrementAndGet());
   }
 

@@ -49,7 +49,8 @@ final class BackupResource implements BackupApi {
   @Override
   public RawResponse exportState(ExportFormat format, boolean stale) {
     return limit.call(
-        () -> new RawResponse("application/" + Types.word(format), exports.write(format, stale)));
+        () ->
+            new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));
   }
 
   @Override

@@ -87,7 +87,7 @@ record MetricsResource(
             Lists.transform(admin.alarms.list(Optional.empty()), AlarmApi.AlarmResponse::kind));
     Metric active = new Metric(registry, "alarms", "Active alarms, as this replica sees them.");
     EnumSet.allOf(AlarmApi.AlarmKind.class)
-        .forEach(kind -> active.set(kinds.count(kind), "kind", Types.word(kind)));
+        .forEach(kind -> active.set(kinds.count(kind), "kind", Types.jsonName(kind)));
     new Metric(
             registry,
             "certificate_expiry_timestamp_seconds",
@@ -109,7 +109,7 @@ record MetricsResource(
     addHistogram(
         registry,
         "flow_installation",
-        "Time from the commit of a rule until that of its switch's confirmation, for a sample of the rules.",
+        "Time from the commit of a rule until its switch's confirmation is committed, for a sample of the rules.",
         delays.installations);
   }
 

@@ -287,7 +287,7 @@ class OpenApiTest {
 
   private static Stream<Method> apiMethods() throws IOException {
     return ClassPath.from(FlowApi.class.getClassLoader())
-        .getTopLevelClasses(FlowApi.class.getPackageName())
+        .getTopLevelClassesRecursive(Json.class.getPackageName())
         .stream()
         .flatMap(each -> Stream.of(each.load().getDeclaredMethods()))
         .filter(method -> method.isAnnotationPresent(Route.class));

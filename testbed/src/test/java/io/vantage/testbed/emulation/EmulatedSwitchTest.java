@@ -136,7 +136,7 @@ class EmulatedSwitchTest {
     assertThat(controller.next(FlowRemoved.class))
         .extracting(FlowRemoved::key, FlowRemoved::cookie, FlowRemoved::reason)
         .containsExactly(web.key(), 7L, FlowRemoved.Reason.DELETE);
-    assertThat(refusal(SwitchMessage.ClearCookies.ALL)).isEmpty();
+    assertThat(refusal(SwitchMessage.DeleteByCookie.ALL)).isEmpty();
     assertThat(rules()).isEmpty();
   }
 
@@ -223,7 +223,7 @@ class EmulatedSwitchTest {
     assertThat(get(channel.requestRole(Role.NO_CHANGE, 0)))
         .isEqualTo(new RoleReply(Role.EQUAL, -1));
     assertThat(get(channel.requestRole(Role.MASTER, 9))).isEqualTo(new RoleReply(Role.MASTER, 9));
-    assertThat(refusal(new SwitchMessage.ClearCookies(0x70000, 0xf0000))).isEmpty();
+    assertThat(refusal(new SwitchMessage.DeleteByCookie(0x70000, 0xf0000))).isEmpty();
     assertThat(rules()).extracting(FlowRule::priority).containsExactly(2);
 
     try (TestController other = new TestController()) {

@@ -170,7 +170,8 @@ public record IntentRequest(
       String name, Optional<?> value, boolean allowed, boolean required, List<FieldError> errors) {
     if (!allowed && value.isPresent()) {
       errors.add(
-          new FieldError(name, "is not allowed in an intent of type " + Types.word(type.get())));
+          new FieldError(
+              name, "is not allowed in an intent of type " + Types.jsonName(type.get())));
     } else if (required && allowed && value.isEmpty()) {
       errors.add(new FieldError(name, "is missing"));
     }

@@ -22,7 +22,7 @@ public interface BackupApi {
   String STALE =
       "Use this replica's own copy of the state, which may lack the latest changes."
           + " This works even if no majority of the replicas is running.";
-  String REPEATABLE =
+  String SAFE_TO_RETRY_NOTE =
       " The body is checked before anything changes. Only the differences are applied, one after the"
           + " other. After a failure, send the request again.";
 
@@ -76,7 +76,7 @@ public interface BackupApi {
       value = "POST restore",
       consumes = BACKUP_TYPE,
       maxBytes = MAX_BACKUP_BYTES,
-      notes = "Removes everything that the backup does not have." + REPEATABLE)
+      notes = "Removes everything that the backup does not have." + SAFE_TO_RETRY_NOTE)
   @Description("Restores the cluster from a backup of this or another cluster")
   DifferenceResponse restoreBackup(@QueryParameters ApplyOptions options, @Body byte[] backup);
 
@@ -100,7 +100,7 @@ public interface BackupApi {
           "The body is an export. Each of its sections replaces that part of the"
               + " cluster's state, except that apps are"
               + " never removed."
-              + REPEATABLE)
+              + SAFE_TO_RETRY_NOTE)
   @Description("Replaces the desired state with that of an export")
   DifferenceResponse importState(@QueryParameters ApplyOptions options, @Body byte[] export);
 }

@@ -4,10 +4,6 @@ import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.vantage.apps.fragments.Fragments;
-import io.vantage.apps.segments.Segments;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
@@ -21,8 +17,6 @@ import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
-import io.vantage.network.StateKey;
-import io.vantage.runtime.apps.PacketRequests;
 import io.vantage.server.api.ActionSpec;
 import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Commit;
@@ -41,7 +35,6 @@ import io.vantage.southbound.Cookies;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -194,15 +187,6 @@ public interface FlowApi {
       @Description("Instructions and actions of a foreign rule that Vantage does not support.")
           Optional<List<String>> unknownActions) {
 
-    private static final Set<String> INTERNAL_OWNERS =
-        Set.of(
-            StateKey.CORE,
-            PacketRequests.OWNER,
-            Fragments.NAME,
-            ForwardingLayout.OWNER,
-            RouterLayout.OWNER,
-            Segments.NAME);
-
     /** Returns the response for a rule of the replicated state. */
     public static FlowResponse of(
         FlowEntry entry, String reason, Optional<FlowCounters> counters, Optional<Instant> readAt) {
@@ -210,7 +194,7 @@ public interface FlowApi {
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
-          entry.state() != FlowState.FAILED && INTERNAL_OWNERS.contains(entry.rule().owner()),
+          InternalRules.includes(entry),
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
           counters.map(it -> it.durationMillis() / 1000.0),

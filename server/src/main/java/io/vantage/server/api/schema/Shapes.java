@@ -102,7 +102,7 @@ final class Shapes {
     if (kind.isRecord()) {
       return component(kind);
     } else if (kind.isEnum()) {
-      return Shape.choice(kind, Types::word);
+      return Shape.choice(kind, Types::jsonName);
     }
     return switch (kind.getSimpleName()) {
       case "String" -> Shape.text(min, max);

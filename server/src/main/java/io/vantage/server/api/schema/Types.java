@@ -46,7 +46,7 @@ public final class Types {
   private final SimpleModule module = new SimpleModule();
 
   public Types() {
-    serialize(Enum.class, Types::word);
+    serialize(Enum.class, Types::jsonName);
     module.setDeserializers(
         new SimpleDeserializers() {
           @Override
@@ -58,7 +58,7 @@ public final class Types {
   }
 
   /** Returns the name of an enum constant in JSON, for example {@code fast-failover}. */
-  public static String word(Enum<?> constant) {
+  public static String jsonName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

@@ -49,7 +49,7 @@ final class AppChange extends ApiOptions {
   /** Starts or stops an app, and waits until all replicas have done so. */
   Outcome setState(String app, RunState state) {
     warn(apps().setStateOfApp(app, new AppStateRequest(state)).warnings());
-    return await(app, status -> status.state().name().equals(state.name()), Types.word(state));
+    return await(app, status -> status.state().name().equals(state.name()), Types.jsonName(state));
   }
 
   InstallResponse upload(Path jar) {
@@ -96,7 +96,7 @@ final class AppChange extends ApiOptions {
       boolean upToDate = status.attempt() == app.attempt();
       if (!isUnreachable(status) && !(upToDate && reached.test(status))) {
         String reason = status.reason().isEmpty() ? "" : " (" + status.reason() + ")";
-        missing.add(replica.getKey() + " " + Types.word(status.state()) + reason);
+        missing.add(replica.getKey() + " " + Types.jsonName(status.state()) + reason);
         failed |=
             upToDate
                 && (status.state() == AppOnReplica.State.FAILED

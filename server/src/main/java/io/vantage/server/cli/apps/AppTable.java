@@ -52,7 +52,7 @@ final class AppTable {
         app.name(),
         Columns.text(app.order()),
         app.builtIn() ? "-" : app.sha256().isEmpty() ? app.version() : status.version(),
-        Types.word(status.state()),
+        Types.jsonName(status.state()),
         status.packets().orElse(0L),
         status.failures().orElse(0L),
         status.late().orElse(0L),

@@ -61,7 +61,8 @@ public final class PolicyCommands {
           result.passed()
               ? "ok    %s%n".formatted(result.test())
               : "FAIL  %s%n      line %d is %s: %s%n"
-                  .formatted(result.test(), line, Types.word(result.outcome()), result.reason()));
+                  .formatted(
+                      result.test(), line, Types.jsonName(result.outcome()), result.reason()));
     }
     api.warn(response.warnings());
     api.print(

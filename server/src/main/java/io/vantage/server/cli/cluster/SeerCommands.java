@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
     footer = "  vantage seer --watch",
     subcommands = SeerRunCommand.class)
 public final class SeerCommands implements Runnable {
-  private static final String PARTS =
+  private static final String SCORE_LEGEND =
       """
         switches     path of packets from the switches
         sources      path of commands from other replicas
@@ -62,7 +62,7 @@ public final class SeerCommands implements Runnable {
         "Without PARTITION, it prints one line for each partition. SCORE is the"
             + " predicted commit delay if the candidate were the leader, so the lowest is"
             + " best. It is the sum of these parts:",
-        PARTS
+        SCORE_LEGEND
       },
       footer = "  vantage seer explain p1")
   static void explain(
@@ -146,7 +146,7 @@ public final class SeerCommands implements Runnable {
     out.println();
     if (explanation.candidates().stream()
         .anyMatch(candidate -> candidate.partsMs().containsKey("majority"))) {
-      out.println(PARTS + "\n"); // Other strategies name their parts after replicas.
+      out.println(SCORE_LEGEND + "\n"); // Other strategies name their parts after replicas.
     }
     new Columns<PastMove>()
         .add("SECONDS AGO", move -> Columns.decimal(move.msAgo().map(millis -> millis / 1e3), 1))
@@ -165,7 +165,7 @@ public final class SeerCommands implements Runnable {
         status.strategy(),
         status.elector().map(ReplicaId::name).orElse("none"),
         status.term(),
-        status.trackRecord().map(SeerCommands::effect).orElse(""));
+        status.trackRecord().map(SeerCommands::trackRecordText).orElse(""));
     if (!status.sites().isEmpty()) {
       out.println("seer.sites = " + status.sites().toString().replace(" ", ""));
     }
@@ -190,7 +190,7 @@ public final class SeerCommands implements Runnable {
 
   private static String decision(PlacementSummary partition) {
     DecisionResponse decision = partition.decision();
-    return Types.word(decision.kind())
+    return Types.jsonName(decision.kind())
         + decision.to().map(to -> " to " + to).orElse("")
         + ": "
         + decision.reason();
@@ -201,7 +201,7 @@ public final class SeerCommands implements Runnable {
         && partition.measuredMs().orElse(0.0) > partition.predictedMs().orElse(0.0);
   }
 
-  private static String effect(TrackRecordResponse record) {
+  private static String trackRecordText(TrackRecordResponse record) {
     Duration age = Duration.ofMillis(record.sinceMsAgo());
     String period =
         age.toHours() >= 48

@@ -77,7 +77,7 @@ final class EventText {
   }
 
   private static Optional<String> changed(EventChange change, String subject) {
-    return Optional.of(Types.word(change) + " " + subject);
+    return Optional.of(Types.jsonName(change) + " " + subject);
   }
 
   private static Optional<String> changed(EventChange change, String subject, EntryStatus status) {
@@ -99,6 +99,6 @@ final class EventText {
     String reason = move.reason().isEmpty() ? "" : " (" + move.reason() + ")";
     return Optional.of(
         "%s from %s to %s %s%s"
-            .formatted(move.dpid(), move.from(), move.to(), Types.word(move.phase()), reason));
+            .formatted(move.dpid(), move.from(), move.to(), Types.jsonName(move.phase()), reason));
   }
 }

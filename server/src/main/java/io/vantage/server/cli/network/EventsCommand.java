@@ -101,7 +101,7 @@ public final class EventsCommand extends LocalCommand {
   }
 
   private EventType parseType(String name) {
-    Map<String, EventType> known = Maps.uniqueIndex(List.of(EventType.values()), Types::word);
+    Map<String, EventType> known = Maps.uniqueIndex(List.of(EventType.values()), Types::jsonName);
     return Optional.ofNullable(known.get(name))
         .orElseThrow(
             () ->
