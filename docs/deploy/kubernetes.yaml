@@ -1,4 +1,6 @@
 # Three replicas on three nodes; see docs/operations/deploy.md.
+# Replace the name of the image before you apply this file.
+# Tested with Kubernetes 1.34. The effect of the PodDisruptionBudget and of the NetworkPolicy is untested.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -80,7 +82,7 @@ spec:
         resources:
           requests: { storage: 10Gi }
 ---
-# Who drains nodes waits for a majority.
+# Draining nodes stops only one replica at a time, so that a majority keeps running.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
