@@ -577,6 +577,7 @@ class PageTest {
       ClusterProcesses.await(
           "p1 to be led elsewhere", TIMEOUT, () -> cluster.leaderOf("p1", 0) != delayed);
       emulator.wan().delay(delayed, 0);
+      assertThatANewPageShowsTheMoveFrom(cluster.replicas().get(delayed).id());
 
       int cut = cluster.leaderOf("p1", 0);
       emulator.wan().cut(cut, true);
@@ -588,6 +589,19 @@ class PageTest {
       assertThat(load.lost(TIMEOUT)).isEmpty();
       assertThat(load.acknowledgedCount()).isPositive();
     }
+  }
+
+  private static void assertThatANewPageShowsTheMoveFrom(String replica) {
+    openPage(0, "#tab=seer");
+    awaitText("moves", "p1 moved from " + replica + " to r.: \\w");
+    browser.await(
+        "a curve that begins before the latest move",
+        TIMEOUT,
+        """
+        (([curve, mark]) => curve.width > 0 && curve.x < mark.x)(
+            [".measured", ".mark path"].map(part => document.querySelector(`#chart ${part}`).getBBox()))
+        """);
+    browser.open("about:blank");
   }
 
   private static void awaitRtt(double expectedMillis) {

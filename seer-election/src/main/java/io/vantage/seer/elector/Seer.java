@@ -19,11 +19,13 @@ import io.vantage.seer.measurement.Telemetry;
 import io.vantage.seer.measurement.TelemetryInbox;
 import io.vantage.seer.measurement.TelemetryInbox.TelemetryMessage;
 import io.vantage.seer.placement.Decision;
+import io.vantage.seer.placement.Explanation;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Placement;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +87,7 @@ public final class Seer implements AutoCloseable {
   private final OutgoingTransfers outgoingTransfers;
   private final ElectorStateSync electorStateSync;
   private final ManualTransfers manualTransfers = new ManualTransfers();
+  private final ResponseTimeHistory history = new ResponseTimeHistory();
 
   private OptionalLong latestTerm = OptionalLong.empty();
   private double warmUpStartMillis;
@@ -170,6 +173,7 @@ public final class Seer implements AutoCloseable {
   private CompletableFuture<Rpc.Empty> received(ReplicaId from, Telemetry telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
     inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    history.add(telemetry.reports());
     return Rpc.acknowledge();
   }
 
@@ -202,6 +206,9 @@ public final class Seer implements AutoCloseable {
     if (!term.equals(latestTerm)) {
       latestTerm = term;
       warmUpStartMillis = nowMillis();
+    }
+    if (history.isPeriodOver(nowMillis())) {
+      history.endPeriod(nowMillis(), term.isPresent() ? explainUsedPartitions() : List.of());
     }
     boolean needsTelemetry = term.isPresent() || placement.learns();
     if (isOff() || !needsTelemetry || !readTelemetry()) {
@@ -298,6 +305,17 @@ public final class Seer implements AutoCloseable {
   }
 
   // ---- status
+
+  private Collection<Explanation> explainUsedPartitions() {
+    Map<PartitionId, Explanation> all = placement.explain(id -> List.of());
+    all.keySet().retainAll(Set.copyOf(view.assignments().values()));
+    return all.values();
+  }
+
+  /** Returns the response times of the last ten minutes, oldest first. */
+  public List<ResponseTimeHistory.Sample> history() {
+    return history.samples();
+  }
 
   /** Returns this replica's view of SEER. Only the leader of the system partition has decisions. */
   public CompletableFuture<SeerStatus> status() {

@@ -19,7 +19,7 @@ public record Candidate(ReplicaId replica, double score, Map<String, Double> par
       Comparator.comparingDouble(Candidate::score).thenComparing(Candidate::replica);
 
   /** Returns the score of a replica, or NaN if it is unknown. */
-  static double scoreOf(List<Candidate> all, Optional<ReplicaId> replica) {
+  public static double scoreOf(List<Candidate> all, Optional<ReplicaId> replica) {
     return all.stream()
         .filter(each -> replica.equals(Optional.of(each.replica)))
         .mapToDouble(Candidate::score)

@@ -1,5 +1,6 @@
 package io.vantage.server.admin;
 
+import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -34,6 +35,8 @@ import java.util.stream.Stream;
 public final class SeerControl {
   private static final Rpc<Rpc.Empty, SeerResponse> STATUS =
       Json.rpc("seer", Rpc.Empty.class, SeerResponse.class);
+  private static final Rpc<Rpc.Empty, HistoryResponse> HISTORY =
+      Json.rpc("seer-history", Rpc.Empty.class, HistoryResponse.class);
   private static final Rpc<Long, RoundResponse> ROUND_AFTER =
       Json.rpc("seer-round", Long.class, RoundResponse.class);
   private static final Rpc<MovesRequest, Rpc.Empty> SUBMIT =
@@ -51,6 +54,7 @@ public final class SeerControl {
     this.installedStrategies = installedStrategies;
     ClusterMessaging messaging = state.cluster().messaging();
     STATUS.serve(messaging, (from, empty) -> localStatus());
+    HISTORY.serve(messaging, (from, empty) -> localHistory());
     ROUND_AFTER.serve(
         messaging,
         (from, after) ->
@@ -73,6 +77,19 @@ public final class SeerControl {
     } catch (ApiException unreachable) {
       return Await.result(localStatus(), TIMEOUT, "SEER does not answer on this replica");
     }
+  }
+
+  /** Returns the elector's recent response times, or this replica's if there is no elector. */
+  public HistoryResponse history() {
+    try {
+      return askElector(HISTORY, Rpc.EMPTY);
+    } catch (ApiException unreachable) {
+      return Await.result(localHistory(), TIMEOUT, "SEER does not answer on this replica");
+    }
+  }
+
+  private CompletableFuture<HistoryResponse> localHistory() {
+    return seer.status().thenApply(status -> SeerMapper.history(seer.history(), status.nowMillis()));
   }
 
   /** Returns the state of SEER on this replica, whether or not it is the elector. */

@@ -1,5 +1,8 @@
 package io.vantage.server.admin;
 
+import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
+import io.vantage.server.api.cluster.SeerApi.ResponseTimeSample;
+import io.vantage.seer.elector.ResponseTimeHistory;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.RemoteStrategy;
@@ -55,6 +58,11 @@ public final class SeerMapper {
         status.counters(),
         configured,
         strategies);
+  }
+
+  static HistoryResponse history(List<ResponseTimeHistory.Sample> samples, double nowMillis) {
+    return new HistoryResponse(samples.stream().map(each -> new ResponseTimeSample(Math.round(nowMillis - each.atMillis()),
+      rounded(each.measuredMillis()), rounded(each.predictedMillis()), rounded(each.baselineMillis()))).toList());
   }
 
   /** Converts a round, without the commits that the rounds up to the given time already had. */

@@ -20,6 +20,11 @@ record SeerResource(SeerControl seer) implements SeerApi {
   }
 
   @Override
+  public HistoryResponse getSeerHistory() {
+    return seer.history();
+  }
+
+  @Override
   public StrategyResponse chooseStrategy(StrategyRequest request) {
     return new StrategyResponse(seer.chooseStrategy(request.strategy()), request.strategy());
   }

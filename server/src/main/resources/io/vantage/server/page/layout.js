@@ -51,8 +51,9 @@ export class Layout {
     return new Map(ids.map(id => [id, this.#stored.at[id]]));
   }
 
-  /** Places replicas near their geographic location, or in a row above the network. */
+  /** Places replicas near their geographic location, or in a row above the network. A single replica is left out. */
   #putReplicas(network) {
+    if (network.replicas.length === 1) return;
     const { left, top, right, bottom } = this.box;
     const above = top - 0.14 * (bottom - top);
     network.replicas.forEach(({ id }, number) => {

@@ -22,7 +22,6 @@ import { followAlarms } from "./timeline.js";
 import { Tracer } from "./trace.js";
 import { showWanEmulator } from "./wan.js";
 
-const FEW_SWITCHES = 60;
 const TABS = ["details", "trace", "cluster", "seer", "timeline"];
 
 const network = new Network();
@@ -171,14 +170,7 @@ function showMap() {
   }
 }
 
-let isFirst = true;
-
 function showStructure() {
-  if (isFirst && network.switches.size > 0) {
-    isFirst = false;
-    byId("show-channels").checked = network.switches.size <= FEW_SWITCHES;
-    map.set({ channels: network.switches.size <= FEW_SWITCHES });
-  }
   drawn = "";
   showMap();
   showOutlines();

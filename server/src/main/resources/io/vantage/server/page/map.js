@@ -7,7 +7,7 @@ import { draw } from "./drawing.js";
 import { makeScene, setLoad } from "./scene.js";
 
 const MARGIN = 64;
-const MAX_RADIUS = 13;
+const MAX_RADIUS = 11;
 const CLICK_PIXELS = 4;
 const MANY_SWITCHES = 300;
 const IDLE_MILLIS = 150;

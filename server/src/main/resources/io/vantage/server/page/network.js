@@ -58,7 +58,6 @@ export class Network extends EventTarget {
   /** The emulated network, or null in a real network. */
   wan = null;
   wanUrl = undefined;
-  responseMillis = null;
   lost = false;
   #failures = 0;
   #membership = [];
@@ -114,10 +113,8 @@ export class Network extends EventTarget {
   }
 
   async #readCluster() {
-    const start = performance.now();
     try {
       const cluster = await read("cluster", 2500);
-      this.responseMillis = performance.now() - start;
       this.self = cluster.replica;
       this.ready = cluster.ready;
       this.wanUrl = cluster.wanUrl;
@@ -127,7 +124,6 @@ export class Network extends EventTarget {
       this.#onResponse();
       this.#dispatch("cluster");
     } catch (failure) {
-      this.responseMillis = null;
       if (failure instanceof ApiError) {
         this.#onResponse();
       } else if (++this.#failures === LOST_AFTER_FAILURES) {

@@ -1,4 +1,4 @@
-// Shows the rates and times of the last two minutes, each as a number with a curve.
+// Shows the rates of the last two minutes, each as a number with a curve.
 
 import { byId, element, svg } from "./dom.js";
 
@@ -9,13 +9,7 @@ const HEIGHT = 34;
 const SERIES = [
   { id: "commits", title: "Commits", unit: "/s", missing: "unknown" },
   { id: "packets", title: "Packet-ins", unit: "/s", missing: "not measured", bySeer: true },
-  { id: "commit-time", title: "Commit time", unit: "ms", missing: "not measured", bySeer: true },
-  { id: "answer-time", title: "Response time", unit: "ms", missing: "none" },
 ];
-
-function mean(values) {
-  return values.length === 0 ? null : values.reduce((sum, each) => sum + each, 0) / values.length;
-}
 
 /** Formats a number with about three digits. */
 function short(value) {
@@ -51,8 +45,6 @@ export class Rates {
     const packets = measured?.replicas.filter(replica => !replica.silent).flatMap(replica => Object.values(replica.packetInsPerSecond));
     this.#add("commits", before && Math.max(0, (1000 * (total - before.total)) / (now - before.now)));
     this.#add("packets", packets ? packets.reduce((sum, each) => sum + (each ?? 0), 0) : null);
-    this.#add("commit-time", mean((measured?.partitions ?? []).map(partition => partition.measuredMs).filter(each => each != null)));
-    this.#add("answer-time", this.#network.responseMillis);
   }
 
   #add(id, value) {

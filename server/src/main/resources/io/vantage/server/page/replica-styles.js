@@ -1,4 +1,4 @@
-// The style of each replica: a colour that colour-blind people can distinguish (Okabe and Ito), a shape and a label.
+// The style of each replica: a colour that colour-blind people can distinguish (Okabe and Ito), and a shape.
 
 import { svg } from "./dom.js";
 
@@ -8,7 +8,7 @@ const COLOURS = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#d55e00", "#56b4e9
 const SHAPES = [[0, 0], [4, 1 / 8], [3, -1 / 4], [4, 0], [5, -1 / 4], [6, 0]];
 
 /** The style of an unknown leader. */
-export const UNKNOWN_STYLE = { colour: "#9aa0a6", textColour: "#000000", shape: 0, label: "?" };
+export const UNKNOWN_STYLE = { colour: "#9aa0a6", textColour: "#000000", shape: 0 };
 
 function brightness(colour) {
   const [red, green, blue] = [1, 3, 5]
@@ -25,7 +25,6 @@ export function assignStyles(ids) {
       colour,
       textColour: brightness(colour) > 0.18 ? "#000000" : "#ffffff",
       shape: number % SHAPES.length,
-      label: id.length <= 3 ? id : String.fromCharCode(65 + (number % 26)),
     }];
   }));
 }

@@ -1,11 +1,11 @@
-// Shows the leader placement: the strategy, the candidates with their predicted delays, and past moves.
+// Shows the leader placement: the response time, past moves, the strategy and the candidates.
 
 import { chooseStrategy } from "./actions.js";
 import { read } from "./api.js";
 import { isInUse, replicaButton } from "./cluster.js";
-import { byId, count, element, fill, millis, svg, table } from "./dom.js";
-import { LeaderChart } from "./leader-chart.js";
+import { ago, byId, count, element, fill, millis, svg, table } from "./dom.js";
 import { UNKNOWN_STYLE } from "./replica-styles.js";
+import { moveBadge, responseChart, spanOf } from "./response-chart.js";
 import { record } from "./timeline.js";
 
 const PERIOD_MILLIS = 2000;
@@ -17,8 +17,7 @@ export class SeerView {
   #network;
   #replicaStyles;
   #select;
-  #explanations = [];
-  #leaderChart = new LeaderChart();
+  #history = { samples: [], readAt: 0 };
   /** The moves that are in the timeline, each as {key, at, node}. */
   #recorded = [];
 
@@ -26,7 +25,10 @@ export class SeerView {
     this.#network = network;
     this.#replicaStyles = styles;
     this.#select = select;
-    network.addEventListener("seer", () => this.#showStrategy());
+    network.addEventListener("seer", () => {
+      this.#showStrategy();
+      this.#render();
+    });
     network.addEventListener("seer", () => this.#load(), { once: true });
     byId("strategy-form").addEventListener("submit", event => {
       event.preventDefault();
@@ -35,11 +37,11 @@ export class SeerView {
   }
 
   async #load() {
-    const used = new Set(this.#network.partitions.filter(isInUse).map(({ id }) => id));
-    const partitions = (this.#network.seer?.partitions ?? []).filter(({ id }) => used.has(id)).slice(0, MAX_PARTITIONS);
-    const results = await Promise.allSettled(partitions.map(({ id }) => read(`seer/partitions/${encodeURIComponent(id)}`)));
-    this.#explanations = results.filter(result => result.status === "fulfilled").map(result => result.value);
-    this.#render();
+    try {
+      if (!document.hidden) this.#history = { ...(await read("seer/history", 8000)), readAt: performance.now() };
+    } catch (failure) {
+      console.debug(failure);
+    }
     setTimeout(() => this.#load(), PERIOD_MILLIS);
   }
 
@@ -53,18 +55,30 @@ export class SeerView {
   }
 
   #render() {
-    const explanations = this.#explanations;
+    const used = new Set(this.#network.partitions.filter(isInUse).map(({ id }) => id));
+    const explanations = this.#network.seer.partitions.filter(({ id }) => used.has(id));
     const moves = explanations
-      .flatMap(({ id, moves: made }) => made.map(move => ({ id, ...move })))
+      .flatMap(({ id, moves: made }) => made.map(move => ({ id, ...move, text: describeMove(id, move) })))
       .sort((a, b) => a.msAgo - b.msAgo);
-    this.#leaderChart.add(explanations, this.#network.wan);
     fill(byId("candidates"), explanations.map(({ moves, decidedMsAgo, ...rest }) => rest), () =>
-      explanations.flatMap(explanation => this.#partition(explanation)));
-    byId("timeline").replaceChildren(...this.#leaderChart.picture(explanations, this.#replicaStyles()));
+      explanations.slice(0, MAX_PARTITIONS).flatMap(explanation => this.#partition(explanation)));
+    this.#showChart(moves);
     this.#recordMoves(moves);
   }
 
-  #partition({ id, leader, baselineLeader, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
+  #showChart(allMoves) {
+    const age = performance.now() - this.#history.readAt;
+    const samples = this.#history.samples.map(sample => ({ ...sample, msAgo: sample.msAgo + age }));
+    const moves = allMoves.filter(move => move.msAgo <= spanOf(samples)).map((move, i, all) => ({ ...move, number: all.length - i }));
+    const styles = this.#replicaStyles();
+    byId("chart").replaceChildren(responseChart(samples, moves, styles));
+    fill(byId("moves"), moves.map(move => [move.text, ago(move.msAgo)]), () => (moves.length === 0
+      ? element("li", { class: "note" }, this.#network.replicas.length === 1 ? "With one replica, there is nothing to move." : "No leader has moved in this time.")
+      : moves.map(move => element("li", {}, moveBadge(move, styles),
+        element("span", {}, element("span", { class: "note" }, `${ago(move.msAgo)}, `), move.text)))));
+  }
+
+  #partition({ id, leader, decision, measuredMs, predictedMs, medianErrorPercent, candidates }) {
     const best = Math.max(...candidates.map(each => each.scoreMs ?? 0), 1e-9);
     const rows = candidates.map(({ replica, scoreMs, note }) => [
       replicaButton(replica, this.#replicaStyles(), this.#select),
@@ -73,33 +87,31 @@ export class SeerView {
       replica === leader ? `leader, measured ${millis(measuredMs)}` : "",
       note,
     ]);
-    const native = this.#leaderChart.native(id);
-    const baseline = baselineLeader === leader || native == null ? "" : ` Expected with ${baselineLeader} still leading: ${millis(native)}.`;
     const harmless = medianErrorPercent > 50 && measuredMs > predictedMs
       ? " That is common on a busy machine, and does no harm as long as all replicas are slowed alike." : "";
     const error = medianErrorPercent == null ? "" : ` Predictions were off by ${medianErrorPercent.toFixed(0)} % (median).${harmless}`;
     return [
       element("h3", {}, id),
       element("p", {}, `${decision.kind === "stay" ? "Stays" : `${decision.kind}s to ${decision.to}`}: ${decision.reason || "no reason given"}. `
-        + `Measured ${millis(measuredMs)}, predicted ${millis(predictedMs)}.${baseline}${error}`),
+        + `Measured ${millis(measuredMs)}, predicted ${millis(predictedMs)}.${error}`),
       table(`Candidates for ${id}`, ["replica", "predicted", "now", "note"], rows),
     ];
   }
 
-  /** Puts each move into the timeline. Its text is renewed, because its effect is measured later. */
+  /** Puts each move into the timeline. Its text is renewed, because its pause is known only later. */
   #recordMoves(moves) {
-    this.#recorded = moves.map(({ id, msAgo, decision: { from, to, reason, expectedGainMs }, pauseMs }) => {
+    this.#recorded = moves.map(({ id, msAgo, decision: { from, to }, pauseMs, text }) => {
       const [key, at] = [[id, from, to].join(), performance.now() - msAgo];
       const known = this.#recorded.find(each => each.key === key && Math.abs(each.at - at) < SAME_MOVE_MILLIS);
       const entry = known ?? { key, at, node: record("", { millisAgo: msAgo }) };
-      const [before, after] = this.#leaderChart.around(id, at);
-      const effect = before != null ? ` The response time was ${millis(before)} before, and ${millis(after)} after.`
-        : expectedGainMs != null ? ` It expected to gain ${millis(expectedGainMs)}.` : "";
-      entry.node.textContent = `SEER moved ${id} from ${from} to ${to}: ${reason}.${effect}`
-        + (pauseMs == null ? "" : ` Changes waited ${millis(pauseMs)}.`);
+      entry.node.textContent = text + (pauseMs == null ? "" : ` Changes waited ${millis(pauseMs)}.`);
       return entry;
     }).concat(this.#recorded.filter(({ key }) => !moves.some(({ id }) => key.startsWith(`${id},`))));
   }
+}
+
+function describeMove(partition, { decision: { from, to, reason } }) {
+  return `${partition} moved from ${from} to ${to}: ${reason}.`;
 }
 
 /** Summarises the effect of the moves. */

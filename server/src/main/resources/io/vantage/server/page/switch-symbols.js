@@ -2,7 +2,6 @@
 
 import { corners } from "./replica-styles.js";
 
-const TEXT_FROM_RADIUS = 8.5;
 const symbolCache = new Map();
 
 /** Adds the outline of a shape to the context's path. */
@@ -20,7 +19,7 @@ export function addShape(context, shape, radius, [x, y]) {
 /** Draws the symbol of a leader at these points. The symbol is hollow for switches that are not connected. */
 export function drawSymbols(context, points, style, isConnected, radius, colours) {
   const ratio = context.getTransform().a;
-  const key = [style.colour, style.shape, style.label, isConnected, radius, colours.background, colours.text, ratio].join(" ");
+  const key = [style.colour, style.shape, isConnected, radius, colours.background, ratio].join(" ");
   if (!symbolCache.has(key)) symbolCache.set(key, renderSymbol(style, isConnected, radius, colours, ratio));
   const symbol = symbolCache.get(key);
   const side = symbol.width / ratio;
@@ -41,12 +40,5 @@ function renderSymbol(style, isConnected, radius, colours, ratio) {
   addShape(context, style.shape, radius, [middle, middle]);
   context.fill();
   context.stroke();
-  if (radius >= TEXT_FROM_RADIUS) {
-    context.font = `700 ${Math.round(radius * 0.88)}px system-ui, sans-serif`;
-    context.textAlign = "center";
-    context.textBaseline = "middle";
-    context.fillStyle = isConnected ? style.textColour : colours.text;
-    context.fillText(style.label, middle, middle + (style.shape === 2 ? radius * 0.12 : 0.5));
-  }
   return canvas.transferToImageBitmap();
 }

@@ -12,7 +12,7 @@ export function showWanEmulator(network, styles, select) {
   };
   byId("wan-part").hidden = false;
   fill(byId("wan"), [topology, replicas], () => [
-    table("Delays of the emulated network", ["replica", "site", "added", "change"], replicas.map(({ id, site, extraMs }) => [
+    table("Delays of the emulated network", ["replica", "site", "added", "delay in ms"], replicas.map(({ id, site, extraMs }) => [
       replicaButton(id, styles, select), site, `${extraMs} ms`,
       form(id, extraMs, (button, millis) => andRead(delayReplica(network.wanUrl, button, id, millis)))])),
     element("button", { type: "button", "data-key": "wan heal", onclick: event => andRead(healNetwork(network.wanUrl, event.currentTarget)) },

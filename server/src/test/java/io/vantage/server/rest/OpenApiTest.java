@@ -168,6 +168,7 @@ class OpenApiTest {
       removeConfiguration  | 200 | DELETE /api/v1/configuration/a.b | | *
       removeConfiguration  | 404 | DELETE /api/v1/configuration/a.c
       getSeer              | 200 | GET    /api/v1/seer
+      getSeerHistory       | 200 | GET    /api/v1/seer/history
       explainPartition     | 200 | GET    /api/v1/seer/partitions/p1
       explainPartition     | 404 | GET    /api/v1/seer/partitions/system
       chooseStrategy       | 200 | PUT    /api/v1/seer/strategy | {"strategy":"remote"}

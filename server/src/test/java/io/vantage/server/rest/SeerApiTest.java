@@ -114,6 +114,7 @@ class SeerApiTest {
 
     api.cluster.lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r3")));
 
+    assertThat(api.of(SeerApi.class).getSeerHistory().samples()).isNotEmpty();
     assertThat(status().path("answeredBy").asText()).isEqualTo("r1");
     assertThat(status().path("elector").isNull()).isTrue();
     assertThat(api.send("GET", "/api/v1/seer/partitions/p2", "").status()).isEqualTo(503);

@@ -134,6 +134,19 @@ public interface SeerApi {
           Optional<String> configured,
       @Description("Available strategies.") List<String> strategies) {}
 
+  @Description("The cluster's mean response time in a period of two seconds.")
+  record ResponseTimeSample(
+      @Description("Time since the end of the period.") long msAgo,
+      @JsonInclude @Description("Measured commit delay, or null if nothing was committed.")
+          Optional<Double> measuredMs,
+      @JsonInclude @Description("Prediction for the leaders of the partitions that have switches.")
+          Optional<Double> predictedMs,
+      @JsonInclude @Description("The same prediction if SEER had moved no leader.")
+          Optional<Double> baselineMs) {}
+
+  @Description("Recent response times.")
+  record HistoryResponse(@Description("Oldest first.") List<ResponseTimeSample> samples) {}
+
   @Description("A partition, as a strategy sees it.")
   record PartitionInRound(
       PartitionId id,
@@ -195,6 +208,13 @@ public interface SeerApi {
   @Route("GET seer/partitions/{partition}")
   @Description("Explains the placement of a partition's leader")
   ExplanationResponse explainPartition(PartitionId partition);
+
+  @Route(
+      value = "GET seer/history",
+      notes =
+          "A new elector has the earlier measurements, but not the predictions of its predecessor.")
+  @Description("Returns the response times of the last ten minutes")
+  HistoryResponse getSeerHistory();
 
   @Route("PUT seer/strategy")
   @Description("Sets the strategy that places leaders")
