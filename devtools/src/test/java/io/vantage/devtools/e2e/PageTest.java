@@ -178,8 +178,8 @@ class PageTest {
                 .getImageData(0, 0, map.width, map.height).data.buffer)).size > 20)(document.getElementById("map"))
         """
             .formatted(SWITCHES));
-    // The names come from the emulator, and can arrive after the switches.
-    browser.await("the names", TIMEOUT, "document.querySelector('#ends [value=Denver]') !== null");
+    // The sites come from the emulator, and can arrive after the switches.
+    browser.await("the names", TIMEOUT, "document.querySelector('#ends [label=Denver]') !== null");
   }
 
   /** Waits until the text of an element matches a regular expression. */
@@ -196,7 +196,7 @@ class PageTest {
     openPage(1, "#chosen=switch+0000000000000006");
     PageMap map = new PageMap(browser, TIMEOUT);
 
-    map.awaitTexts(3, "(Denver|Miami|h6)");
+    map.awaitTexts(3, "(s6 Denver|s\\d+ Miami|h6)");
     map.awaitTexts(3, "[\\d.]+ ms");
     assertThat(map.overlappingTexts()).isEmpty();
 
@@ -222,7 +222,7 @@ class PageTest {
           return map.has("load-1") && map.hasTexts(1, "[\\d.]+ kbit.s(, \\d+ ms)?");
         });
 
-    awaitText("details", "Busiest links.*Denver.*kbit");
+    awaitText("details", "Busiest links.*s6.*kbit");
   }
 
   @Test
@@ -238,14 +238,14 @@ class PageTest {
       awaitText("history", "the link from .* is down");
       map.awaitColour("bad");
       network.setPortState(port, false);
-      awaitText("alert", "Denver port 1 is down");
+      awaitText("alert", "s6-eth1 is down");
     } finally {
       network.setLinkState(link, true);
       network.setPortState(port, true);
     }
 
     awaitText("history", "the link from [^:]* is up");
-    awaitText("history", "Denver port 1 is up");
+    awaitText("history", "s6-eth1 is up");
   }
 
   @Test
@@ -418,8 +418,10 @@ class PageTest {
     browser.await(
         "the switch",
         TIMEOUT,
-        "document.getElementById('details').textContent.includes('Switch Denver')"
+        "document.getElementById('details').textContent.includes('Switch s6 Denver')"
             + " && /Ports.*\\d packets/s.test(document.getElementById('tables').textContent)");
+    awaitText("tables", "^(?!.*core).*Show \\d+ internal rules");
+    browser.click("#tables [data-key=internal]");
     browser.await(
         "the owners of its rules",
         TIMEOUT,
@@ -435,14 +437,14 @@ class PageTest {
         "/\\d ms/.test(document.getElementById('details').textContent)");
 
     browser.evaluate("document.getElementById('path-from').focus()");
-    browser.type("Seattle");
+    browser.type("s1");
     browser.evaluate("document.getElementById('path-to').focus()");
-    browser.type("Miami");
+    browser.type("h6");
     browser.press(Keys.ENTER);
     browser.await(
         "the path",
         TIMEOUT,
-        "/^Seattle.*Miami$/.test(document.querySelector('.hops')?.textContent)");
+        "/^s1.*s6$/.test(document.querySelector('.hops')?.textContent)");
     browser.screenshot(Path.of("target", "page-path.png"));
 
     browser.evaluate("document.getElementById('map').focus()");
@@ -490,7 +492,7 @@ class PageTest {
           "the same switch, theme and a reason",
           TIMEOUT,
           """
-          document.getElementById("details").textContent.includes("Switch Denver")
+          document.getElementById("details").textContent.includes("Switch s6 Denver")
               && document.documentElement.dataset.theme === "dark"
               && document.getElementById("status").textContent.includes("r1 did not answer")
           """);

@@ -1,5 +1,8 @@
 package io.vantage.devtools.e2e;
 
+import io.vantage.network.names.Names;
+import io.vantage.server.api.network.NameApi;
+import io.vantage.server.api.network.NameApi.NameRequest;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -176,10 +179,37 @@ class TablesTest {
   }
 
   @Test
+  void shouldShowInternalRulesOnlyOnRequest() {
+    open("table=rules&switch=0000000000000002");
+    awaitText("listing-pages", "Show \\d+ internal rules");
+    awaitText("listing-rows", "^(?!.*core)");
+
+    browser.click("#listing [data-key=internal]");
+
+    awaitText("listing-rows", "core");
+  }
+
+  @Test
+  void shouldShowAndAcceptTheNamesThatAUserSets() {
+    open("table=ports&search=Printer");
+    NameApi names = cluster.api(0, NameApi.class);
+
+    names.setName(new NameRequest(Names.Kind.SWITCH, "s3", Optional.of("Spine")));
+    names.setName(new NameRequest(Names.Kind.PORT, "3/1", Optional.of("downlink")));
+    names.setName(new NameRequest(Names.Kind.HOST, "h12", Optional.of("Printer")));
+
+    awaitText("listing-rows", "Printer");
+    open("table=links&search=Spine");
+    awaitText("listing-rows", "Spine.downlink");
+    open("from=Spine&to=Printer");
+    awaitText("path-result", "2 links:Spine");
+  }
+
+  @Test
   void shouldDisableAndEnableAPort() {
     open("table=ports&search=h16");
     press("Disable");
-    awaitText("history", "port . is down");
+    awaitText("history", "-eth. is down");
     open("table=ports&search=down");
     press("Enable");
     awaitText("listing-pages", "^0 rows");
@@ -243,7 +273,7 @@ class TablesTest {
             .token();
     for (String table : List.of("ports", "rules", "apps", "replicas")) {
       browser.open("about:blank");
-      browser.open(cluster.replicas().get(0).url() + "/#table=" + table + "&token=" + token);
+      browser.open(cluster.replicas().get(0).url() + "/#table=" + table + "&internal=shown&token=" + token);
       awaitText("listing-pages", "[1-9]\\d* rows");
       assertThat(
               browser
@@ -290,7 +320,7 @@ class TablesTest {
       for (String theme : List.of("light", "dark")) {
         for (int width : List.of(1400, 390)) {
           browser.resize(width, 900);
-          open("theme=" + theme + "&table=rules");
+          open("theme=" + theme + "&table=rules&internal=shown");
           awaitText("listing-pages", "1 to 100");
           browser.screenshot(Path.of("target", "page-rules-%s-%d.png".formatted(theme, width)));
           assertThat(PageCheck.complaints(browser)).as("%s at %d", theme, width).isEmpty();

@@ -1,11 +1,9 @@
 package io.vantage.server.admin;
 
-import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
-import io.vantage.server.api.cluster.SeerApi.ResponseTimeSample;
-import io.vantage.seer.elector.ResponseTimeHistory;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.seer.elector.RemoteStrategy;
+import io.vantage.seer.elector.ResponseTimeHistory;
 import io.vantage.seer.elector.SeerStatus;
 import io.vantage.seer.placement.Candidate;
 import io.vantage.seer.placement.Decision;
@@ -18,11 +16,13 @@ import io.vantage.server.api.cluster.SeerApi.CommitDelay;
 import io.vantage.server.api.cluster.SeerApi.DecisionKind;
 import io.vantage.server.api.cluster.SeerApi.DecisionResponse;
 import io.vantage.server.api.cluster.SeerApi.ExplanationResponse;
+import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
 import io.vantage.server.api.cluster.SeerApi.MovesRequest;
 import io.vantage.server.api.cluster.SeerApi.PartitionInRound;
 import io.vantage.server.api.cluster.SeerApi.PastMove;
 import io.vantage.server.api.cluster.SeerApi.PlacementSummary;
 import io.vantage.server.api.cluster.SeerApi.ReplicaMeasurements;
+import io.vantage.server.api.cluster.SeerApi.ResponseTimeSample;
 import io.vantage.server.api.cluster.SeerApi.RoundResponse;
 import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import io.vantage.server.api.cluster.SeerApi.TrackRecordResponse;
@@ -61,8 +61,16 @@ public final class SeerMapper {
   }
 
   static HistoryResponse history(List<ResponseTimeHistory.Sample> samples, double nowMillis) {
-    return new HistoryResponse(samples.stream().map(each -> new ResponseTimeSample(Math.round(nowMillis - each.atMillis()),
-      rounded(each.measuredMillis()), rounded(each.predictedMillis()), rounded(each.baselineMillis()))).toList());
+    return new HistoryResponse(
+        samples.stream()
+            .map(
+                each ->
+                    new ResponseTimeSample(
+                        Math.round(nowMillis - each.atMillis()),
+                        rounded(each.measuredMillis()),
+                        rounded(each.predictedMillis()),
+                        rounded(each.baselineMillis())))
+            .toList());
   }
 
   /** Converts a round, without the commits that the rounds up to the given time already had. */

@@ -3,10 +3,12 @@
 import { read } from "./api.js";
 import { leadership, replicaButton } from "./cluster.js";
 import { bits, levelOf } from "./counters.js";
-import { byId, count, element, facts, fill, millis, table } from "./dom.js";
+import { byId, count, element, facts, fill, internalRulesButton, millis, table } from "./dom.js";
 
 const PERIOD_MILLIS = 2000;
 const MAX_FLOWS = 200;
+/** More rules are read than shown, because most of them may be internal. */
+const MAX_FLOWS_READ = 2000;
 const MAX_BUSY_LINKS = 10;
 
 function objectButton(kind, id, text, select) {
@@ -34,6 +36,7 @@ export class Details {
   #setEnd;
   #chosen = null;
   #tables = {};
+  #showsInternal = false;
   #timer = null;
 
   /**
@@ -60,7 +63,7 @@ export class Details {
   async #load(chosen) {
     const of = `switches/${chosen.id}`;
     try {
-      const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MAX_FLOWS}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
+      const [flows, groups, meters] = await Promise.all([`flows?all=true&limit=${MAX_FLOWS_READ}`, "groups", "meters"].map(part => read(`${of}/${part}`)));
       if (this.#chosen === chosen) this.#tables = { flows, groups, meters };
     } catch (failure) {
       console.debug(failure);
@@ -75,7 +78,7 @@ export class Details {
     const box = byId("details");
     const isSwitch = this.#chosen?.kind === "switch";
     const ports = isSwitch ? this.#portRows(this.#chosen.id) : [];
-    fill(byId("tables"), isSwitch ? [this.#chosen, ports, this.#tables] : [], () => (isSwitch ? this.#tablesOf(ports, this.#tables) : []));
+    fill(byId("tables"), isSwitch ? [this.#chosen, ports, this.#tables, this.#showsInternal] : [], () => (isSwitch ? this.#tablesOf(ports, this.#tables) : []));
     if (!this.#chosen) {
       this.#showBusiest(box);
       return;
@@ -116,7 +119,7 @@ export class Details {
 
   #switch(id, { sw, leader, channels, hosts, packetIns }) {
     return [
-      element("h2", { class: "name" }, `Switch ${sw.name}`),
+      element("h2", { class: "name" }, `Switch ${sw.title}`),
       facts([
         ["Led by", replicaButton(leader, this.#replicaStyles(), this.#select)],
         ["Partition", sw.partition ?? "none"],
@@ -132,7 +135,7 @@ export class Details {
       table("Control channels", ["replica", "role", "round trip"], channels.map(([replica, delay]) => [
         replicaButton(replica, this.#replicaStyles(), this.#select), replica === leader ? "leader" : "standby", millis(delay)])),
       hosts.length === 0 ? [] : table("Hosts", ["host", "MAC", "port"], hosts.map(host => [
-        objectButton("host", host.mac, this.#network.hostName(host), this.#select), host.mac, host.location.port])),
+        objectButton("host", host.mac, this.#network.hostName(host), this.#select), host.mac, this.#network.portName(host.location)])),
     ];
   }
 
@@ -151,15 +154,22 @@ export class Details {
     const instructionText = flow => [
       flow.meter === undefined ? [] : `meter:${flow.meter}`, flow.actions,
       flow.gotoTable === undefined ? [] : `goto_table:${flow.gotoTable}`].flat().join(", ");
-    const more = flows.total > flows.flows.length ? `, first ${flows.flows.length} of ${flows.total}` : ` (${flows.total})`;
+    const wanted = flows.flows.filter(flow => this.#showsInternal || !flow.internal);
+    const shown = wanted.slice(0, MAX_FLOWS);
+    const total = wanted.length + flows.total - flows.flows.length;
+    const more = total > shown.length ? `, first ${shown.length} of ${total}` : ` (${total})`;
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
-      part("Flow rules", flows.flows, ["table", "priority", "rule", "state"], flow => [
-        flow.table, flow.priority,
+      part(this.#showsInternal ? "Flow rules" : "Flow rules of your own", shown, ["table, priority", "rule", "state"], flow => [
+        element("ul", {}, [this.#network.tableName(flow.table), flow.priority].map(text => element("li", {}, text))),
         lines(matchText(flow.match) + notShown(flow.unknownFields),
           `→ ${instructionText(flow) + notShown(flow.unknownActions) || "drop"}`),
         lines(state(flow), `${flow.packets ?? "–"} packets`,
           flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app")], more),
+      internalRulesButton(flows.flows.filter(flow => flow.internal).length, this.#showsInternal, () => {
+        this.#showsInternal = !this.#showsInternal;
+        this.#render();
+      }),
       part("Groups", groups.groups, ["group", "type", "buckets", "state", "packets", "by bucket"], group =>
         [group.id, group.type, group.buckets.length, state(group), group.packets ?? "–", group.bucketPackets?.join(", ") ?? "–"]),
       part("Meters", meters.meters, ["meter", "rate", "state", "packets", "dropped"], meter =>
@@ -186,7 +196,7 @@ export class Details {
 
   #link({ a, b, directions, load, latencyMillis }) {
     const end = ({ dpid, port }) => element("span", {},
-      objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`);
+      objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` ${this.#network.portName({ dpid, port })}`);
     return [
       element("h2", { class: "name" }, "Link"),
       facts([["One end", end(a)], ["Other end", end(b)], ["State", ["down", "up in one direction only", "up"][directions]],
@@ -208,7 +218,7 @@ export class Details {
         ["MAC", host.mac],
         ["Addresses", host.addresses.join(", ") || "none seen"],
         ["VLAN", host.vlan === 0 ? "untagged" : host.vlan],
-        ["At", element("span", {}, objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` port ${port}`)],
+        ["At", element("span", {}, objectButton("switch", dpid, this.#network.nameOf(dpid), this.#select), ` ${this.#network.portName({ dpid, port })}`)],
         ["Since", new Date(host.since).toLocaleString("en-GB")],
       ]),
       host.isCutOff ? element("p", { class: "failure" }, "Its port is disabled or has no cable. ",

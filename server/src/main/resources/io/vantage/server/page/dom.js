@@ -87,6 +87,12 @@ export function fill(container, data, build) {
   }
 }
 
+/** Returns the button that shows or hides the controller's own rules, or nothing if there are none. */
+export function internalRulesButton(number, areShown, onclick) {
+  return number === 0 ? [] : element("button", { type: "button", class: "plain", "data-key": "internal", onclick },
+    `${areShown ? "Hide" : "Show"} ${count(number, "internal rule")}`);
+}
+
 export function millis(value) {
   return value == null ? "unknown" : `${value.toFixed(value < 10 ? 2 : 1)} ms`;
 }

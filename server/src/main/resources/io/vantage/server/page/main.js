@@ -72,7 +72,7 @@ function select(chosen) {
 /** Describes the selection for screen readers. */
 function describeSelection({ kind, id }) {
   const sw = kind === "switch" && network.switches.get(id);
-  return sw ? `switch ${sw.name}, led by ${network.leaderOf(sw) ?? "no replica"}` : `${kind} ${id}`;
+  return sw ? `switch ${sw.title}, led by ${network.leaderOf(sw) ?? "no replica"}` : `${kind} ${id}`;
 }
 
 function showTab(name) {

@@ -7,16 +7,11 @@ import { changes, lostLinks, point } from "./topology-changes.js";
 
 const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
+/** The topology is also read periodically, because some changes cause no event, such as the host names from Mininet. */
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
 /** The status of a replica that has not reported yet. Null means that its reachability is unknown. */
 const NO_REPORT = { reachable: null, ready: false, reasons: ["no report yet"] };
-
-/** Returns a short name, such as s1 for datapath ID 1. Long IDs are returned unchanged. */
-function plainName(id) {
-  const number = BigInt("0x" + id);
-  return number < 1_000_000n ? "s" + number : id;
-}
 
 /** Returns a key that is the same for both directions of a link. */
 export function linkKey({ from, to }) {
@@ -59,6 +54,8 @@ export class Network extends EventTarget {
   wan = null;
   wanUrl = undefined;
   lost = false;
+  /** The names of ports and tables, by kind and ID. Switches and hosts come with their names. */
+  #names = new Map();
   #failures = 0;
   #membership = [];
   #reports = new Map();
@@ -169,7 +166,7 @@ export class Network extends EventTarget {
 
   async #readStructure() {
     const number = ++this.#structureReads;
-    const texts = await Promise.all(["topology", "ports", "configuration"].map(path => readText(path)));
+    const texts = await Promise.all(["topology", "ports", "configuration", "names"].map(path => readText(path)));
     if (number < this.#structureShown) return; // a later read has superseded this one
     this.#structureShown = number;
     const text = [...texts, this.wan?.topology, lostLinks(this.lostLinks, this).length].join();
@@ -179,12 +176,15 @@ export class Network extends EventTarget {
     }
   }
 
-  #takeStructure({ switches, links, hosts }, { ports }, { configuration }) {
+  #takeStructure({ switches, links, hosts }, { ports }, { configuration }, { names }) {
     const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports, switches: this.switches };
     this.locations = readLocations(configuration, this.wan);
-    this.ports = new Map(ports.map(port => [point(port), port]));
-    this.switches = new Map(switches.map(sw =>
-      [sw.id, { ...sw, name: this.locations.get(sw.id)?.name ?? plainName(sw.id) }]));
+    this.#names = new Map(names.map(({ kind, id, name }) => [`${kind} ${id}`, name]));
+    this.ports = new Map(ports.map(port => [point(port), { ...port, name: this.#names.get(`port ${point(port)}`) ?? port.name }]));
+    this.switches = new Map(switches.map(sw => {
+      const [name, site] = [sw.name ?? sw.id, this.locations.get(sw.id)?.name];
+      return [sw.id, { ...sw, name, site, title: site && site !== name ? `${name} ${site}` : name }];
+    }));
     // A lagging replica may know a link before the switch at its other end.
     this.links = merged(links.filter(({ from, to }) => this.switches.has(from.dpid) && this.switches.has(to.dpid)));
     this.hosts = hosts;
@@ -251,12 +251,23 @@ export class Network extends EventTarget {
   }
 
   nameOf(dpid) {
-    return this.switches.get(dpid)?.name ?? plainName(dpid);
+    return this.switches.get(dpid)?.name ?? dpid;
+  }
+
+  /** Returns the name of a port as the commands write it, such as s1-eth2 or core/uplink. */
+  portName(end) {
+    const [sw, port] = [this.nameOf(end.dpid), this.#names.get(`port ${point(end)}`) ?? String(end.port)];
+    return port.startsWith(`${sw}-`) ? port : `${sw}/${port}`;
+  }
+
+  /** Returns the number of a flow table, followed by its name if it has one. */
+  tableName(number) {
+    return `${number} ${this.#names.get(`table ${number}`) ?? ""}`.trim();
   }
 
   /** Returns where an alarm is: the cluster, a switch or a port. */
   locationName({ dpid, port }) {
-    return dpid ? `${this.nameOf(dpid)}${port ? ` port ${port}` : ""}` : "the cluster";
+    return !dpid ? "the cluster" : port ? this.portName({ dpid, port }) : this.nameOf(dpid);
   }
 
   hostName(host) {
@@ -265,7 +276,7 @@ export class Network extends EventTarget {
 
   /** Returns the host with this name or address. */
   findHost(text) {
-    return this.hosts.find(host => [host.name, host.mac, ...host.addresses].includes(text.toLowerCase()));
+    return this.hosts.find(host => host.name === text || [host.mac, ...host.addresses].includes(text.toLowerCase()));
   }
 
   portAt(end) {
@@ -289,6 +300,6 @@ export class Network extends EventTarget {
   }
 
   linkName(link) {
-    return `${this.nameOf(link.a.dpid)} port ${link.a.port} to ${this.nameOf(link.b.dpid)} port ${link.b.port}`;
+    return `${this.portName(link.a)} to ${this.portName(link.b)}`;
   }
 }

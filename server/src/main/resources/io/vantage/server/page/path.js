@@ -33,9 +33,9 @@ export class PathFinder {
 
   /** Updates the suggestions: names of switches and hosts. */
   #updateSuggestions() {
-    const switches = [...this.#network.switches.values()].map(sw => sw.name);
-    const hosts = this.#network.hosts.map(host => this.#network.hostName(host));
-    byId("ends").replaceChildren(...[...switches, ...hosts].map(value => element("option", { value })));
+    const switches = [...this.#network.switches.values()].map(sw => ({ value: sw.name, label: sw.site }));
+    const hosts = this.#network.hosts.map(host => ({ value: this.#network.hostName(host) }));
+    byId("ends").replaceChildren(...[...switches, ...hosts].map(attributes => element("option", attributes)));
   }
 
   isChosen() {
@@ -56,14 +56,8 @@ export class PathFinder {
     this.#show(NO_ROUTE);
   }
 
-  /** Converts the name of a switch or host to its ID or MAC address. Other text is returned unchanged. */
-  #resolve(text) {
-    const named = [...this.#network.switches.values()].find(sw => sw.name.toLowerCase() === text.trim().toLowerCase());
-    return named?.id ?? this.#network.findHost(text.trim())?.mac ?? text.trim();
-  }
-
   async find() {
-    const [from, to] = ["path-from", "path-to"].map(id => this.#resolve(byId(id).value));
+    const [from, to] = ["path-from", "path-to"].map(id => byId(id).value.trim());
     const asked = ++this.#requestCount;
     try {
       const path = await read(`paths?from=${encodeURIComponent(from)}&to=${encodeURIComponent(to)}`);

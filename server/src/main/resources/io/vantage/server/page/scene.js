@@ -20,7 +20,7 @@ export function makeScene(network, layout, styles) {
   const nodes = [...network.switches.values()].map(sw => {
     const leader = network.leaderOf(sw);
     const [x, y] = layout.positions.get(sw.id);
-    return { id: sw.id, kind: "switch", x, y, leader, style: styles.get(leader) ?? UNKNOWN_STYLE, name: sw.name, connected: sw.connected };
+    return { id: sw.id, kind: "switch", x, y, leader, style: styles.get(leader) ?? UNKNOWN_STYLE, name: sw.name, title: sw.title, connected: sw.connected };
   });
   const byId = new Map(nodes.map(node => [node.id, node]));
   const edges = [...network.links, ...network.lostLinks].map(link =>
@@ -185,15 +185,16 @@ function labelLoad({ edges }, label) {
   }
 }
 
-/** Puts a name only where it is clearly nearer to its own switch than to any other. */
+/** Puts a name only where it is clearly nearer to its own switch than to any other. The site is added if it fits. */
 function labelSwitches(nodes, { radius }, label) {
   const font = radius < FULL_RADIUS ? [FONTS.small, 3, 12] : [FONTS.name, 4, 14];
   const gap = 1.1 * radius + 3;
   for (const node of nodes) {
     const near = nodes.length > FEW_SWITCHES ? [] : nodes.filter(other => other !== node && gapTo(other.at, node.at, [300, 120]) === 0);
     const isClear = (centre, size) => near.every(other => gapTo(other.at, centre, size) > 1.3 * gap + 2);
-    label("name", node.name, font, size => [gap, 1.3 * gap]
-      .flatMap(distance => around(node.at, distance, size, Math.PI / 2)).filter(centre => isClear(centre, size)));
+    const centres = size => [gap, 1.3 * gap]
+      .flatMap(distance => around(node.at, distance, size, Math.PI / 2)).filter(centre => isClear(centre, size));
+    [...new Set([node.title, node.name])].some(text => label("name", text, font, centres));
   }
 }
 

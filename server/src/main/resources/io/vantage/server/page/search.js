@@ -30,7 +30,7 @@ export class Search {
     const network = this.#network;
     return [
       ...network.replicas.map(({ id }) => ({ kind: "replica", id, text: id })),
-      ...[...network.switches.values()].map(({ id, name }) => ({ kind: "switch", id, text: `${name} · ${id}` })),
+      ...[...network.switches.values()].map(({ id, title }) => ({ kind: "switch", id, text: `${title} · ${id}` })),
       ...network.hosts.map(host => ({ kind: "host", id: host.mac,
         text: `${[host.name, ...host.addresses, host.mac].filter(Boolean).join(" · ")} at ${network.nameOf(host.location.dpid)}` })),
       ...network.links.map(link => ({ kind: "link", id: link.key, text: network.linkName(link) })),

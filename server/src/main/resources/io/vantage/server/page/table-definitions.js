@@ -50,7 +50,7 @@ function withRates(flows, before) {
  */
 export function defineTables(network) {
   const name = item => network.nameOf(item.dpid);
-  const toMap = text => element("a", { href: `#chosen=switch+${[...network.switches.values()].find(sw => sw.name === text)?.id}` }, text);
+  const toMap = (text, item) => element("a", { href: `#chosen=switch+${item.dpid ?? item.id}` }, text);
   const switchColumn = ["switch", name, toMap];
   const peerOf = port => network.linksAt(port).map(({ a, b }) => network.locationName(a.dpid === port.dpid ? b : a));
   const hostsAt = port => network.hosts.filter(({ location }) => location.dpid === port.dpid && location.port === port.port);
@@ -70,7 +70,7 @@ export function defineTables(network) {
   return {
     switches: {
       load: () => [...network.switches.values()],
-      columns: [["switch", sw => sw.name, toMap], ["datapath ID", sw => sw.id, code], stateColumn(sw => (sw.connected ? "connected" : "not connected"), goodIf("connected")),
+      columns: [["switch", sw => sw.title, toMap], ["datapath ID", sw => sw.id, code], stateColumn(sw => (sw.connected ? "connected" : "not connected"), goodIf("connected")),
         ["master", sw => network.leaderOf(sw)], ["partition", sw => sw.partition], ["OpenFlow", sw => sw.openflow], ["ports", sw => sw.ports],
         ["software", sw => `${sw.hardware} ${sw.software}`]],
     },
@@ -95,11 +95,11 @@ export function defineTables(network) {
     },
     rules: {
       load: async before => withRates((await list("flows", "?all=true")).filter(flow => !isGone(flow)), before),
-      columns: [switchColumn, ["table", flow => flow.table], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
+      columns: [switchColumn, ["table", flow => network.tableName(flow.table)], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
         ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], stateColumn(entryState, entryClass),
         ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
       add: ["Add rule", dpid => editRule(network, dpid)],
-      buttons: flow => (["core", "forwarding", "fragments", "requests"].includes(flow.owner) ? [] : [
+      buttons: flow => (flow.internal ? [] : [
         button("Change", `${name(flow)} ${flow.text}`, () => editRule(network, flow.dpid, flow)),
         button("Remove", `${name(flow)} ${flow.text}`, self => removeRule(self, flow))]),
     },

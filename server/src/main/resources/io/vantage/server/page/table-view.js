@@ -1,13 +1,13 @@
 // Shows one table in place of the map. Only one page of rows is in the document, so that it stays fast with 100,000 items.
 
-import { byId, count, element, fill, table } from "./dom.js";
+import { byId, count, element, fill, internalRulesButton, table } from "./dom.js";
 import { defineTables } from "./table-definitions.js";
 
 const PAGE_ROWS = 100;
 const PERIOD_MILLIS = 1000;
 /** After a slow load, the next one waits this many times as long. */
 const PAUSE_FACTOR = 10;
-const KEYS = ["table", "switch", "search", "sort"];
+const KEYS = ["table", "switch", "search", "sort", "internal"];
 const ORDER = new Intl.Collator("en", { numeric: true });
 
 const capital = text => text[0].toUpperCase() + text.slice(1);
@@ -25,7 +25,7 @@ export class TableView {
   #timer = null;
 
   /**
-   * @param address the parameters in the URL, of which this class uses "table", "switch", "search" and "sort"
+   * @param address the parameters in the URL, of which this class uses those in KEYS
    * @param saveInUrl changes some of those parameters
    */
   constructor(network, address, saveInUrl) {
@@ -100,7 +100,10 @@ export class TableView {
   }
 
   #render() {
-    const rows = this.#selected();
+    const matches = this.#selected();
+    const showsInternal = this.#address.has("internal");
+    const internal = matches.filter(row => row.item.internal).length;
+    const rows = matches.filter(row => showsInternal || !row.item.internal);
     this.#page = Math.max(0, Math.min(this.#page, Math.ceil(rows.length / PAGE_ROWS) - 1));
     const first = this.#page * PAGE_ROWS;
     const page = rows.slice(first, first + PAGE_ROWS);
@@ -113,9 +116,10 @@ export class TableView {
     const dpid = this.#address.get("switch");
     const turn = (text, step, isPossible) => element("button",
       { type: "button", "data-key": text, disabled: !isPossible, onclick: () => this.#choose({}, this.#page + step) }, text);
-    fill(byId("listing-pages"), [status, this.#problem, dpid], () => [
+    fill(byId("listing-pages"), [status, this.#problem, dpid, this.#network.switches.get(dpid)?.name, internal, showsInternal], () => [
       element("span", { role: "status", class: this.#problem ? "bad" : "note" }, this.#problem || status),
       range ? [turn("Previous", -1, first > 0), turn("Next", 1, first + PAGE_ROWS < rows.length)] : [],
+      internalRulesButton(internal, showsInternal, () => this.#choose({ internal: showsInternal ? "" : "shown" })),
       dpid ? element("button", { type: "button", onclick: () => this.#choose({ switch: "" }) }, `Only ${this.#network.nameOf(dpid)}. Show all switches`) : [],
     ]);
   }

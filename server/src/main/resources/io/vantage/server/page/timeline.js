@@ -38,10 +38,10 @@ export function followAlarms(network) {
   network.addEventListener("alarms", () => {
     for (const alarm of unpaired(network.alarms, before)) {
       const millisAgo = alarm.since ? Math.max(0, Date.now() - Date.parse(alarm.since)) : 0;
-      record(`alarm at ${network.locationName(alarm)}: ${alarm.message}`, { isFailure: true, millisAgo });
+      record(`alarm at ${alarm.name ?? network.locationName(alarm)}: ${alarm.message}`, { isFailure: true, millisAgo });
     }
     for (const alarm of unpaired(before, network.alarms)) {
-      record(`the alarm "${alarm.kind}" at ${network.locationName(alarm)} has ended`);
+      record(`the alarm "${alarm.kind}" at ${alarm.name ?? network.locationName(alarm)} has ended`);
     }
     before = network.alarms;
   });

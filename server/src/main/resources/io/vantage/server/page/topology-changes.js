@@ -32,7 +32,7 @@ export function changes(before, network) {
   const ports = [...network.ports.values()].filter(port => before.ports.get(point(port))?.up === !port.up && !ofLinks.has(point(port)));
   const all = [
     ...links.map(link => [`the link from ${network.linkName(link)}`, link.directions === 0]),
-    ...ports.map(port => [`${network.nameOf(port.dpid)} port ${port.port}`, !port.up]),
+    ...ports.map(port => [network.portName(port), !port.up]),
     ...[...network.switches.values()].filter(sw => before.switches.get(sw.id)?.connected === !sw.connected)
       .map(sw => [`the connection to ${sw.name}`, !sw.connected]),
   ];

@@ -132,7 +132,7 @@ export class Tracer {
 
   #hops(title, { hops, steps, arrives }) {
     const item = ({ dpid, port }, number) => element("li", { class: !arrives && number === hops.length - 1 ? "lost" : false },
-      element("strong", {}, this.#network.nameOf(dpid)), element("span", { class: "note" }, ` in at port ${port}`),
+      element("strong", {}, this.#network.nameOf(dpid)), element("span", { class: "note" }, ` in at ${this.#network.portName({ dpid, port })}`),
       steps.filter(step => step.dpid === dpid && step.port === port).flatMap(step => [
         rule(dpid, step.rule), ...step.skipped.map(other => rule(dpid, other, other.refusal ? `Refused (${other.refusal}): ` : "Shadowed: "))]));
     const note = steps.some(step => step.rule.actions.includes("output:controller"))
@@ -144,7 +144,7 @@ export class Tracer {
 /** @param why says why the rule has no effect, if it has none */
 function rule(dpid, { table, priority, match, actions, owner }, why = "") {
   const spaced = text => text.replaceAll(",", ", ");
-  const href = `#${new URLSearchParams({ table: "rules", switch: dpid, search: `table=${table}, priority=${priority} ${match === "any" ? "" : match}` })}`;
+  const href = `#${new URLSearchParams({ table: "rules", internal: "shown", switch: dpid, search: `table=${table}, priority=${priority} ${match === "any" ? "" : match}` })}`;
   return element("div", { class: why ? "rule passed" : "rule" },
     element("div", {}, why, element("b", {}, owner || "unknown owner"), ", ", element("a", { href }, `table ${table}, priority ${priority}`)),
     element("code", {}, `${spaced(match)} → `, element("b", {}, spaced(actions))));
