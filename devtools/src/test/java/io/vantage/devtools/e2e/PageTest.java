@@ -257,27 +257,47 @@ class PageTest {
     awaitText("trace-verdict", "write tcp.80");
 
     browser.evaluate("document.getElementById('trace-traffic').select()");
-    browser.type("tcp/80" + Keys.ENTER);
-    awaitText("trace-verdict", "The packet and its answer arrive.*Denver port 1");
+    browser.type("ping" + Keys.ENTER);
+    awaitText("trace-verdict", "^. h1 can reach h6.*Checked at");
     map.awaitColour("path");
     assertThat(map.has("bad")).isFalse();
 
     FlowRule drop =
         FlowRule.on(new DatapathId(6))
-            .match(MatchText.parse("tcp,tcp_dst=80"))
+            .match(MatchText.parse("icmp"))
             .owner("wall")
             .build();
     CommandLoad.addRules(cluster.clients().get(1), List.of(drop), Optional.empty());
     try {
-      awaitText("trace-verdict", "The packet is lost at Denver");
+      awaitText("trace-verdict", "^. h1 cannot reach h6, because.*s6");
       awaitText(
-          "trace-result", "On the switches: . lost.*Sunnyvale.*Denver.*wall.*tcp_dst=80 . drop");
+          "trace-result", "On the switches: . lost.*s1.*s6.*wall.* . drop");
       map.awaitColour("bad");
     } finally {
       cluster
           .api(1, FlowApi.class)
           .removeFlows(Optional.empty(), Optional.of("wall"), Optional.empty());
     }
+  }
+
+  /** Emulated hosts have no TCP, which only a probe can find out. */
+  @Test
+  void shouldProbeHostsOnlyOnAClickAndKeepTheResult() {
+    openPage(1, "#tab=trace&trace=h2+h3+tcp/80");
+    awaitText("trace-verdict", "hosts themselves were not asked");
+    browser.evaluate(
+        """
+        window.methods = [];
+        (real => window.fetch = (url, options) => {
+          if (url.includes("/trace?")) methods.push(options.method ?? "GET");
+          return real(url, options);
+        })(fetch)
+        """);
+
+    browser.click("#trace-form button");
+
+    browser.await("two refreshes", TIMEOUT, "/^(GET,)*POST(,GET){2,}$/.test(methods.join())");
+    awaitText("trace-verdict", "reach h3, because.*Checked at");
   }
 
   /** The page is told that p3 has no switches: moving them all away would take long. */

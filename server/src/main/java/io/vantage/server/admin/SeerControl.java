@@ -1,6 +1,5 @@
 package io.vantage.server.admin;
 
-import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -18,6 +17,7 @@ import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.SeerApi;
 import io.vantage.server.api.cluster.SeerApi.ExplanationResponse;
+import io.vantage.server.api.cluster.SeerApi.HistoryResponse;
 import io.vantage.server.api.cluster.SeerApi.MovesRequest;
 import io.vantage.server.api.cluster.SeerApi.RoundResponse;
 import io.vantage.server.api.cluster.SeerApi.SeerResponse;
@@ -89,7 +89,8 @@ public final class SeerControl {
   }
 
   private CompletableFuture<HistoryResponse> localHistory() {
-    return seer.status().thenApply(status -> SeerMapper.history(seer.history(), status.nowMillis()));
+    return seer.status()
+        .thenApply(status -> SeerMapper.history(seer.history(), status.nowMillis()));
   }
 
   /** Returns the state of SEER on this replica, whether or not it is the elector. */

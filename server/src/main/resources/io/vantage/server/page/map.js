@@ -16,8 +16,8 @@ const ZOOMS = { "+": 1.25, "=": 1.25, "-": 0.8 };
 const COLOURS = ["background", "panel", "text", "soft", "bad", "rate", "host", "accent", "path", "outline", ...LEVELS.map(level => level.colour)];
 
 /**
- * A route lists links by key, switches by ID and hosts by MAC address. `lostAt` is the switch that drops packets for
- * `target`.
+ * A route lists links by key, switches by ID and hosts by MAC address. `fault` is the port at which packets for
+ * `target` are lost.
  */
 export const NO_ROUTE = { links: new Set(), switches: [], hosts: [] };
 

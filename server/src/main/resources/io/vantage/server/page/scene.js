@@ -95,9 +95,9 @@ export function arrange(scene, view, options, widthOf) {
     return at;
   };
   const visible = placeSwitches(scene, view, space);
-  const end = scene.byId.get(options.route.lostAt);
+  const end = scene.byId.get(options.route.fault?.dpid);
   if (end) {
-    const side = Math.max(12, 1.4 * view.radius);
+    const side = Math.max(14, 1.7 * view.radius);
     labels.push({ kind: "end", at: [end.at[0] + view.radius, end.at[1] - view.radius], size: [side, side] });
     space.take(labels[0].at, labels[0].size);
   }

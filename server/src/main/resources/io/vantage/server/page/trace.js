@@ -1,10 +1,13 @@
 // Traces a packet: shows its path through the network rule by rule, and keeps the result up to date.
 
-import { ApiError, read } from "./api.js";
+import { ApiError, change, read } from "./api.js";
 import { byId, element, fill } from "./dom.js";
 import { NO_ROUTE } from "./map.js";
 
 const PERIOD_MILLIS = 3000;
+/** A probe reads the switches afresh. A passive trace may see older rules for this long. */
+const STALE_MILLIS = 5000;
+const OUTCOMES = { works: ["good", "✓"], broken: ["bad", "✕"], unknown: ["note", "?"] };
 const FIELDS = ["from", "to", "traffic"];
 const RULES = { desired: "Desired rules", onSwitches: "On the switches" };
 
@@ -17,6 +20,9 @@ export class Tracer {
   #trace = null;
   /** The rules that the user has chosen to see. By default, these are the rules that drop the packet. */
   #rules = null;
+  /** The latest trace that has probed the hosts, for as long as the passive traces agree with it. */
+  #probed = null;
+  #isPaused = false;
   #timer = null;
   #requestCount = 0;
 
@@ -26,7 +32,7 @@ export class Tracer {
     this.#changed = changed;
     byId("trace-form").addEventListener("submit", event => {
       event.preventDefault();
-      this.ask(FIELDS.map(field => byId(`trace-${field}`).value.trim()));
+      this.ask(FIELDS.map(field => byId(`trace-${field}`).value.trim()), document.body.dataset.role !== "viewer");
     });
     network.addEventListener("structure", () => {
       byId("trace-hosts").replaceChildren(...network.hosts.map(host => element("option", { value: network.hostName(host) })));
@@ -39,26 +45,37 @@ export class Tracer {
     return this.#query ?? [];
   }
 
-  ask([from, to, traffic]) {
+  /** Starts a new trace. Only a click may ask for probes, because they send packets to the hosts. */
+  ask([from, to, traffic], sendsProbes = false) {
     this.#query = [from, to, traffic || "ping"];
     this.#rules = null;
     FIELDS.forEach((field, i) => { byId(`trace-${field}`).value = this.#query[i]; });
-    this.refresh();
+    this.#probed = null;
+    if (sendsProbes) fill(byId("trace-verdict"), null, () => element("p", { class: "verdict note" }, "Probing the hosts …"));
+    this.#load(sendsProbes);
   }
 
-  /** Repeats the trace, and keeps repeating it while the panel is open. */
-  async refresh() {
+  /** Repeats the trace without probes, and keeps repeating it while the panel is open. */
+  refresh() {
+    if (this.#query && !this.#isPaused && !byId("panel-trace").hidden) this.#load(false);
+  }
+
+  async #load(sendsProbes) {
     clearTimeout(this.#timer);
-    if (!this.#query || byId("panel-trace").hidden) return;
+    this.#isPaused = sendsProbes;
     const requestNumber = ++this.#requestCount;
-    const query = new URLSearchParams(FIELDS.map((field, i) => [field, this.#query[i]]));
-    const trace = await read(`trace?${query}`, 15000).catch(failure =>
+    const path = `trace?${new URLSearchParams(FIELDS.map((field, i) => [field, this.#query[i]]))}`;
+    const trace = await (sendsProbes ? change("POST", path) : read(path, 15000)).catch(failure =>
       ({ failure: failure instanceof ApiError ? failure.message : "the replica does not answer" }));
-    if (requestNumber === this.#requestCount) {
-      this.#trace = trace;
-      this.#show();
-      this.#timer = setTimeout(() => this.refresh(), PERIOD_MILLIS);
-    }
+    if (requestNumber !== this.#requestCount) return;
+    if (sendsProbes && !trace.failure) this.#probed = { ...trace, time: new Date().toLocaleTimeString("en-GB") };
+    else if (this.#probed && !agrees(trace, this.#probed)) this.#probed = null;
+    this.#trace = { ...trace, verdict: (this.#probed ?? trace).verdict, probedAt: this.#probed?.time };
+    this.#show();
+    this.#timer = setTimeout(() => {
+      this.#isPaused = false;
+      this.refresh();
+    }, sendsProbes ? STALE_MILLIS : PERIOD_MILLIS);
   }
 
   #show() {
@@ -68,16 +85,16 @@ export class Tracer {
       fill(byId("trace-verdict"), trace, () => element("p", { class: "failure" }, trace.failure));
       fill(byId("trace-result"), trace, () => []);
     } else {
-      const rules = this.#rules ?? (trace.desired.works && !trace.onSwitches.works ? "onSwitches" : "desired");
+      const rules = this.#rules ?? (trace.onSwitches.works ? "desired" : "onSwitches");
       const { packet, reply } = trace[rules];
       const way = reply?.arrives === false ? reply : packet;
-      this.route = this.#routeOf(way, way === reply);
-      const data = [trace, rules, this.#hasPortDown(way.hops.at(-1)?.dpid),
+      this.route = { ...this.#routeOf(way, way === reply), fault: trace.verdict.at };
+      const data = [trace, rules, this.#hasPortDown(trace.verdict.at?.dpid),
         this.route.hosts, this.route.switches.map(id => this.#network.nameOf(id))];
-      fill(byId("trace-verdict"), data, () => this.#verdict(trace, rules, way));
-      fill(byId("trace-result"), data, () => [
+      fill(byId("trace-verdict"), data, () => this.#verdict(trace));
+      fill(byId("trace-result"), data, () => packet.hops.length === 0 ? [] : [
         element("div", { class: "choice", role: "group", "aria-label": "Rules" }, Object.keys(RULES).map(name => this.#button(name, rules))),
-        this.#hops(way === reply ? "The answer" : "The packet", way),
+        this.#hops(way === reply ? "The reply" : "The packet", way),
         way === reply ? this.#hops("The packet", packet) : [],
       ]);
     }
@@ -92,33 +109,21 @@ export class Tracer {
       switches: hops.map(hop => hop.dpid),
       hosts: [sender, arrives && receiver].filter(Boolean),
       target: receiver,
-      lostAt: arrives ? undefined : hops.at(-1)?.dpid,
     };
   }
 
-  #verdict(trace, rules, way) {
-    const { works, reply } = trace[rules];
-    const last = way.hops.at(-1);
-    const title = works ? `✓ The packet ${reply ? "and its answer arrive" : "arrives"}`
-      : `✕ The ${way === reply ? "answer" : "packet"} is lost${last ? ` at ${this.#network.nameOf(last.dpid)}` : ""}`;
-    const differs = trace.desired.works === trace.onSwitches.works ? []
-      : element("p", {}, "The switches do not have the desired rules: a change is under way, or somebody else has put a rule there.");
-    return element("div", { class: `verdict ${works ? "good" : "bad"}` },
-      element("strong", {}, title), element("p", {}, this.#withSwitchNames(way.reason)), differs,
-      !works && this.#hasPortDown(last?.dpid) ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
+  #verdict({ verdict: { outcome, sentence, at }, probedAt }) {
+    const [style, sign] = OUTCOMES[outcome];
+    return element("div", { class: `verdict ${style}` },
+      element("strong", {}, `${sign} ${sentence}`),
+      probedAt ? element("p", {}, `Checked at ${probedAt}. Click Trace to probe the hosts again.`)
+        : element("p", { class: "change" }, "Click Trace to also probe the hosts."),
+      outcome === "broken" && this.#hasPortDown(at?.dpid) ? element("a", { href: "#table=ports&search=down" }, "Show the ports that are down") : []);
   }
 
   /** Returns whether a numbered port of a switch is down. Without a datapath ID, it checks all switches. */
   #hasPortDown(dpid) {
     return [...this.#network.ports.values()].some(port => !port.up && Number.isInteger(port.port) && (!dpid || port.dpid === dpid));
-  }
-
-  /** Replaces the datapath IDs in a sentence with names. */
-  #withSwitchNames(text) {
-    return text
-      .replace(/(?:port )?\b([0-9a-f]{16})\/(\d+)/g, "$1 port $2")
-      .replace(/\b[0-9a-f]{16}\b/g, id => this.#network.nameOf(id))
-      .replace(/,(?=\S)/g, ", ");
   }
 
   #button(name, shown) {
@@ -127,7 +132,7 @@ export class Tracer {
       this.#show();
     };
     return element("button", { type: "button", "data-key": name, "aria-pressed": String(name === shown), onclick },
-      `${RULES[name]}: ${this.#trace[name].works ? "✓ works" : "✕ lost"}`);
+      `${RULES[name]}: ${this.#trace[name].works ? "✓ arrives" : "✕ lost"}`);
   }
 
   #hops(title, { hops, steps, arrives }) {
@@ -139,6 +144,12 @@ export class Tracer {
       ? [element("p", { class: "note rule" }, "Where it reaches the controller, the trace assumes the shortest path.")] : [];
     return hops.length === 0 ? [] : [element("h3", {}, `${title}, hop by hop`), element("ol", { class: "way" }, hops.map(item)), ...note];
   }
+}
+
+/** Returns whether a passive trace finds nothing new. It cannot see a fault on a host, so it must not overrule one. */
+function agrees(passive, probed) {
+  const losses = ({ desired, onSwitches }) => [desired, onSwitches].map(({ works, packet, reply }) => works || (reply ?? packet).reason).join();
+  return !passive.failure && losses(passive) === losses(probed) && (passive.verdict.outcome !== "broken" || probed.verdict.outcome === "broken");
 }
 
 /** @param why says why the rule has no effect, if it has none */
