@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
 import io.netty.channel.EventLoop;
 import io.vantage.apps.verification.TestTraffic;
+import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
 import io.vantage.datapath.Frame;
 import io.vantage.model.IpPrefix;
@@ -213,12 +214,23 @@ public final class EmulatedHost {
         && ip.dst().equals(address)
         && ip.transport() instanceof Icmp icmp) {
       int id = ByteBuffer.wrap(bytes).getShort(frame.payloadOffset() + ECHO_SEQUENCE) & 0xffff;
-      if (icmp.type() == ECHO_REQUEST) {
+      if (icmp.type() == ECHO_REQUEST && frame.src().equals(Frames.CONTROLLER)) {
+        replyToProbe(ip.src(), id);
+      } else if (icmp.type() == ECHO_REQUEST) {
         send(echo(ECHO_REPLY, frame.src(), ip.src(), id));
       } else if (icmp.type() == ECHO_REPLY && pings.containsKey(id)) {
         pings.remove(id).complete(null);
       }
     }
+  }
+
+  /** A trace pings in the name of a peer. Like a real host, reply to that peer's MAC address. */
+  private void replyToProbe(InetAddress peer, int id) {
+    resolve(
+        peer,
+        Async.after(MAX_ARP_RETRY),
+        new Backoff(ARP_RETRY, MAX_ARP_RETRY),
+        peerMac -> send(echo(ECHO_REPLY, peerMac, peer, id)));
   }
 
   private void receive(Arp arp) {
