@@ -263,15 +263,11 @@ class PageTest {
     assertThat(map.has("bad")).isFalse();
 
     FlowRule drop =
-        FlowRule.on(new DatapathId(6))
-            .match(MatchText.parse("icmp"))
-            .owner("wall")
-            .build();
+        FlowRule.on(new DatapathId(6)).match(MatchText.parse("icmp")).owner("wall").build();
     CommandLoad.addRules(cluster.clients().get(1), List.of(drop), Optional.empty());
     try {
       awaitText("trace-verdict", "^. h1 cannot reach h6, because.*s6");
-      awaitText(
-          "trace-result", "On the switches: . lost.*s1.*s6.*wall.* . drop");
+      awaitText("trace-result", "On the switches: . lost.*s1.*s6.*wall.* . drop");
       map.awaitColour("bad");
     } finally {
       cluster
@@ -462,9 +458,7 @@ class PageTest {
     browser.type("h6");
     browser.press(Keys.ENTER);
     browser.await(
-        "the path",
-        TIMEOUT,
-        "/^s1.*s6$/.test(document.querySelector('.hops')?.textContent)");
+        "the path", TIMEOUT, "/^s1.*s6$/.test(document.querySelector('.hops')?.textContent)");
     browser.screenshot(Path.of("target", "page-path.png"));
 
     browser.evaluate("document.getElementById('map').focus()");
@@ -553,6 +547,8 @@ class PageTest {
     openPage(2, "#theme=light&chosen=switch+0000000000000006&tab=trace&trace=h1+h9");
     awaitText("trace-result", "hop by hop");
     browser.await("apps", TIMEOUT, "document.querySelector('#apps button') !== null");
+    browser.click("#tab-details");
+    browser.click("#tables [data-key=internal]");
     browser.await("ports", TIMEOUT, "document.querySelectorAll('#tables table').length > 1");
     browser.await(
         "candidates", TIMEOUT, "document.querySelectorAll('#candidates table').length === 3");

@@ -1,13 +1,13 @@
 package io.vantage.devtools.e2e;
 
-import io.vantage.network.names.Names;
-import io.vantage.server.api.network.NameApi;
-import io.vantage.server.api.network.NameApi.NameRequest;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.network.names.Names;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.cluster.AccessApi;
+import io.vantage.server.api.network.NameApi;
+import io.vantage.server.api.network.NameApi.NameRequest;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.client.ApiClient;
@@ -195,12 +195,12 @@ class TablesTest {
     NameApi names = cluster.api(0, NameApi.class);
 
     names.setName(new NameRequest(Names.Kind.SWITCH, "s3", Optional.of("Spine")));
-    names.setName(new NameRequest(Names.Kind.PORT, "3/1", Optional.of("downlink")));
+    names.setName(new NameRequest(Names.Kind.PORT, "3/1", Optional.of("trunk")));
     names.setName(new NameRequest(Names.Kind.HOST, "h12", Optional.of("Printer")));
 
     awaitText("listing-rows", "Printer");
     open("table=links&search=Spine");
-    awaitText("listing-rows", "Spine.downlink");
+    awaitText("listing-rows", "Spine.trunk");
     open("from=Spine&to=Printer");
     awaitText("path-result", "2 links:Spine");
   }
@@ -273,7 +273,8 @@ class TablesTest {
             .token();
     for (String table : List.of("ports", "rules", "apps", "replicas")) {
       browser.open("about:blank");
-      browser.open(cluster.replicas().get(0).url() + "/#table=" + table + "&internal=shown&token=" + token);
+      browser.open(
+          cluster.replicas().get(0).url() + "/#table=" + table + "&internal=shown&token=" + token);
       awaitText("listing-pages", "[1-9]\\d* rows");
       assertThat(
               browser

@@ -153,6 +153,7 @@ function showCluster() {
   const replicas = network.replicas.map(({ id, reachable, leads }) => [id, reachable, leads.filter(each => used.includes(each))]);
   fill(byId("legend"), replicas, () => replicas.map(([id, reachable, leads]) => element("li", {}, replicaSymbol(styles.get(id)),
     reachable === false ? `${id} does not answer` : `${id}${leads.length > 0 ? ` leads ${leads.join(", ")}` : ""}`)));
+  byId("show-channels").parentElement.hidden = replicas.length === 1;
   showReplicas(byId("replicas"), network, styles, select);
   showPartitions(byId("partitions"), network, styles);
   showMap();

@@ -41,7 +41,7 @@ export function responseChart(samples, moves, styles) {
 /** Returns the top of the scale. Rare peaks, such as those of a cold start, are cut off so that they do not flatten the rest. */
 function upperLimit(samples) {
   const peaks = samples.filter(hasValue).map(sample => d3.max(Object.values(CURVES), key => sample[key]));
-  const usual = Math.max(2.5 * d3.quantile(peaks, 0.75), ...peaks.slice(-15));
+  const usual = Math.max(2.5 * d3.quantile(peaks, 0.75), d3.median(peaks.slice(-7)), ...samples.slice(-15).map(sample => sample.measuredMs ?? 0));
   return Math.max(1, ...peaks.map(peak => Math.min(peak, usual)));
 }
 
