@@ -269,10 +269,6 @@
             <artifactId>openflow-protocol-spi</artifactId>
           </exclusion>
           <exclusion>
-            <groupId>org.opendaylight.mdsal.model</groupId>
-            <artifactId>ietf-type-util</artifactId>
-          </exclusion>
-          <exclusion>
             <groupId>org.opendaylight.infrautils</groupId>
             <artifactId>*</artifactId>
           </exclusion>

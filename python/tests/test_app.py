@@ -284,7 +284,7 @@ def test_shows_and_accepts_names():
     app.on_switch(lambda switch: seen.add(switch.name))
     app.on_packet_in(lambda packet: packet.flood())
     with Network("linear,2", app) as net:
-        assert net.reaches("h1", "h2", timeout=120)
+        assert net.reaches("h1", "h2", "ping", timeout=120)
         assert seen == {"s1", "s2"}
         assert [host.name for host in app.hosts()] == ["h1", "h2"]
         app.add_flow("s2", "icmp", "drop", table="forwarding")

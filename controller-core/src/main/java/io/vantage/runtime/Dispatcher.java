@@ -404,7 +404,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       apps.offer(packet, from);
       return;
     }
-    if (probes.consume(packet) || replyProbes.consume(packet)) {
+    if (replyProbes.consume(packet) || probes.consume(packet)) {
       return;
     }
     if (kind == PacketKind.ORDINARY

@@ -2,6 +2,7 @@ package io.vantage.network.names;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
@@ -111,8 +112,8 @@ public final class Names {
         .replaceAll(
             id -> {
               String sw = label(Kind.SWITCH, id.group(1));
-              if (id.group(2) == null) {
-                return sw;
+              if (id.group(2) == null || sw.equals(id.group(1))) {
+                return sw + Strings.nullToEmpty(id.group(2));
               }
               String port = all(Kind.PORT).getOrDefault(id.group(), id.group(2).substring(1));
               return port.startsWith(sw + "-") ? port : sw + "/" + port;

@@ -180,7 +180,10 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
       return lostArp.or(() -> explainSilence(probe, arp, ifSilent));
     }
     MacAddress used = reply.get().nextHop();
-    if (arp.nextHop.isPresent() && !arp.nextHop.get().equals(used)) {
+    // Simple stacks reply to the source of the frame, without looking at their ARP table.
+    if (!used.equals(Frames.CONTROLLER)
+        && arp.nextHop.isPresent()
+        && !arp.nextHop.get().equals(used)) {
       String detour =
           "%s sends its packets for %s to %s"
               .formatted(host, IpPrefix.of(probe.peer()), label(used));

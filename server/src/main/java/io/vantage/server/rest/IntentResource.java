@@ -11,6 +11,7 @@ import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.network.StateEntry;
+import io.vantage.network.names.UnknownNameException;
 import io.vantage.path.PathPair;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.IntentStore;
@@ -92,7 +93,11 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
 
   private Host findHost(String field, HostName name) {
     String message = "no host has the address %s. %s (a host is known once it has sent a packet)";
-    hosts.search(List.of(name));
+    try {
+      hosts.search(List.of(name));
+    } catch (UnknownNameException e) {
+      throw ApiException.badRequest(field, e.getMessage());
+    }
     return hosts.find(
         name, known -> ApiException.badRequest(field, message.formatted(name, known)));
   }

@@ -247,7 +247,7 @@ class CommandLineTest {
     api.reachBy(List.of(), List.of("r2"), Optional.empty());
 
     assertThat(run("switches").out())
-        .containsPattern("0{15}1 +no ")
+        .containsPattern("0{15}1 +0x1 +no ")
         .contains("connected only to r2, which is down", "BRIDGE tcp:127.0.0.1:6600");
     assertThat(run("alarms").out())
         .containsPattern("0{15}1 +- +unreachable +- +connected only to r2");
@@ -322,7 +322,7 @@ class CommandLineTest {
     Thread watcher =
         new Thread(() -> line.execute("switches", "--watch", "0.1", "--url", api.url()));
     watcher.start();
-    await().until(() -> out.toString().split("SWITCH +CONNECTED", -1).length > 3);
+    await().until(() -> out.toString().split("SWITCH +DPID", -1).length > 3);
     watcher.interrupt();
     watcher.join(20_000);
 
@@ -658,7 +658,7 @@ class CommandLineTest {
         "devcies | 2 | Did you mean",
         "flow add | 2 | Missing required",
         "flow add 1 --actions output:2 --prority 3 | 2 | Did you mean --priority?",
-        "flow add zz --actions output:2 | 2 | 'zz' is not a datapath id",
+        "flow add zz --actions output:2 | 3 | no switch is named 'zz'",
         "flow add 1 --actions jump | 2 | --actions: action 'jump': unknown",
         "flow add 1 --actions drop --match in_prot=1 | 2 | Did you mean in_port?",
         "flow add 1 --actions drop --priority 70000 | 2 | add: --priority: must be a whole number",
@@ -671,18 +671,17 @@ class CommandLineTest {
         "intent add web --from 1/1 --to 1/2 --vlan 7 | 2 | use --match vlan_vid=7",
         "intent add web --hosts h1 | 2 | --hosts: needs two hosts",
         "intent add web --hosts 0:0:0:0:0:1,0:0:0:0:0:1 | 2 | --hosts: must differ from the first",
-        "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: must be the MAC or IP"
-            + " address of a host, got x1",
+        "intent add web --hosts x1,x2 | 2 | vantage intent add: --hosts: no host is named 'x1'",
         "intent add web --hosts 127.0.0.1,10.0.0.99 | 2 | --hosts: no host has the address"
             + " 10.0.0.99. Known: 127.0.0.1",
         "intent add web --from 1/1 --to 2/2 --match in_port=3 | 2 | --match: must not contain"
             + " in_port, which follows from the ingress ports",
         "intent add web --from 1/1 --to 2/2 --bandwidth -1 | 2 | --bandwidth: must be a whole",
-        "intent add web --from 1/1 --to 2 | 2 | --to: must be DPID/PORT, for example 1/2, got 2",
+        "intent add web --from 1/1 --to 2 | 2 | --to: must be SWITCH/PORT or the name of a port, for example s1/2, got 2",
         "intent add web --from 1/1 --to 2/2 --avoid-link 1/2 | 2 | --avoid-link: must be"
-            + " DPID/PORT-DPID/PORT, for example 1/2-2/1, got 1/2",
+            + " SWITCH/PORT-SWITCH/PORT, for example 1/2-2/1, got 1/2",
         "intent add web --from 1/1 --to 2/2 --avoid-link 1/2-2 | 2 | --avoid-link: must be"
-            + " DPID/PORT",
+            + " SWITCH/PORT",
         "intent show web | 3 | no intent web. There are none",
         "intent remove web | 3 | no intent web",
         "flow remove 1 --priority 4711 | 3 | has no rule with table 0, priority 4711",

@@ -51,7 +51,7 @@ class NameCommandsTest {
 
     assertThat(run("flow list cor").err()).contains("no switch is named 'cor'", "Known: core");
     assertThat(run("link set eth2 --weight 2").err())
-        .contains("ambiguous", "core/eth2, 0000000000000002/eth2");
+        .contains("ambiguous", "core/eth2, 0000000000000002/2");
   }
 
   @Test

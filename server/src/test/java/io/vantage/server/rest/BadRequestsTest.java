@@ -72,7 +72,7 @@ class BadRequestsTest {
           DELETE | switches/1/flows | {"table":0}                                   | 400 | priority       | is missing
           DELETE | switches/1/flows?priority=9x |                                   | 400 | priority       | whole number
           DELETE | switches/1/flows?priority=9&match=in_port |                      | 400 | match          | not a condition
-          GET    | switches/zz      |                                               | 400 | dpid         | is not a datapath id
+          GET    | switches/zz      |                                               | 400 | dpid         | no switch is named
           GET    | switches?minIndex=1 |                                            | 400 | minIndex       | PARTITION:INDEX
           GET    | switches?minIndex=p1:x |                                         | 400 | minIndex       | PARTITION:INDEX
           GET    | flows?state=ODD |                                               | 400 | state          | must be one of
@@ -91,10 +91,10 @@ class BadRequestsTest {
           GET    | hosts?offset=-1 |                                               | 400 | offset         | whole number from 0
           GET    | flows?limit=1&limit=2 |                                         | 400 | limit          | must be given once, got 2 values
           GET    | flows?limt=1 |                                                  | 400 | limt           | Did you mean limit?
-          GET    | ports?dpid=zz |                                               | 400 | dpid         | is not a datapath id
+          GET    | ports?dpid=zz |                                               | 400 | dpid         | no switch is named
           GET    | switches/1/ports?dpid=2 |                                      | 400 | dpid         | unknown query parameter
           GET    | switches/1/ports/counters?seconds=0 |                            | 400 | seconds        | whole number from 1 to 60, got 0
-          GET    | alarms?dpid=zz |                                              | 400 | dpid         | is not a datapath id
+          GET    | alarms?dpid=zz |                                              | 400 | dpid         | no switch is named
           GET    | flows?table=255 |                                               | 400 | table          | from 0 to 254
           GET    | flows?owner= |                                                  | 400 | owner          | 1 to 64 characters
           GET    | groups?state=up |                                               | 400 | state          | must be one of PENDING_ADD, ADDED, PENDING_REMOVE, FAILED, got "up"
@@ -105,14 +105,14 @@ class BadRequestsTest {
           GET    | hosts/00:00:00:00:00:0a?vlan=4095 |                             | 400 | vlan           | from 0 to 4094
           GET    | paths |                                                         | 400 | from           | is missing
           GET    | paths?from=1 |                                                  | 400 | to             | is missing
-          GET    | paths?from=1&to=nowhere |                                       | 400 | to             | a MAC address, an IP address or a datapath ID, got nowhere
+          GET    | paths?from=1&to=nowhere |                                       | 400 | to             | no host is named 'nowhere'
           GET    | paths?from=10.0.0.0/24&to=1 |                                   | 400 | from           | a MAC address, an IP address or a datapath ID
           GET    | switches/1/groups/x |                                            | 400 | group          | whole number from 0
           GET    | switches/1/meters/0 |                                            | 400 | meter          | whole number from 1
           POST   | flows?wait=SOON | {"dpid":"1","actions":[]}                   | 400 | wait           | must be ADDED
           POST   | flows?timeoutMs=50 | {"dpid":"1","actions":[]}                | 400 | timeoutMs      | only with wait=ADDED
           POST   | flows | {"actions":[]}                                          | 400 | dpid         | is missing
-          POST   | flows | [{"dpid":"1","actions":[]},{"dpid":"x","actions":[]}] | 400 | [1].dpid   | is not a datapath id
+          POST   | flows | [{"dpid":"1","actions":[]},{"dpid":"x","actions":[]}] | 400 | [1].dpid   | no switch is named
           DELETE | flows |                                                         | 400 | body           | is missing
           DELETE | flows | {"dpid":"1"}                                          | 400 | priority       | is missing
           DELETE | flows | {"priority":1}                                          | 400 | dpid         | is missing

@@ -129,7 +129,7 @@ class EventLimitsTest {
         "?types=flow-changed,zzzzzzzzzzzzz  | types | must be one of switch-changed, port-changed",
         "?partition=p9                      | partition | no partition 'p9'. Known: system, p1, p2",
         "?partition=p1&partition=p2         | partition | must be given once",
-        "?dpid=zz                         | dpid | is not a datapath id",
+        "?dpid=zz                         | dpid | no switch is named",
         "?from=p1                           | from | must be PARTITION:INDEX.NUMBER",
         "?from=p9:1.0                       | from | no partition 'p9'. Known: system, p1, p2",
         "?fron=p1:1.0                       | fron | Did you mean from?",

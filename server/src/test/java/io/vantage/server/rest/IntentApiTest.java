@@ -200,14 +200,14 @@ class IntentApiTest {
         "{} | type | is missing",
         "{'type':'tunnel'} | type | must be one of host-to-host, point-to-point, multi-point",
         "{'type':'host-to-host','b':'0:0:0:0:0:1'} | a | is missing",
-        "{'type':'host-to-host','a':'x','b':'0:0:0:0:0:1'} | a | MAC or IP address of a host, got x",
+        "{'type':'host-to-host','a':'x','b':'0:0:0:0:0:1'} | a | no host is named",
         "{'type':'host-to-host','a':'0:0:0:0:0:1','b':'10.9.9.9'} | b | no host has the address",
         "{'type':'host-to-host','a':'0:0:0:0:0:1','b':'0:0:0:0:0:1'} | b | differ from the first host",
         "{'type':'host-to-host','a':'0:0:0:0:0:1','b':'0:0:0:0:0:2','ingress':[]} | ingress | not"
             + " allowed in an intent",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['1/1']} | egress | differ from the ingress port",
         "{'type':'point-to-point','ingress':['1/1','1/2'],'egress':['2/1']} | ingress | 1 to 1",
-        "{'type':'point-to-point','ingress':['1/1'],'egress':['2']} | egress[0] | DPID/PORT",
+        "{'type':'point-to-point','ingress':['1/1'],'egress':['2']} | egress[0] | SWITCH/PORT",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['2/1'],'match':'in_port=1'} | match |"
             + " in_port",
         "{'type':'point-to-point','ingress':['1/1'],'egress':['2/1'],'a':'0:0:0:0:0:1'} | a | not allowed in"

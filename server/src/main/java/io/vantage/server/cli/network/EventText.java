@@ -39,7 +39,9 @@ final class EventText {
     } else if (event instanceof Event.PortChanged e) {
       PortResponse port = e.port();
       return changed(
-          e.change(), "%s/%s %s".formatted(port.dpid(), port.port(), port.up() ? "up" : "down"));
+          e.change(),
+          "%s port %s %s %s"
+              .formatted(port.dpid(), port.port(), port.name(), port.up() ? "up" : "down"));
     } else if (event instanceof Event.LinkChanged e) {
       return changed(e.change(), e.link().from() + " -> " + e.link().to());
     } else if (event instanceof Event.HostChanged e) {

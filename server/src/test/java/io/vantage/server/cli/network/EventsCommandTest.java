@@ -94,7 +94,7 @@ class EventsCommandTest {
     assertThat(run.out())
         .contains("0000000000000001 connected")
         .contains("0000000000000001/2 -> 0000000000000002/1")
-        .contains("0000000000000001/1 eth1 up")
+        .contains("0000000000000001 port 1 eth1 up")
         .contains("0000000000000001 to p1");
   }
 
@@ -190,7 +190,7 @@ class EventsCommandTest {
         "--types flow-chanegd | --types: unknown type flow-chanegd. Did you mean flow-changed?",
         "--types flow-chanegd | Did you mean flow-changed?",
         "--partition p9 | partition: no partition 'p9'. Known: system, p1, p2",
-        "--switch zz | --switch: 'zz' is not a datapath id",
+        "--switch 1z | '1z' is not a datapath id",
         "--from p1 | from: must be PARTITION:INDEX.NUMBER",
         "--count 0 | --count must be at least 1",
         "--type flow-changed | Did you mean",
