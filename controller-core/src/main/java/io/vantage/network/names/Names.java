@@ -9,6 +9,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Spelling;
 import io.vantage.model.rule.Field;

@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.names.Names;
@@ -88,13 +89,16 @@ public record SettingNames(HostFinder hosts) {
   }
 
   /**
-   * Prefers the IP address, because Mininet draws new MAC addresses at each start. It is empty for
-   * h5 at 10.0.0.5, which apps know anyway.
+   * Prefers an IP address that the host confirms, because Mininet draws new MAC addresses at each
+   * start. It is empty for h5 at 10.0.0.5, which apps know anyway.
    */
   private Optional<String> addressOf(HostName host) {
+    List<Host> entries = hosts.entries(host);
     Optional<InetAddress> address =
-        HostFinder.addresses(hosts.entries(host)).stream()
-            .filter(own -> hosts.state().topology().hostsWith(own).size() == 1)
+        HostFinder.addresses(entries).stream()
+            .filter(
+                own -> hosts.state().topology().hostsWith(own).stream().allMatch(entries::contains))
+            .filter(own -> hosts.answers(entries.get(0), own))
             .findFirst();
     return address.isPresent() && address.equals(NetworkNames.mininetAddress(host.text()))
         ? Optional.empty()

@@ -1,7 +1,11 @@
 package io.vantage.server.rest;
 
+import static io.vantage.model.InvalidFieldException.checkField;
+
 import com.google.common.collect.Iterables;
 import com.google.common.net.InetAddresses;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.PortNumbers;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.names.DeclaredHost;
@@ -18,6 +22,7 @@ import io.vantage.server.api.network.NameApi.NameResponse;
 import io.vantage.server.api.schema.OneOrMany;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,7 +44,9 @@ record NameResource(ReplicatedState state, HostFinder hosts) implements NameApi 
   @Override
   public Commit setName(NameRequest request) {
     Names names = state.names();
-    String id = idOf(request, names).toString();
+    Object target = idOf(request, names);
+    request.name().ifPresent(name -> checkTarget(target, name));
+    String id = target.toString();
     String key = NetworkNames.key(request.kind(), id);
     // Ports of different switches may share a name, such as "uplink".
     String scope = id.substring(0, id.indexOf('/') + 1);
@@ -57,6 +64,18 @@ record NameResource(ReplicatedState state, HostFinder hosts) implements NameApi 
                 : new NetworkCommand.RemoveConfiguration(key));
     state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
     return commit;
+  }
+
+  private void checkTarget(Object target, String name) {
+    state.requireKnown(target);
+    if (target instanceof ConnectPoint port) {
+      checkField(state.topology().ports().containsKey(port), "target", "there is no port %s", port);
+      checkField(
+          !PortNumbers.isName(name.toLowerCase(Locale.ROOT)),
+          "name",
+          "%s is a reserved port of OpenFlow",
+          name);
+    }
   }
 
   private Object idOf(NameRequest request, Names names) {

@@ -62,7 +62,7 @@ class NameCommandsTest {
     run("name remove host web");
 
     assertThat(api.get("/api/v1/apps/acl/settings").path("rules").get(0).asText())
-        .isEqualTo("deny dst=web@127.0.0.1");
+        .isEqualTo("deny dst=web@00:00:00:00:00:0a");
   }
 
   @ParameterizedTest
