@@ -96,6 +96,21 @@ def test_should_name_the_cause(net: Any, node: str, fault: str, repair: str, cau
         change(repair)
 
 
+@pytest.mark.parametrize(
+    ("rule", "cause"),
+    [
+        ("tcp,tcp_flags=+ack-syn,actions=drop", "drops it"),
+        ("tcp,tp_dst=8080,actions=mod_tp_dst:80,output:1", "rewrites only one direction"),
+    ],
+)
+def test_should_follow_a_whole_tcp_connection(net: Any, rule: str, cause: str) -> None:
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": rule})
+    sentence = verdict("tcp/8080")
+    vantage("switches/s2/flows/text", "DELETE", {"text": rule})
+    await_convergence()
+    assert cause in sentence
+
+
 def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:
     assert verdict() == "laptop can reach web."
     net.configLinkStatus("s1", "s2", "down")

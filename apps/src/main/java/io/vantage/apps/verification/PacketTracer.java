@@ -340,21 +340,17 @@ public final class PacketTracer {
 
     /**
      * Records an arrival. It does not count if a rule has changed the IP addresses so that the
-     * receiver would discard the packet.
+     * receiver would discard the packet. Only the caller knows which source a reply must have.
      */
     void arrive(Host receiver, ConnectPoint port, byte[] frame) {
       if (!(EthernetFrame.parse(sent).orElseThrow().payload() instanceof Payload.Ip before)) {
         arrivals.add(port.toString());
         return;
       }
-      boolean isFromService =
-          isReply
-              && steps.stream()
-                  .anyMatch(step -> step.rule().owner().equals(Stage.SERVICES.owner()));
       Payload.Ip now = ip(frame);
       if (!(EthernetFrame.parse(frame).orElseThrow().payload() instanceof Payload.Ip)) {
         end(Outcome.DENIED, "it reaches " + port + " with a label or tag that no rule has removed");
-      } else if (!isFromService
+      } else if (!isReply
           && !now.src().equals(natSource.map(IpPrefix::address).orElse(before.src()))) {
         giveUp("a rule changes its source address to " + IpPrefix.of(now.src()));
       } else if (!now.dst().equals(natDestination.map(IpPrefix::address).orElse(before.dst()))

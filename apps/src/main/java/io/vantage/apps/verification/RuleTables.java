@@ -6,6 +6,7 @@ import io.vantage.apps.verification.Trace.Step;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.Action;
@@ -183,7 +184,16 @@ final class RuleTables {
     } else if (rule.table() == egress.table() && rule.table() > 0) {
       return "the receiver is in another segment";
     }
-    return name(rule) + " drops it";
+    boolean hasOutput =
+        rule.actions().stream()
+            .anyMatch(
+                action ->
+                    action instanceof Action.Output output
+                        && PortNumbers.isOrdinary(output.port()));
+    return name(rule)
+        + (hasOutput
+            ? " sends it back to the port that it came from, so the switch drops it"
+            : " drops it");
   }
 
   /** Describes a rule, for use in a sentence. */

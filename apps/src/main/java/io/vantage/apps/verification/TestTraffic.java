@@ -11,6 +11,7 @@ import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.TcpSegment;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.topology.Topology;
@@ -117,6 +118,19 @@ public record TestTraffic(
    * @return at least one trace
    */
   public List<Trace> trace(PacketTracer tracer, boolean linkLocal) {
+    return trace(tracer, linkLocal, isReply ? TcpSegment.SYN | TcpSegment.ACK : TcpSegment.SYN);
+  }
+
+  /** Traces the first packet, and for TCP also a later one, which has other flags. */
+  public List<Trace> traceConnection(PacketTracer tracer) {
+    List<Trace> traces = new ArrayList<>(trace(tracer, /* linkLocal= */ false));
+    if (protocol == MatchField.TCP.number()) {
+      traces.addAll(trace(tracer, /* linkLocal= */ false, TcpSegment.ACK));
+    }
+    return traces;
+  }
+
+  private List<Trace> trace(PacketTracer tracer, boolean linkLocal, int tcpFlags) {
     List<Host> senders = hosts(from, tracer.topology);
     List<Host> receivers = hosts(to, tracer.topology);
     boolean mayBeService = to.prefix().isPresent() && receivers.isEmpty();
@@ -143,7 +157,8 @@ public record TestTraffic(
                       ? RouterLayout.MAC
                       : mac,
                   addresses.get(0),
-                  addresses.get(1)),
+                  addresses.get(1),
+                  tcpFlags),
               isReply)
           .forEach(trace -> traces.add(trace.withReason(prefix + trace.reason())));
     }
@@ -210,6 +225,15 @@ public record TestTraffic(
   /** Returns a frame of this traffic with these addresses. */
   public byte[] frame(
       MacAddress sender, MacAddress receiver, InetAddress source, InetAddress target) {
+    return frame(sender, receiver, source, target, TcpSegment.SYN);
+  }
+
+  private byte[] frame(
+      MacAddress sender,
+      MacAddress receiver,
+      InetAddress source,
+      InetAddress target,
+      int tcpFlags) {
     boolean v4 = target instanceof Inet4Address;
     boolean isPing = isPing();
     ByteBuffer packet =
@@ -221,6 +245,9 @@ public record TestTraffic(
       packet.put((byte) (v4 ? ICMP_ECHO_REQUEST : ICMPV6_ECHO_REQUEST));
     } else {
       packet.putShort((short) srcPort).putShort((short) dstPort);
+      if (protocol == MatchField.TCP.number()) {
+        packet.putLong(0).put((byte) (PAYLOAD_BYTES / 4 << 4)).put((byte) tcpFlags);
+      }
     }
     return Frames.ethernet(
         receiver, sender, 0, v4 ? EthernetFrame.IPV4 : EthernetFrame.IPV6, packet.array());

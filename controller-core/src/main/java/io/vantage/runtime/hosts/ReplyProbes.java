@@ -48,8 +48,8 @@ public final class ReplyProbes {
   private static final Duration INTERVAL = Duration.ofMillis(400);
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-  /** It is above the ports that Linux gives to clients. */
-  private static final int SOURCE_PORT = 64_999;
+  /** The client's TCP port in a probe. It is above those that Linux gives to real clients. */
+  public static final int CLIENT_PORT = 64_999;
 
   /**
    * What to send.
@@ -57,7 +57,8 @@ public final class ReplyProbes {
    * @param address the address of the host
    * @param tcpPort the port for a SYN over IPv4, or 0 for a ping
    */
-  public record Request(Host host, InetAddress address, InetAddress peer, int tcpPort) {
+  public record Request(
+      Host host, InetAddress address, InetAddress peer, int tcpPort, int peerPort) {
     private TransportHeader.Icmp echo(boolean isReply) {
       return new TransportHeader.Icmp(
           peer instanceof Inet4Address ? (isReply ? 0 : 8) : (isReply ? 129 : 128), 0);
@@ -77,7 +78,7 @@ public final class ReplyProbes {
           host.vlan(),
           peer,
           address,
-          new TcpSegment(SOURCE_PORT, tcpPort, sequence, 0, flags));
+          new TcpSegment(peerPort, tcpPort, sequence, 0, flags));
     }
 
     private Match replies() {
@@ -89,7 +90,7 @@ public final class ReplyProbes {
               Field.IP_SRC.is(IpPrefix.of(address)),
               Field.IP_DST.is(IpPrefix.of(peer)));
       return tcpPort > 0
-          ? ip.and(MatchField.TCP, Field.TCP_SRC.is(tcpPort), Field.TCP_DST.is(SOURCE_PORT))
+          ? ip.and(MatchField.TCP, Field.TCP_SRC.is(tcpPort), Field.TCP_DST.is(peerPort))
           : ip.and(
               v4 ? MatchField.ICMP : MatchField.ICMPV6,
               (v4 ? Field.ICMPV4_TYPE : Field.ICMPV6_TYPE).is(echo(true).type()));

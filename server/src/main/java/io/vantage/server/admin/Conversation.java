@@ -7,7 +7,10 @@ import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.Payload;
+import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Action;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.names.Names;
@@ -98,7 +101,7 @@ public final class Conversation {
       Problem problem =
           absent.orElse(
               new Problem(
-                  Reach.BROKEN,
+                  Reach.UNKNOWN,
                   "no addresses of the same IP version are known for them",
                   Optional.empty()));
       Exchange none = new Exchange(Trace.unknown(problem.cause), Optional.empty());
@@ -110,7 +113,10 @@ public final class Conversation {
     Optional<Problem> problem =
         checks
             .findDuplicate(traffic.get())
-            .or(() -> lossIn(onSwitches))
+            .or(
+                () ->
+                    lossIn(onSwitches)
+                        .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
             .or(() -> checkHosts(traffic.get(), onSwitches.packet, real))
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
@@ -136,20 +142,52 @@ public final class Conversation {
    * any.
    */
   private static Exchange follow(TestTraffic traffic, PacketTracer tracer) {
-    List<Trace> paths = traffic.trace(tracer, false);
+    List<Trace> paths = traffic.traceConnection(tracer);
     Trace packet = Trace.firstUnexpected(Trace.Outcome.ALLOWED, paths);
     List<Trace> replies =
         paths.stream()
             .filter(any -> packet.outcome() == Trace.Outcome.ALLOWED)
             .flatMap(path -> path.delivery().flatMap(traffic::replies).stream())
             .distinct()
-            .flatMap(back -> back.trace(tracer, false).stream())
+            .flatMap(back -> back.traceConnection(tracer).stream())
+            .map(reply -> passesNat(packet) ? reply : checkSource(reply, traffic))
             .toList();
     return new Exchange(
         packet,
         replies.isEmpty()
             ? Optional.empty()
             : Optional.of(Trace.firstUnexpected(Trace.Outcome.ALLOWED, replies)));
+  }
+
+  /** The connection tracker restores the source of a reply, which a trace does not model. */
+  private static boolean passesNat(Trace packet) {
+    return packet.steps().stream()
+        .flatMap(step -> step.rule().allActions())
+        .anyMatch(
+            action -> action instanceof Action.Conntrack tracking && tracking.nat().isPresent());
+  }
+
+  /** A sender accepts only a reply from the address and port that it has sent to. */
+  private static Trace checkSource(Trace reply, TestTraffic request) {
+    if (reply.delivery().isEmpty()) {
+      return reply;
+    }
+    Payload.Ip packet = reply.delivery().get().packet();
+    int port =
+        packet.transport() instanceof TransportHeader.Ports ports ? ports.src() : request.dstPort();
+    if (request.to().prefix().orElseThrow().contains(packet.src()) && port == request.dstPort()) {
+      return reply;
+    }
+    String reason =
+        "it arrives from %s%s, to which the sender has not sent, since a rule rewrites only one direction"
+            .formatted(IpPrefix.of(packet.src()), port == 0 ? "" : " port " + port);
+    return new Trace(
+        Trace.Outcome.DENIED,
+        reason,
+        reply.hops(),
+        reply.steps(),
+        Optional.empty(),
+        reply.isCertain());
   }
 
   private Optional<Problem> lossIn(Exchange exchange) {
@@ -188,7 +226,8 @@ public final class Conversation {
                                     "the packet leaves the network at "
                                         + delivery.host().location()
                                         + ", and a trace cannot follow it further")));
-    return Stream.of(sender, receiver)
+    // A receiver that is gone also silences the sender, whose ARP it does not answer.
+    return Stream.of(receiver, sender)
         .flatMap(Optional::stream)
         .min(Comparator.comparing(Problem::outcome));
   }

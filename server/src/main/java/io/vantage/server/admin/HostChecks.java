@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -38,7 +37,6 @@ import java.util.stream.Stream;
  * @param replyProbes empty if no packet may be sent, so that only the stored state is checked
  */
 record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names names) {
-  private static final int ARP_ATTEMPTS = 5;
 
   /** How long a second owner of an address gets to answer, and to be stored. */
   private static final Duration DUPLICATE_WAIT = Duration.ofMillis(300);
@@ -105,11 +103,6 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
         .toList();
   }
 
-  private boolean answersArp(Host host, InetAddress address) {
-    return IntStream.range(0, ARP_ATTEMPTS)
-        .anyMatch(attempt -> hosts.probes().confirm(host, address).join());
-  }
-
   /** Looks for another host that has the address of the sender or the receiver. */
   Optional<Problem> findDuplicate(TestTraffic traffic) {
     List<Endpoint> both =
@@ -124,7 +117,7 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
       for (Host other : hosts.state().topology().hostsWith(address)) {
         if (other.vlan() == host.vlan()
             && !other.mac().equals(host.mac())
-            && (replyProbes.isEmpty() || answersArp(other, address))) {
+            && (replyProbes.isEmpty() || hosts.answers(other, address))) {
           return Problem.broken(
               "%s at %s has the same address as %s, %s"
                   .formatted(
@@ -139,13 +132,41 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
     return Optional.empty();
   }
 
-  /** Pings the sender in the receiver's name. Its reply takes the same route as its own packets. */
+  /**
+   * Probes the sender in the receiver's name. Its reply meets the same routes and firewall as its
+   * own packets.
+   */
   Optional<Problem> checkSender(TestTraffic traffic, AddressResolution arp) {
-    return check(
-        new ReplyProbes.Request(
-            hostOf(traffic.from()), addressOf(traffic.from()), addressOf(traffic.to()), 0),
-        arp,
-        Reach.UNKNOWN);
+    return check(probeOfSender(traffic), arp, Reach.UNKNOWN);
+  }
+
+  private ReplyProbes.Request probeOfSender(TestTraffic traffic) {
+    return new ReplyProbes.Request(
+        hostOf(traffic.from()),
+        addressOf(traffic.from()),
+        addressOf(traffic.to()),
+        isTcpOverIpv4(traffic) ? ReplyProbes.CLIENT_PORT : 0,
+        traffic.dstPort());
+  }
+
+  /**
+   * Finds out whether the sender uses another host as its gateway. A fault on the direct way then
+   * proves nothing.
+   */
+  Optional<Problem> findOwnGateway(TestTraffic traffic) {
+    ReplyProbes.Request probe = probeOfSender(traffic);
+    return replyProbes
+        .flatMap(probes -> probes.probe(probe).exceptionally(error -> Optional.empty()).join())
+        .map(ReplyProbes.Reply::nextHop)
+        .filter(
+            next ->
+                !traffic.to().mac().equals(Optional.of(next))
+                    && !hosts.state().topology().hostsWith(next).isEmpty())
+        .flatMap(
+            next ->
+                Problem.unknown(
+                    "%s uses %s as its gateway, and a trace cannot follow a packet through a host"
+                        .formatted(label(probe.host().mac()), label(next))));
   }
 
   /** Sends the receiver a packet like the one that the rules deliver. */
@@ -156,7 +177,8 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
             delivery.host(),
             delivery.packet().dst(),
             delivery.packet().src(),
-            isTcpOverIpv4(replies) ? replies.srcPort() : 0),
+            isTcpOverIpv4(replies) ? replies.srcPort() : 0,
+            ReplyProbes.CLIENT_PORT),
         arp,
         hasProbeFor(replies) ? Reach.BROKEN : Reach.UNKNOWN);
   }
@@ -192,7 +214,7 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
               detour + ", which is either its gateway or a wrong entry in its ARP table")
           : Problem.broken(detour + ", which is a wrong entry in its ARP table", at);
     }
-    if (reply.get().isReset()) {
+    if (reply.get().isReset() && probe.peerPort() == ReplyProbes.CLIENT_PORT) {
       return Problem.broken(
           "no program on %s accepts connections to TCP port %d".formatted(host, probe.tcpPort()),
           at);
@@ -208,11 +230,11 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
       ReplyProbes.Request probe, AddressResolution arp, Reach outcome) {
     String host = label(probe.host().mac());
     ConnectPoint at = probe.host().location();
-    if (!answersArp(probe.host(), probe.address())) {
-      return Problem.broken(
-          "%s does not answer for %s at %s: it is off, has changed its address, or its link loses packets"
-              .formatted(host, IpPrefix.of(probe.address()), at),
-          at);
+    if (!hosts.answers(probe.host(), probe.address())) {
+      String cause =
+          "%s does not answer for %s at %s: it is off, has a new address that it has not used yet, or its port loses packets"
+              .formatted(host, IpPrefix.of(probe.address()), at);
+      return Optional.of(new Problem(Reach.UNKNOWN, cause, Optional.of(at)));
     }
     String route =
         arp.gateway()

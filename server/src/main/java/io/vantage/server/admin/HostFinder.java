@@ -21,10 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the host that a request names, and explains why it may be unknown. */
 public record HostFinder(ReplicatedState state, AppControl apps, HostProbes probes) {
+  private static final int ARP_ATTEMPTS = 5;
+
   /** How long silent hosts get to answer, and to be stored. */
   private static final Duration SEARCH_TIME = Duration.ofMillis(700);
 
@@ -103,6 +106,12 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
                 silent.stream().noneMatch(address -> state.topology().hostsWith(address).isEmpty()),
             SEARCH_TIME)
         .join();
+  }
+
+  /** Probes whether a host still has an address. */
+  boolean answers(Host host, InetAddress address) {
+    return IntStream.range(0, ARP_ATTEMPTS)
+        .anyMatch(attempt -> probes.confirm(host, address).join());
   }
 
   /** Returns the addresses of a host except its link-local ones, IPv4 first. */

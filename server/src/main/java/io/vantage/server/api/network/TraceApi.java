@@ -130,7 +130,7 @@ public interface TraceApi {
       value = "POST trace",
       replicated = false,
       notes =
-          "Sends each host ARP requests, and a ping or TCP SYN with the address of the other, if the rules allow their conversation. This finds a missing route, a firewall or a closed port on a host.")
+          "Sends each host ARP requests, and a ping or TCP SYN with the address of the other. This finds a missing route, a firewall or a closed port on a host.")
   @Description("Follows a packet and its reply, and also probes the hosts")
   TraceResponse probeConversation(
       @Description("The sender: " + HOST) String from,

@@ -23,7 +23,8 @@ final class InternalRules {
           Fragments.NAME,
           ForwardingLayout.OWNER,
           RouterLayout.OWNER,
-          Segments.NAME);
+          Segments.NAME,
+          Stage.SERVICES.owner());
   private static final Set<String> POLICIES =
       Set.of(Stage.ACCESS.owner(), Stage.LIMITS.owner(), Stage.MIRRORS.owner());
 
