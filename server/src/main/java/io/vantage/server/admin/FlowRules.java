@@ -121,6 +121,9 @@ public record FlowRules(
     }
     requireLasting(rules);
     List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
+    if (apps.statistics().containsKey(Stage.ACCESS.owner())) {
+      warnings.addAll(FirewallConflicts.warnings(state.view(), rules));
+    }
     List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
       List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
@@ -216,9 +219,25 @@ public record FlowRules(
                   + " ovs-ofctl, or through its controller")
               .formatted(key.priority(), key.dpid()));
     } else if (found.get(key).filter(flow -> Cookies.isForeign(flow.rule().cookie())).isEmpty()) {
+      String hint =
+          found
+              .on(key.dpid())
+              .map(flow -> flow.rule())
+              .filter(
+                  rule ->
+                      rule.match().equals(key.match())
+                          && !rule.key().equals(key)
+                          && !rule.isTableMiss())
+              .map(
+                  rule ->
+                      ". A rule with this match has table %d and priority %d"
+                          .formatted(rule.table(), rule.priority()))
+              .findFirst()
+              .orElse("");
       throw ApiException.notFound(
-          "switch %s has no rule with table %d, priority %d and match '%s'"
-              .formatted(key.dpid(), key.table(), key.priority(), MatchText.text(key.match())));
+          "switch %s has no rule with table %d, priority %d and match '%s'%s"
+              .formatted(
+                  key.dpid(), key.table(), key.priority(), MatchText.text(key.match()), hint));
     }
   }
 }
