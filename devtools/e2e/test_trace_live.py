@@ -73,7 +73,7 @@ def verdict(traffic: str = "ping") -> str:
 
 def test_should_find_silent_hosts_by_their_names(net: Any) -> None:
     output = subprocess.check_output([LAUNCHER, "trace", "laptop", "web"], text=True)
-    assert "\ns1-eth1 " in output and output.endswith("\nlaptop can reach web.\n")
+    assert "\ns1-eth1 " in output and output.endswith("\nlaptop can reach web with ping.\n")
     assert verdict("tcp/80").endswith("no program on web accepts connections to TCP port 80.")
 
 
@@ -87,7 +87,7 @@ def test_should_name_the_cause(net: Any, node: str, fault: str, repair: str, cau
         for host in net.hosts:
             host.cmd("ip neigh flush all")
 
-    assert verdict() == "laptop can reach web."
+    assert verdict() == "laptop can reach web with ping."
     change(fault)
     try:
         assert " 1 received" not in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
@@ -111,8 +111,26 @@ def test_should_follow_a_whole_tcp_connection(net: Any, rule: str, cause: str) -
     assert cause in sentence
 
 
+def test_should_warn_about_rules_that_contradict_the_firewall(net: Any) -> None:
+    def warnings(rule: str) -> str:
+        added = vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": rule})
+        vantage("switches/s2/flows/text", "DELETE", {"text": rule})
+        return " ".join(added["warnings"])
+
+    vantage("apps/acl/settings", "PUT", {"rules": ["allow proto=udp", "deny dst=web"]})
+    await_convergence()
+    try:
+        assert "that the firewall denies" in warnings("tcp,actions=output:1")
+        assert "that a line of the firewall allows" in warnings("priority=100,udp,actions=drop")
+        assert not warnings("table=forwarding,tcp,actions=output:1")
+        assert not warnings("priority=100,tcp,actions=drop")
+    finally:
+        vantage("apps/acl/settings", "PUT", {"rules": []})
+        await_convergence()
+
+
 def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:
-    assert verdict() == "laptop can reach web."
+    assert verdict() == "laptop can reach web with ping."
     net.configLinkStatus("s1", "s2", "down")
     eventually(lambda: not vantage("links")["links"], "the link is gone")
     await_convergence()

@@ -17,7 +17,7 @@ public final class GatewayMode {
 
   /** Tells a user why something is not possible in this mode. */
   public static final String EXPLANATION =
-      "an external controller owns the switches. To take them back, run 'vantage gateway --release'";
+      "an external controller owns the switches. 'vantage gateway --release' takes them back, and deletes their rules";
 
   private GatewayMode() {}
 

@@ -274,10 +274,10 @@ public final class Conversation {
   private TraceVerdict success(TestTraffic traffic) {
     String claim =
         checks.replyProbes().isEmpty()
-            ? "The network carries the packets between %s and %s, but the hosts themselves were not asked."
+            ? "The rules let %s reach %s with %s. The hosts themselves were not asked."
             : HostChecks.hasProbeFor(traffic)
-                ? "%s can reach %s."
-                : "%s can reach %s, but only pings were tried on the hosts themselves.";
-    return new TraceVerdict(Reach.WORKS, claim.formatted(from, to), Optional.empty());
+                ? "%s can reach %s with %s."
+                : "%s can reach %s with %s, but only pings were tried on the hosts themselves.";
+    return new TraceVerdict(Reach.WORKS, claim.formatted(from, to, kind), Optional.empty());
   }
 }

@@ -75,7 +75,7 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
       String cause =
           entries.isEmpty()
               ? "host %s is not known: it is off, has another address, or has not sent anything yet"
-              : "no IP address of %s is known: it has none, or has not used it yet";
+              : "no IP address of %s is known: it has none, or must first send a packet, such as a ping";
       return Optional.of(new Problem(Reach.UNKNOWN, cause.formatted(name), port));
     }
     return Optional.empty();

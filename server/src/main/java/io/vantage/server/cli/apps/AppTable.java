@@ -1,5 +1,6 @@
 package io.vantage.server.cli.apps;
 
+import com.google.common.collect.Maps;
 import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
@@ -10,18 +11,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Prints the list of apps. Replicas on which an app is in the same state share a row. */
 final class AppTable {
   private AppTable() {}
 
   static void print(List<AppResponse> apps, PrintWriter out) {
+    Set<String> silent = silentReplicas(apps);
     Table table =
         new Table(
             "APP", "ORDER", "VERSION", "REPLICA", "STATE", "PACKETS", "FAILURES", "LATE", "REASON");
     for (AppResponse app : apps) {
       Map<List<Object>, String> replicasByRow = new LinkedHashMap<>();
-      app.replicas()
+      Maps.filterKeys(app.replicas(), replica -> !silent.contains(replica))
           .forEach(
               (replica, status) ->
                   replicasByRow.merge(cells(app, status), replica, (a, b) -> a + "," + b));
@@ -33,6 +38,7 @@ final class AppTable {
           });
     }
     table.print(out);
+    silent.forEach(replica -> out.printf("Replica %s does not answer.%n", replica));
     if (apps.stream().anyMatch(app -> !app.warnings().isEmpty())) {
       out.println();
       apps.forEach(
@@ -45,6 +51,14 @@ final class AppTable {
             app.replicas()
                 .forEach(
                     (replica, status) -> printFailure(app.name() + " on " + replica, status, out)));
+  }
+
+  private static Set<String> silentReplicas(List<AppResponse> apps) {
+    return apps.stream()
+        .flatMap(app -> app.replicas().entrySet().stream())
+        .filter(replica -> replica.getValue().state() == AppOnReplica.State.UNKNOWN)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static List<Object> cells(AppResponse app, AppOnReplica status) {

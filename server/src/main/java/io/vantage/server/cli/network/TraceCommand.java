@@ -137,7 +137,8 @@ public final class TraceCommand extends LocalCommand {
     Table table = new Table("IN PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
     for (TraceStep step : packet.steps()) {
       addRow(table, step.dpid() + "/" + step.port(), step.rule());
-      step.skipped()
+      step.skipped().stream()
+          .filter(rule -> rule.priority() > 0 || rule.refusal().isPresent())
           .forEach(
               rule ->
                   addRow(table, rule.refusal().isPresent() ? "  refused:" : "  shadows:", rule));
