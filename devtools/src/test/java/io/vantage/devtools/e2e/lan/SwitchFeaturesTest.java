@@ -71,7 +71,7 @@ class SwitchFeaturesTest {
       String host = "h" + dpid;
       awaitPings(host, "h3");
 
-      assertThat(vantage(dpid, "port disable %d 1")).contains("/1 is disabled");
+      assertThat(vantage(dpid, "port disable %d 1")).contains("-eth1 is disabled");
       assertThat(root("ovs-ofctl dump-ports-desc s" + dpid))
           .containsPattern(" 1\\(.*\n.*PORT_DOWN");
       assertThat(lab.network().ping(host, "h3", 1)).isZero();
