@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +15,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.NetworkNames;
 import io.vantage.server.api.HostName;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +32,8 @@ import java.util.stream.Stream;
  */
 public record SettingNames(HostFinder hosts) {
   private static final Pattern PAIR =
-      Pattern.compile("(?<!\\S)(host|src|dst|hosts|ports|trunks|switch)=(\\S+)");
+      Pattern.compile("(?<!\\S)(host|src|dst|hosts|ports|trunks|switch|port|to)=(\\S+)");
+  private static final Pattern SWITCH = Pattern.compile("(?<!\\S)switch=(?:\\S*@)?(\\S+)");
   private static final Set<String> HOST_KEYS = Set.of("host", "src", "dst");
 
   /**
@@ -51,38 +55,45 @@ public record SettingNames(HostFinder hosts) {
     for (ArrayNode lines : lists) {
       for (int i = 0; i < lines.size(); i++) {
         if (lines.get(i).isTextual()) {
-          lines.set(
-              i,
-              PAIR.matcher(lines.get(i).asText())
-                  .replaceAll(
-                      pair ->
-                          Matcher.quoteReplacement(
-                              resolvePair(pair.group(1), pair.group(2), names))));
+          lines.set(i, resolveLine(lines.get(i).asText(), names));
         }
       }
     }
     return copy;
   }
 
-  private String resolvePair(String key, String values, Names names) {
+  private String resolveLine(String line, Names names) {
+    Optional<String> sw = SWITCH.matcher(line).results().map(found -> found.group(1)).findFirst();
+    return PAIR.matcher(line)
+        .replaceAll(
+            pair -> Matcher.quoteReplacement(resolvePair(pair.group(1), pair.group(2), sw, names)));
+  }
+
+  private String resolvePair(String key, String values, Optional<String> sw, Names names) {
     return Stream.of(values.split(",", -1))
         .map(
             value -> {
               boolean hasName =
                   !value.contains("@") && Stream.of(value.split("/")).anyMatch(Names::isName);
               return hasName
-                  ? idOf(key, value, names).map(id -> value + "@" + id).orElse(value)
+                  ? idOf(key, value, sw, names).map(id -> value + "@" + id).orElse(value)
                   : value;
             })
         .collect(Collectors.joining(",", key + "=", ""));
   }
 
-  private Optional<String> idOf(String key, String name, Names names) {
+  /**
+   * In a line that names a switch, as that of a mirror does, {@code to} is a port. Otherwise, it is
+   * a server.
+   */
+  private Optional<String> idOf(String key, String name, Optional<String> sw, Names names) {
     return switch (key) {
       case "switch" -> Optional.of(shortId(names.switchId(name)));
       case "ports", "trunks" ->
           Optional.of(names.port(name))
               .map(port -> shortId(port.dpid()) + "/" + PortNumbers.text(port.port()));
+      case "port" -> sw.map(own -> PortNumbers.text(names.port(names.switchId(own), name).port()));
+      case "to" -> idOf("port", name, sw, names).or(() -> Optional.of(serverAddress(name, names)));
       case "hosts" -> Optional.of(hosts.macOf(HostName.parse(name)).toString());
       default -> addressOf(hosts.resolve(HostName.parse(name), names));
     };
@@ -103,6 +114,22 @@ public record SettingNames(HostFinder hosts) {
     return address.isPresent() && address.equals(NetworkNames.mininetAddress(host.text()))
         ? Optional.empty()
         : address.map(InetAddresses::toAddrString).or(() -> host.mac().map(MacAddress::toString));
+  }
+
+  private String serverAddress(String name, Names names) {
+    HostName host = HostName.parse(name);
+    hosts.search(List.of(host));
+    List<String> addresses =
+        HostFinder.addresses(hosts.entries(hosts.resolve(host, names))).stream()
+            .filter(address -> address instanceof Inet4Address)
+            .map(InetAddresses::toAddrString)
+            .toList();
+    checkArgument(
+        addresses.size() == 1,
+        "%s has the IPv4 addresses %s. Write the address that you mean",
+        name,
+        addresses);
+    return addresses.get(0);
   }
 
   private static String shortId(DatapathId dpid) {

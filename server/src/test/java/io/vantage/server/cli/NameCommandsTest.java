@@ -67,6 +67,27 @@ class NameCommandsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "mirror, mirrors, switch=1 port=eth2 to=eth1, switch=1 port=eth2@2 to=eth1@1",
+    "balancer, services, dst=10.0.0.100 to=web, dst=10.0.0.100 to=web@10.0.0.7"
+  })
+  void shouldResolveThePortsOfAMirrorAndTheServersOfAService(
+      String app, String setting, String line, String stored) {
+    api.submit(
+        new NetworkCommand.UpdateHost(
+            new Host(
+                new MacAddress(7),
+                0,
+                Set.of(InetAddresses.forString("10.0.0.7")),
+                new ConnectPoint(TestApi.S1, 1),
+                1)));
+    run("name set host 10.0.0.7 web");
+    String path = "/api/v1/apps/" + app + "/settings";
+    api.send("POST", path, "{\"%s\": [\"%s\"]}".formatted(setting, line));
+    assertThat(api.get(path).path(setting).path(0).asText()).isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "10.0.0.5, 0x99, h5",
     "10.0.1.1, 0x101, h257",
     "10.0.1.1, 0x99, ''",
