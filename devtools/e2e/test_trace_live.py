@@ -129,6 +129,19 @@ def test_should_warn_about_rules_that_contradict_the_firewall(net: Any) -> None:
         await_convergence()
 
 
+def test_should_name_an_intent_that_has_failed(net: Any) -> None:
+    def run(*commands: str) -> None:
+        for command in commands:
+            subprocess.run([LAUNCHER, *command.split()], check=True)
+        await_convergence()
+
+    run("app start intents", "intent add big --hosts laptop,web --bandwidth 20000", "app stop forwarding --clear")
+    try:
+        assert "the intent big has failed" in verdict()
+    finally:
+        run("intent remove big", "app stop intents", "app start forwarding")
+
+
 def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:
     assert verdict() == "laptop can reach web with ping."
     net.configLinkStatus("s1", "s2", "down")

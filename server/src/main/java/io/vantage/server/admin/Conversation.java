@@ -17,7 +17,6 @@ import io.vantage.network.names.Names;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.network.TraceApi.Reach;
 import io.vantage.server.api.network.TraceApi.TraceVerdict;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -62,6 +61,7 @@ public final class Conversation {
   }
 
   private final Tracers tracers;
+  private final IntentStore intents;
   private final HostChecks checks;
   private final HostName from;
   private final HostName to;
@@ -78,6 +78,7 @@ public final class Conversation {
       Administration admin, HostName from, HostName to, String kind, boolean sendsProbes) {
     TestTraffic.checkKind(kind);
     this.tracers = admin.tracers;
+    this.intents = admin.intents;
     this.kind = kind;
     boolean mayProbe = sendsProbes && !GatewayMode.isOn(admin.state.view());
     if (mayProbe) {
@@ -116,6 +117,7 @@ public final class Conversation {
             .or(
                 () ->
                     lossIn(onSwitches)
+                        .map(loss -> withFailedIntent(loss, traffic.get()))
                         .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
             .or(() -> checkHosts(traffic.get(), onSwitches.packet, real))
             .or(() -> doubtAbout(onSwitches, desired));
@@ -190,6 +192,16 @@ public final class Conversation {
         reply.isCertain());
   }
 
+  /** A failed intent may be why rules are missing. It may also be harmless, so the cause stays. */
+  private Problem withFailedIntent(Problem loss, TestTraffic traffic) {
+    return traffic
+        .to()
+        .mac()
+        .flatMap(receiver -> intents.failureBetween(traffic.from().mac().orElseThrow(), receiver))
+        .map(failure -> new Problem(loss.outcome, loss.cause + ", and " + failure, loss.at))
+        .orElse(loss);
+  }
+
   private Optional<Problem> lossIn(Exchange exchange) {
     return exchange
         .lost()
@@ -226,10 +238,11 @@ public final class Conversation {
                                     "the packet leaves the network at "
                                         + delivery.host().location()
                                         + ", and a trace cannot follow it further")));
-    // A receiver that is gone also silences the sender, whose ARP it does not answer.
-    return Stream.of(receiver, sender)
-        .flatMap(Optional::stream)
-        .min(Comparator.comparing(Problem::outcome));
+    // Doubts about the sender come last, because a receiver that is gone silences the sender too.
+    return sender
+        .filter(problem -> problem.outcome == Reach.BROKEN)
+        .or(() -> receiver)
+        .or(() -> sender);
   }
 
   private Optional<Problem> doubtAbout(Exchange onSwitches, Exchange desired) {

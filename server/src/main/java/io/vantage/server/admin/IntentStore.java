@@ -5,6 +5,7 @@ import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.Intents;
+import io.vantage.model.MacAddress;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddToCounter;
 import io.vantage.network.NetworkCommand.PutState;
@@ -14,6 +15,7 @@ import io.vantage.network.StateKey;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -116,5 +118,20 @@ public record IntentStore(ReplicatedState state) {
   /** Returns the key under which an intent is stored. */
   public static StateKey keyOf(String name) {
     return new StateKey(Intent.OWNER, MAP, name);
+  }
+
+  /** Describes a failed intent between two hosts, if there is one. */
+  Optional<String> failureBetween(MacAddress one, MacAddress other) {
+    for (StateEntry entry : all().values()) {
+      if (IntentCodec.decode(entry.value()).intent().orElse(null) instanceof Intent.HostToHost pair
+          && List.of(one, other).containsAll(List.of(pair.a().mac(), pair.b().mac()))) {
+        IntentStatus status = statusOf(entry);
+        if (status.state() == IntentStatus.State.FAILED) {
+          return Optional.of(
+              "the intent %s has failed: %s".formatted(entry.key().key(), status.reason()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 }
