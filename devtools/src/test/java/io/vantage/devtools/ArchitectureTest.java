@@ -63,6 +63,11 @@ class ArchitectureTest {
   static final ArchRule SHOULD_HAVE_NO_CYCLES_OF_PACKAGES =
       slices().matching("io.vantage.(**)").should().beFreeOfCycles();
 
+  /** The rule above misses a cycle that leaves one subpackage and returns to another. */
+  @ArchTest
+  static final ArchRule SHOULD_HAVE_NO_CYCLES_OF_TOP_LEVEL_PACKAGES =
+      slices().matching("io.vantage.(*)..").should().beFreeOfCycles();
+
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_PRODUCT_FREE_OF_TOOLS =
       noClasses()

@@ -17,7 +17,7 @@ import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.SharedLimit;
-import io.vantage.southbound.WarningLimiter;
+import io.vantage.concurrent.WarningLimiter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.vantage.runtime.delivery;
 
+import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.PacketIn;
@@ -7,7 +8,6 @@ import io.vantage.model.rule.Action;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
-import io.vantage.southbound.WarningLimiter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.vantage.openflow.discovery;
 
 import com.google.common.collect.Comparators;
+import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -11,7 +12,6 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.Pacer;
 import io.vantage.runtime.flooding.DiscoveredPorts;
-import io.vantage.southbound.WarningLimiter;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;

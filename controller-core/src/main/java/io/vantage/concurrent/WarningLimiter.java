@@ -1,4 +1,4 @@
-package io.vantage.southbound;
+package io.vantage.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
