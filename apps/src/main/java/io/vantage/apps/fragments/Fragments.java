@@ -52,8 +52,7 @@ public final class Fragments implements App {
               List<FlowRule> others =
                   context.network().flows(sw.id(), Fragments::isAddedOrPending).stream()
                       .map(FlowEntry::rule)
-                      .filter(rule -> rule.cookie() != PacketKind.REQUEST_COOKIE)
-                      .filter(rule -> !rule.owner().equals(NAME) && !RuleList.isPolicyRule(rule))
+                      .filter(rule -> !rule.owner().equals(NAME) && isCovered(rule))
                       .toList();
               return DesiredRules.of(
                   new FragmentRules(sw, Stage.FORWARDING, NAME).forRules(others));
@@ -79,9 +78,17 @@ public final class Fragments implements App {
   }
 
   private static boolean needsFragmentRule(FlowEntry entry) {
-    return FragmentRules.needsFragmentRule(entry.rule().match())
-        && !RuleList.isPolicyRule(entry.rule())
-        && entry.rule().cookie() != PacketKind.REQUEST_COOKIE;
+    return FragmentRules.needsFragmentRule(entry.rule().match()) && isCovered(entry.rule());
+  }
+
+  /**
+   * Policies bring their own fragment rules, and the firewall's connection tracking reassembles
+   * fragments.
+   */
+  private static boolean isCovered(FlowRule rule) {
+    return !RuleList.isPolicyRule(rule)
+        && !rule.owner().equals(Stage.CONNECTIONS.owner())
+        && rule.cookie() != PacketKind.REQUEST_COOKIE;
   }
 
   /**

@@ -76,7 +76,9 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    * with fragments, or needs more than the label has, or uses the label's field.
    */
   private static final Set<Field> UNSUPPORTED_FIELDS =
-      Sets.union(ICMP_FIELDS, Set.of(Field.METADATA, Field.IP_FRAG));
+      Sets.union(
+          ICMP_FIELDS,
+          Set.of(Field.METADATA, Field.IP_FRAG, Field.TCP_FLAGS, Field.SCTP_SRC, Field.SCTP_DST));
 
   /** The fields whose place the label takes. */
   private static final Set<Field> LABEL_FIELDS =
@@ -153,11 +155,16 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
 
   private static boolean needsProtocol(Action action) {
     if (action instanceof Action.Move move) {
-      return TRANSPORT_PORT_FIELDS.contains(move.from().field());
+      return needsProtocol(move.from().field()) || needsProtocol(move.to().field());
     }
-    return action instanceof Action.SetField set
-        && (TRANSPORT_PORT_FIELDS.contains(set.field().field())
-            || ICMP_FIELDS.contains(set.field().field()));
+    return action instanceof Action.SetField set && needsProtocol(set.field().field());
+  }
+
+  private static boolean needsProtocol(Field field) {
+    return switch (field.protocol()) {
+      case TCP, UDP, SCTP, ICMP, ICMPV6 -> true;
+      default -> false;
+    };
   }
 
   /**
