@@ -100,6 +100,19 @@ function simulateForces(points, edges) {
   return nodes.map(({ x, y }) => [x / LINK_LENGTH, y / LINK_LENGTH]);
 }
 
+/** Turns the points so that their longest axis is horizontal, because screens are wide. The first one is on the left. */
+function horizontal(points) {
+  const sum = term => points.reduce((total, point) => total + term(point), 0);
+  const [centreX, centreY] = [0, 1].map(axis => sum(point => point[axis]) / points.length);
+  const angle = Math.atan2(
+    sum(([x, y]) => 2 * (x - centreX) * (y - centreY)),
+    sum(([x, y]) => (x - centreX) ** 2 - (y - centreY) ** 2),
+  ) / 2;
+  const turn = ([x, y]) => [x * Math.cos(angle) + y * Math.sin(angle), y * Math.cos(angle) - x * Math.sin(angle)];
+  const mirror = turn(points[0])[0] > turn([centreX, centreY])[0] ? -1 : 1;
+  return points.map(turn).map(([x, y]) => [mirror * x, y]);
+}
+
 /** Returns a position for every node. Links are pairs of IDs. Self-links are ignored. */
 export function forceLayout(ids, links) {
   if (ids.length < 3) {
@@ -117,6 +130,6 @@ export function forceLayout(ids, links) {
   const rows = centred(pivotHops(neighbours));
   const axes = directions(rows, 2);
   const raw = ids.map((_, node) => axes.map(axis => axis.reduce((sum, each, i) => sum + each * rows[i][node], 0)));
-  const points = simulateForces(scaled(raw, edges), edges);
+  const points = horizontal(simulateForces(scaled(raw, edges), edges));
   return new Map(ids.map((id, i) => [id, points[i]]));
 }

@@ -55,7 +55,7 @@ export class Layout {
   #putReplicas(network) {
     if (network.replicas.length === 1) return;
     const { left, top, right, bottom } = this.box;
-    const above = top - 0.14 * (bottom - top);
+    const above = top - 0.14 * Math.max(bottom - top, (right - left) / 2);
     network.replicas.forEach(({ id }, number) => {
       const location = network.locations.get(id);
       const inRow = left + ((right - left) * (number + 0.5)) / network.replicas.length;
