@@ -10,7 +10,6 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.layout.Stage;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
@@ -20,7 +19,9 @@ import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.RuleReconciler;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -65,10 +66,14 @@ public final class Acl implements App {
       rules = List.copyOf(rules);
     }
 
-    /** Returns the index of the line that a flow rule belongs to, or -1. */
-    public int lineOf(FlowRule flow) {
-      return Iterables.indexOf(
-          parse(rules), rule -> flow.owner().equals(NAME) && rule.cookie() == flow.cookie());
+    /** Returns the number of each line, counted from 1, by the cookie of its flow rules. */
+    public Map<Long, Integer> lineNumbers() {
+      Map<Long, Integer> byCookie = new HashMap<>();
+      int number = 1;
+      for (AccessRule rule : parse(rules)) {
+        byCookie.putIfAbsent(rule.cookie(), number++);
+      }
+      return byCookie;
     }
 
     private static List<AccessRule> parse(List<String> rules) {

@@ -28,6 +28,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
+import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Nat;
 import io.vantage.network.DampedPort;
 import io.vantage.network.Egress;
@@ -536,7 +537,7 @@ public final class PacketTracer {
       if (reason == PacketIn.INVALID_TTL) {
         traversal.end(Outcome.DENIED, "its time to live expires in switch " + id);
       } else if (EthernetHeader.dst(frame) == RouterLayout.MAC.value()) {
-        explainRouter(rule.orElseThrow());
+        explainRouter(rule.orElseThrow(), packet);
       } else if (receiver.isEmpty() && tables.isForService(packet)) {
         traversal.end(
             Outcome.DENIED,
@@ -559,7 +560,7 @@ public final class PacketTracer {
     }
 
     /** Explains why a rule of the router has sent the frame to the controller. */
-    private void explainRouter(FlowRule rule) {
+    private void explainRouter(FlowRule rule, PacketFields packet) {
       if (rule.table() == RouterLayout.NEIGHBOUR_TABLE) {
         traversal.end(
             Outcome.UNKNOWN, "the router has a route, but its next hop has not answered yet");
@@ -571,8 +572,12 @@ public final class PacketTracer {
         traversal.end(Outcome.DENIED, "the router has no subnet in the sender's VLAN");
       } else if (rule.priority() == 0) {
         traversal.end(Outcome.DENIED, "the router has no route to that address");
-      } else {
+      } else if (packet.meets(MatchField.ICMP) || packet.meets(MatchField.ICMPV6)) {
         traversal.arrivals.add("the router");
+      } else {
+        traversal.end(
+            Outcome.DENIED,
+            "the router itself answers only pings, and forwards ports only from the outside");
       }
     }
 

@@ -12,6 +12,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Action;
+import io.vantage.model.rule.Field;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.HostName;
@@ -19,6 +20,7 @@ import io.vantage.server.api.network.TraceApi.Reach;
 import io.vantage.server.api.network.TraceApi.TraceVerdict;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +32,11 @@ import java.util.stream.Stream;
  */
 public final class Conversation {
   private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
+
+  /** The fields by which NAT recognises a connection. */
+  private static final Set<Field> ENDPOINT_FIELDS =
+      Set.of(
+          Field.IP_SRC, Field.IP_DST, Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
 
   /** A packet, and its reply if it reaches a host. */
   public record Exchange(Trace packet, Optional<Trace> reply) {
@@ -163,10 +170,21 @@ public final class Conversation {
 
   /** The connection tracker restores the source of a reply, which a trace does not model. */
   private static boolean passesNat(Trace packet) {
-    return packet.steps().stream()
-        .flatMap(step -> step.rule().allActions())
+    return actionsOf(packet)
         .anyMatch(
             action -> action instanceof Action.Conntrack tracking && tracking.nat().isPresent());
+  }
+
+  private static boolean rewritesEndpoint(Trace packet) {
+    return actionsOf(packet)
+        .anyMatch(
+            action ->
+                action instanceof Action.SetField set
+                    && ENDPOINT_FIELDS.contains(set.field().field()));
+  }
+
+  private static Stream<Action> actionsOf(Trace packet) {
+    return packet.steps().stream().flatMap(step -> step.rule().allActions());
   }
 
   /** A sender accepts only a reply from the address and port that it has sent to. */
@@ -207,8 +225,9 @@ public final class Conversation {
         .lost()
         .map(
             lost -> {
+              boolean isReply = exchange.reply.isPresent();
               String cause =
-                  (exchange.reply.isPresent() ? "the reply is lost: " : "") + tracers.causeOf(lost);
+                  (isReply ? "the reply is lost: " : "") + tracers.causeOf(lost, isReply);
               return lost.isCertain()
                   ? Problem.of(lost, cause)
                   : Problem.unknown(cause).orElseThrow();
@@ -257,6 +276,11 @@ public final class Conversation {
           "the packet goes to the app "
               + String.join(" or ", apps)
               + ", whose code a trace cannot follow");
+    }
+    if (onSwitches.traces().anyMatch(Conversation::passesNat)
+        && onSwitches.traces().anyMatch(Conversation::rewritesEndpoint)) {
+      return Problem.unknown(
+          "the balancer or another rule rewrites its addresses or ports, so NAT may not recognise the reply");
     }
     return onSwitches
         .traces()

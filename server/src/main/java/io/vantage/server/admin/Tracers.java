@@ -81,7 +81,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
   }
 
   /** Returns why a packet is lost. If the firewall drops it, this quotes the line. */
-  String causeOf(Trace lost) {
+  String causeOf(Trace lost, boolean isReply) {
     if (lost.steps().isEmpty()) {
       return lost.reason();
     }
@@ -91,11 +91,19 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
             .read(
                 state.view().configuration().getOrDefault(Apps.settingsKey(Acl.NAME), "{}"),
                 Acl.Settings.DEFAULT);
-    int line = acl.lineOf(last);
-    return line < 0 || last.gotoTable().isPresent() || !last.actions().isEmpty()
-        ? lost.reason()
-        : "line %d of the firewall, '%s', drops it at switch %s"
-            .formatted(line + 1, acl.rules().get(line), last.dpid());
+    Integer line = acl.lineNumbers().get(last.cookie());
+    if (line == null
+        || !last.owner().equals(Acl.NAME)
+        || last.gotoTable().isPresent()
+        || !last.actions().isEmpty()) {
+      return lost.reason();
+    }
+    return "line %d of the firewall, '%s', drops it at switch %s%s"
+        .formatted(
+            line,
+            acl.rules().get(line - 1),
+            last.dpid(),
+            isReply ? " (put 'allow reply' first to let replies pass)" : "");
   }
 
   /**

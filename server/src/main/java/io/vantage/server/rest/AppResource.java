@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import io.vantage.apps.acl.Acl;
 import io.vantage.network.Receipt;
 import io.vantage.server.admin.AppLogs;
 import io.vantage.server.admin.Await;
@@ -141,6 +142,9 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
   private DesiredApp findLocal(String app) {
     if (apps.remote.names().contains(app)) {
       throw ApiException.conflict("app " + app + " runs in another process. Control it there");
+    }
+    if (app.equals("firewall") && !apps.list().containsKey(app)) {
+      throw ApiException.notFound("no app firewall. The built-in firewall is called " + Acl.NAME);
     }
     return ApiException.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
   }

@@ -22,6 +22,7 @@ import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TraceApi;
 import io.vantage.server.api.schema.FieldError;
+import io.vantage.southbound.Cookies;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -123,7 +124,7 @@ record TraceResource(Administration admin) implements TraceApi {
         rule.priority(),
         rule.match().fields().isEmpty() ? "any" : MatchText.text(rule.match()),
         ActionText.text(rule),
-        rule.owner(),
+        rule.owner().isEmpty() && Cookies.isForeign(rule.cookie()) ? "(foreign)" : rule.owner(),
         refusal);
   }
 

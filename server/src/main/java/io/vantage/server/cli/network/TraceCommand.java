@@ -11,6 +11,7 @@ import io.vantage.server.api.network.TraceApi.TracedOutput;
 import io.vantage.server.api.network.TraceApi.TracedPacket;
 import io.vantage.server.api.network.TraceApi.TracedRule;
 import io.vantage.server.cli.base.ApiOptions;
+import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Table;
@@ -63,6 +64,10 @@ public final class TraceCommand extends LocalCommand {
   public Integer call() {
     if (to.contains("=") || from.matches("\\d+")) {
       return traceInSwitch();
+    }
+    if (to.matches("[^:]+:\\d+")) {
+      throw CliException.usage(
+          "write the port with its protocol: vantage trace %s %s", from, to.replace(":", " tcp/"));
     }
     orUsageError(
         () -> {
