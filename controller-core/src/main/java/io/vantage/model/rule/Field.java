@@ -317,6 +317,14 @@ public enum Field {
     return bit;
   }
 
+  public boolean isMacAddress() {
+    return syntax == MAC;
+  }
+
+  public boolean isIpAddress() {
+    return syntax == IP;
+  }
+
   public OpenFlow10Layout openFlow10Layout() {
     return openFlow10Layout;
   }

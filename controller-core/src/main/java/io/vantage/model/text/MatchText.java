@@ -161,7 +161,9 @@ public final class MatchText {
             ? MatchField.UNTAGGED
             : vlan == 0 ? MatchField.PRIORITY_TAGGED : field.parse(value);
       }
-      return field == Field.IN_PORT ? field.is(target.port(value)) : field.parse(value);
+      return field == Field.IN_PORT
+          ? field.is(target.port(value))
+          : target.values().apply(field, value);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(clause.name() + ": " + e.getMessage(), e);
     }

@@ -6,10 +6,12 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Spelling;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.MatchField;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
 
 /**
@@ -17,16 +19,20 @@ import java.util.function.ToIntFunction;
  *
  * @param ports its ports, so that a rule can name them as in {@code output:s1-eth2}
  * @param tables resolves the number or name of a table
+ * @param values parses the value of a field, in which the name of a host may stand for its address
  */
 public record TargetSwitch(
-    OpenFlowVersion version, Collection<Port> ports, ToIntFunction<String> tables) {
+    OpenFlowVersion version,
+    Collection<Port> ports,
+    ToIntFunction<String> tables,
+    BiFunction<Field, String, MatchField> values) {
 
   /** Any switch that speaks OpenFlow 1.3. Its ports must be given by number. */
   public static final TargetSwitch ANY = new TargetSwitch(OpenFlowVersion.OF_1_3, List.of());
 
-  /** Creates a target whose tables must be given by number. */
+  /** Creates a target that knows no names of tables and hosts. */
   public TargetSwitch(OpenFlowVersion version, Collection<Port> ports) {
-    this(version, ports, text -> (int) Field.number(text, 254));
+    this(version, ports, text -> (int) Field.number(text, 254), Field::parse);
   }
 
   /** Returns whether the text is the number or name of a port. */

@@ -6,6 +6,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.network.names.DeclaredHost;
+import io.vantage.network.names.HostAddresses;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
@@ -106,6 +107,16 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
                 silent.stream().noneMatch(address -> state.topology().hostsWith(address).isEmpty()),
             SEARCH_TIME)
         .join();
+  }
+
+  /**
+   * Returns the only IPv4 or IPv6 address of a named host, after a search if the host has been
+   * silent.
+   */
+  public String addressOf(String name, boolean isV4) {
+    search(List.of(HostName.parse(name)));
+    return InetAddresses.toAddrString(
+        new HostAddresses(state.view(), state.names()).ip(name, isV4));
   }
 
   /** Probes whether a host still has an address. */

@@ -15,6 +15,7 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
+import io.vantage.network.names.HostAddresses;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
@@ -180,6 +181,8 @@ public record ReplicatedState(Cluster cluster, Network network) {
         ports.add(new Port(dpid, port.number(), given, port.mac(), port.up(), port.speedKbps()));
       }
     }
-    return new TargetSwitch(sw.version(), ports, names()::table);
+    Names names = names();
+    return new TargetSwitch(
+        sw.version(), ports, names::table, new HostAddresses(view(), names)::parse);
   }
 }

@@ -1,7 +1,5 @@
 package io.vantage.server.admin;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,7 +13,6 @@ import io.vantage.model.PortNumbers;
 import io.vantage.network.names.Names;
 import io.vantage.network.names.NetworkNames;
 import io.vantage.server.api.HostName;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +29,16 @@ import java.util.stream.Stream;
  */
 public record SettingNames(HostFinder hosts) {
   private static final Pattern PAIR =
-      Pattern.compile("(?<!\\S)(host|src|dst|hosts|ports|trunks|switch|port|to)=(\\S+)");
+      Pattern.compile("(?<!\\S)(host|src|dst|hosts|ports|trunks|switch|port|to|via)=(\\S+)");
   private static final Pattern SWITCH = Pattern.compile("(?<!\\S)switch=(?:\\S*@)?(\\S+)");
+
+  /**
+   * A value without an ID, which may end in a port or weight, as in {@code web:80} or {@code
+   * web*2}.
+   */
+  private static final Pattern UNRESOLVED = Pattern.compile("([^@:*]+)([:*]\\d+)?");
+
+  private static final Pattern IPV6_ADDRESS = Pattern.compile(":\\p{XDigit}*:");
   private static final Set<String> HOST_KEYS = Set.of("host", "src", "dst");
 
   /**
@@ -63,37 +68,44 @@ public record SettingNames(HostFinder hosts) {
   }
 
   private String resolveLine(String line, Names names) {
-    Optional<String> sw = SWITCH.matcher(line).results().map(found -> found.group(1)).findFirst();
     return PAIR.matcher(line)
         .replaceAll(
-            pair -> Matcher.quoteReplacement(resolvePair(pair.group(1), pair.group(2), sw, names)));
+            pair ->
+                Matcher.quoteReplacement(
+                    Stream.of(pair.group(2).split(",", -1))
+                        .map(value -> resolveValue(pair.group(1), value, line, names))
+                        .collect(Collectors.joining(",", pair.group(1) + "=", ""))));
   }
 
-  private String resolvePair(String key, String values, Optional<String> sw, Names names) {
-    return Stream.of(values.split(",", -1))
-        .map(
-            value -> {
-              boolean hasName =
-                  !value.contains("@") && Stream.of(value.split("/")).anyMatch(Names::isName);
-              return hasName
-                  ? idOf(key, value, sw, names).map(id -> value + "@" + id).orElse(value)
-                  : value;
-            })
-        .collect(Collectors.joining(",", key + "=", ""));
+  private String resolveValue(String key, String value, String line, Names names) {
+    Matcher parts = UNRESOLVED.matcher(value);
+    if (!parts.matches() || Stream.of(parts.group(1).split("/")).noneMatch(Names::isName)) {
+      return value;
+    }
+    String name = parts.group(1);
+    return idOf(key, name, line, names)
+        .map(id -> name + "@" + id + value.substring(name.length()))
+        .orElse(value);
   }
 
   /**
    * In a line that names a switch, as that of a mirror does, {@code to} is a port. Otherwise, it is
-   * a server.
+   * a server. A server or next hop gets an address of the IP version that the rest of the line has.
    */
-  private Optional<String> idOf(String key, String name, Optional<String> sw, Names names) {
+  private Optional<String> idOf(String key, String name, String line, Names names) {
+    Optional<String> sw = SWITCH.matcher(line).results().map(found -> found.group(1)).findFirst();
     return switch (key) {
       case "switch" -> Optional.of(shortId(names.switchId(name)));
       case "ports", "trunks" ->
           Optional.of(names.port(name))
               .map(port -> shortId(port.dpid()) + "/" + PortNumbers.text(port.port()));
       case "port" -> sw.map(own -> PortNumbers.text(names.port(names.switchId(own), name).port()));
-      case "to" -> idOf("port", name, sw, names).or(() -> Optional.of(serverAddress(name, names)));
+      case "to", "via" ->
+          idOf("port", name, line, names)
+              .or(
+                  () ->
+                      Optional.of(
+                          hosts.addressOf(name, /* isV4= */ !IPV6_ADDRESS.matcher(line).find())));
       case "hosts" -> Optional.of(hosts.macOf(HostName.parse(name)).toString());
       default -> addressOf(hosts.resolve(HostName.parse(name), names));
     };
@@ -114,22 +126,6 @@ public record SettingNames(HostFinder hosts) {
     return address.isPresent() && address.equals(NetworkNames.mininetAddress(host.text()))
         ? Optional.empty()
         : address.map(InetAddresses::toAddrString).or(() -> host.mac().map(MacAddress::toString));
-  }
-
-  private String serverAddress(String name, Names names) {
-    HostName host = HostName.parse(name);
-    hosts.search(List.of(host));
-    List<String> addresses =
-        HostFinder.addresses(hosts.entries(hosts.resolve(host, names))).stream()
-            .filter(address -> address instanceof Inet4Address)
-            .map(InetAddresses::toAddrString)
-            .toList();
-    checkArgument(
-        addresses.size() == 1,
-        "%s has the IPv4 addresses %s. Write the address that you mean",
-        name,
-        addresses);
-    return addresses.get(0);
   }
 
   private static String shortId(DatapathId dpid) {
