@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import re
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -56,15 +58,20 @@ class Office(Topo):
         for name, address, switch in ("laptop", 10, "s1"), ("web", 20, "s2"), ("printer", 30, "s1"):
             self.addLink(self.addHost(name, ip=f"192.168.7.{address}/24"), self.addSwitch(switch))
         self.addLink("s1", "s2")
+        self.addLink(self.addHost("isp", ip="192.0.2.2/24"), "s2")
 
 
 @pytest.fixture(name="net", scope="module")
 def office() -> Iterator[Any]:
     openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--replicas", "1", "--apps", "forwarding,acl"), network(Office(), 1) as net:
+    with controllers(LAUNCHER, "--replicas", "1", "--apps", "forwarding,acl,fragments"), network(Office(), 1) as net:
         cluster.declare_hosts(API, net.switches)
         await_convergence()
         yield net
+
+
+def run(*words: str) -> str:
+    return subprocess.check_output([LAUNCHER, *words], text=True)
 
 
 def verdict(traffic: str = "ping") -> str:
@@ -129,17 +136,69 @@ def test_should_warn_about_rules_that_contradict_the_firewall(net: Any) -> None:
         await_convergence()
 
 
+def test_should_enforce_a_firewall_when_its_command_returns(net: Any) -> None:
+    # A long list takes the switches more time than the command needs to exit.
+    lines = [f"deny proto=tcp dport={port}" for port in range(1, 900)] + ["deny src=web"]
+    run("app", "settings", "acl", f"rules={json.dumps(lines)}")
+    try:
+        assert vantage("convergence")["pendingWork"] == []
+        assert " 0 received" in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
+        assert "put 'allow reply' first" in verdict()
+        assert re.search(r"ip_src=192\.168\.7\.20 +drop .* acl, line 900", run("flow", "list", "s2"))
+    finally:
+        run("app", "settings", "acl", "rules=[]")
+
+
+def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
+    def trace(source: str, target: str, traffic: str) -> str:
+        return vantage(f"trace?from={source}&to={target}&traffic={traffic}")["verdict"]["sentence"]
+
+    run("app", "start", "router")
+    subnets = 'subnets=["192.168.7.1/24", "192.0.2.1/24 nat"]'
+    run("app", "settings", "router", subnets, 'forwards=["proto=tcp dport=81 to=web:80"]')
+    try:
+        assert " 1 received" in net["isp"].cmd("ping -c1 -W5 192.0.2.1")
+        assert " 1 received" in net["web"].cmd("ping -c1 -W5 192.168.7.1")
+        await_convergence()
+        assert trace("isp", "192.0.2.1", "tcp/81").startswith("The rules let")
+        assert trace("web", "192.168.7.1", "ping").startswith("The rules let")
+        assert "answers only pings" in trace("web", "192.168.7.1", "tcp/22")
+
+        rule = "table=4,tcp,ip_src=web,actions=mod_nw_src:192.168.7.100,goto_table:5"
+        run("flow", "add", "s2", rule, "--wait", "ADDED")
+        sentence = trace("isp", "192.0.2.1", "tcp/81")
+        run("flow", "remove", "s2", rule)
+        assert "NAT may not recognise the reply" in sentence
+    finally:
+        run("app", "stop", "router", "--clear")
+
+
+def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net: Any) -> None:
+    matches = "udp,udp_dst=69", "tcp,tcp_dst=23,tcp_flags=+syn", "sctp6,sctp_dst=9"
+    rules = {"text": "".join(f"table=forwarding,{match},actions=drop\n" for match in matches)}
+    run("app", "settings", "acl", 'rules=["allow reply", "deny src=printer"]')
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", rules)
+    try:
+        await_convergence()
+        assert vantage("apps/fragments")["replicas"]["r1"]["failures"] == 0
+        # One rule sends the fragments of UDP to the controller, and one drops those for the port.
+        assert vantage("flows?owner=fragments")["total"] == 2
+    finally:
+        vantage("switches/s2/flows/text", "DELETE", rules)
+        run("app", "settings", "acl", "rules=[]")
+
+
 def test_should_name_an_intent_that_has_failed(net: Any) -> None:
-    def run(*commands: str) -> None:
+    def run_all(*commands: str) -> None:
         for command in commands:
-            subprocess.run([LAUNCHER, *command.split()], check=True)
+            run(*command.split())
         await_convergence()
 
-    run("app start intents", "intent add big --hosts laptop,web --bandwidth 20000", "app stop forwarding --clear")
+    run_all("app start intents", "intent add big --hosts laptop,web --bandwidth 20000", "app stop forwarding --clear")
     try:
         assert "the intent big has failed" in verdict()
     finally:
-        run("intent remove big", "app stop intents", "app start forwarding")
+        run_all("intent remove big", "app stop intents", "app start forwarding")
 
 
 def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:

@@ -246,7 +246,7 @@ public final class Controller implements AutoCloseable {
         seer,
         apps,
         dispatcher,
-        new SouthboundConnections(southbound, counters, versionAlarms),
+        new SouthboundConnections(southbound, counters, dispatcher.convergence(), versionAlarms),
         () -> Health.of(cluster, acceptsSwitches.getAsBoolean()));
   }
 

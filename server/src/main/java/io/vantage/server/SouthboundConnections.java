@@ -8,6 +8,7 @@ import io.vantage.model.counters.PortCounters;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.openflow.reachability.Reachability;
+import io.vantage.runtime.Convergence;
 import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.server.switches.SwitchCounters;
@@ -19,7 +20,10 @@ import java.util.function.Supplier;
 
 /** Gives the administration access to the switches of the southbound. */
 record SouthboundConnections(
-    Southbound southbound, SwitchCounters counters, Supplier<List<String>> refusedVersions)
+    Southbound southbound,
+    SwitchCounters counters,
+    Convergence convergence,
+    Supplier<List<String>> refusedVersions)
     implements SwitchConnections {
   @Override
   public SwitchConnectivity connectivity(DatapathId dpid) {
@@ -60,5 +64,10 @@ record SouthboundConnections(
   @Override
   public List<String> versionAlarms() {
     return refusedVersions.get();
+  }
+
+  @Override
+  public CompletableFuture<List<String>> pendingWork() {
+    return convergence.pendingWork();
   }
 }

@@ -38,4 +38,10 @@ public interface SwitchConnections {
 
   /** Describes the switches that this replica has refused for their OpenFlow version. */
   List<String> versionAlarms();
+
+  /**
+   * Returns what the switches have not caught up with, as {@link
+   * io.vantage.runtime.Convergence#pendingWork} does.
+   */
+  CompletableFuture<List<String>> pendingWork();
 }

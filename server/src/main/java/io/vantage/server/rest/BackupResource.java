@@ -1,6 +1,7 @@
 package io.vantage.server.rest;
 
 import io.vantage.server.admin.SeerControl;
+import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.RawResponse;
@@ -10,6 +11,7 @@ import io.vantage.server.backup.Backups;
 import io.vantage.server.backup.Difference;
 import io.vantage.server.backup.Exports;
 import io.vantage.server.http.ConcurrencyLimit;
+import java.util.List;
 
 /** Serves backups, restores, exports and imports. */
 final class BackupResource implements BackupApi {
@@ -22,8 +24,10 @@ final class BackupResource implements BackupApi {
 
   private final Backups backups;
   private final Exports exports;
+  private final SwitchAccess access;
 
-  BackupResource(Backups backups, SeerControl seer) {
+  BackupResource(Backups backups, SeerControl seer, SwitchAccess access) {
+    this.access = access;
     this.backups = backups;
     this.exports = new Exports(backups, seer);
   }
@@ -58,12 +62,13 @@ final class BackupResource implements BackupApi {
     return limit.call(() -> toResponse(exports.apply(export, options.dryRun()), options));
   }
 
-  private static DifferenceResponse toResponse(Difference difference, ApplyOptions options) {
+  private DifferenceResponse toResponse(Difference difference, ApplyOptions options) {
     return new DifferenceResponse(
         options.dryRun(),
         difference.count(Edit.ADD),
         difference.count(Edit.CHANGE),
         difference.count(Edit.REMOVE),
-        difference.changes(options.limit()));
+        difference.changes(options.limit()),
+        options.dryRun() ? List.of() : access.withWarningIfNotInForce(List.of()));
   }
 }

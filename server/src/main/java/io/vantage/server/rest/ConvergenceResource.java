@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
-import io.vantage.runtime.Convergence;
 import io.vantage.server.admin.Await;
+import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.apps.AppControl;
@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 
 /** Serves the state of convergence. */
-record ConvergenceResource(Convergence convergence, AppControl apps) implements ConvergenceApi {
+record ConvergenceResource(SwitchConnections switches, AppControl apps) implements ConvergenceApi {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Override
   public ConvergenceResponse getConvergence() {
     List<String> work = startingOrStoppingApps();
     if (work.isEmpty()) {
-      work = Await.result(convergence.pendingWork(), TIMEOUT, "the leaders do not answer");
+      work = Await.result(switches.pendingWork(), TIMEOUT, "the leaders do not answer");
     }
     return new ConvergenceResponse(work.isEmpty(), work);
   }

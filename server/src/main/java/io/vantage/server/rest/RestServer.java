@@ -169,13 +169,13 @@ public final class RestServer implements AutoCloseable {
     router.add("groups", GroupApi.class, new GroupResource(state, admin.requests, admin.access));
     router.add("meters", MeterApi.class, new MeterResource(state, admin.requests, admin.access));
     router.add("intents", IntentApi.class, new IntentResource(admin.intents, admin.hosts, apps));
-    router.add("routes", RouteApi.class, new RouteResource(state.network(), apps, admin.access));
+    router.add(
+        "routes",
+        RouteApi.class,
+        new RouteResource(state.network(), apps, admin.access, admin.hosts));
     router.add("trace", TraceApi.class, new TraceResource(admin));
     router.add("alarms", AlarmApi.class, admin.alarms::list);
-    router.add(
-        "convergence",
-        ConvergenceApi.class,
-        new ConvergenceResource(dispatcher.convergence(), apps));
+    router.add("convergence", ConvergenceApi.class, new ConvergenceResource(admin.switches, apps));
     router.addPerRequest(
         "counters",
         CounterApi.class,
@@ -200,7 +200,7 @@ public final class RestServer implements AutoCloseable {
         "configuration",
         ConfigurationApi.class,
         new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey));
-    router.add("backup", BackupApi.class, new BackupResource(backups, admin.seer));
+    router.add("backup", BackupApi.class, new BackupResource(backups, admin.seer, admin.access));
   }
 
   private HealthResponse reportHealth(Context http) {

@@ -11,7 +11,9 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateEntry;
 import io.vantage.network.StateMap;
+import io.vantage.network.names.Names;
 import io.vantage.server.admin.Await;
+import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.apps.RouteApi;
@@ -31,10 +33,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Serves the routes of the app "router". */
-record RouteResource(Network network, AppControl apps, SwitchAccess access) implements RouteApi {
+record RouteResource(Network network, AppControl apps, SwitchAccess access, HostFinder hosts)
+    implements RouteApi {
   private static final int MAX_ATTEMPTS = 20;
 
   @Override
@@ -101,7 +105,7 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access) impl
         "add",
         request.add(),
         added -> {
-          IpRoute route = IpRoute.of(added.prefix(), added.via());
+          IpRoute route = IpRoute.of(added.prefix(), nextHopsOf(added));
           table.requireUsable(route);
           changes.put(route.prefix(), Optional.of(route));
         });
@@ -125,6 +129,17 @@ record RouteResource(Network network, AppControl apps, SwitchAccess access) impl
       byShard.keySet().removeIf(shard -> Await.commit(commits.get(shard)));
     }
     return new RouteChangeResponse(total, access.withWarningIfNotInForce(List.of()));
+  }
+
+  /** Returns the next hops of a route, with addresses in place of names. */
+  private String nextHopsOf(NewRoute route) {
+    return Stream.of(route.via().split(",", -1))
+        .map(
+            via ->
+                Names.isName(via)
+                    ? hosts.addressOf(via, IpPrefix.parse(route.prefix()).isV4())
+                    : via)
+        .collect(Collectors.joining(","));
   }
 
   /** Changes one shard, and completes with false if somebody else has changed it meanwhile. */

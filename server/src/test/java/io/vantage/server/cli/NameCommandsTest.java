@@ -9,8 +9,11 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand;
 import io.vantage.server.rest.TestApi;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,19 +71,18 @@ class NameCommandsTest {
   @ParameterizedTest
   @CsvSource({
     "mirror, mirrors, switch=1 port=eth2 to=eth1, switch=1 port=eth2@2 to=eth1@1",
-    "balancer, services, dst=10.0.0.100 to=web, dst=10.0.0.100 to=web@10.0.0.7"
+    "balancer, services, dst=10.0.0.100 to=web, dst=10.0.0.100 to=web@10.0.0.7",
+    "balancer, services, dst=10.0.0.100 to=web*2, dst=10.0.0.100 to=web@10.0.0.7*2",
+    "router, routes, 0.0.0.0/0 via=web, 0.0.0.0/0 via=web@10.0.0.7",
+    "router, routes, ::/0 via=web, ::/0 via=web@fd00::7"
   })
-  void shouldResolveThePortsOfAMirrorAndTheServersOfAService(
+  void shouldResolvePortsServersAndNextHopsInSettings(
       String app, String setting, String line, String stored) {
-    api.submit(
-        new NetworkCommand.UpdateHost(
-            new Host(
-                new MacAddress(7),
-                0,
-                Set.of(InetAddresses.forString("10.0.0.7")),
-                new ConnectPoint(TestApi.S1, 1),
-                1)));
-    run("name set host 10.0.0.7 web");
+    addWeb("10.0.0.7", "fd00::7");
+    api.send(
+        "POST",
+        "/api/v1/apps/router/settings",
+        "{\"subnets\": [\"10.0.0.254/24\", \"fd00::fe/64\"]}");
     String path = "/api/v1/apps/" + app + "/settings";
     api.send("POST", path, "{\"%s\": [\"%s\"]}".formatted(setting, line));
     assertThat(api.get(path).path(setting).path(0).asText()).isEqualTo(stored);
@@ -116,5 +118,44 @@ class NameCommandsTest {
         .contains("1 of Vantage's own rules")
         .doesNotContain("forwarding");
     assertThat(run("flow list --all").out()).contains("forwarding").doesNotContain("own rules");
+  }
+
+  @Test
+  void shouldAcceptHostsInRulesAndRoutes() {
+    addWeb("10.0.0.7", "fd00::7", "fe80::7");
+
+    run("flow add 1 ip,nw_dst=web,actions=mod_dl_dst:web,output:1");
+    run("flow add 1 --match ipv6,ipv6_src=web --actions drop");
+    run("app settings router subnets=[\"10.0.0.254/24\"]");
+    run("route add 10.8.0.0/16 --via web");
+
+    assertThat(run("flow list").out())
+        .contains("ip_dst=10.0.0.7", "00:00:00:00:00:07", "ipv6_src=fd00::7");
+    assertThat(run("route list").out()).containsPattern("10.8.0.0/16 +10.0.0.7");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "flow add 1 ip,ip_dst=web,actions=drop | web has the addresses [10.0.0.7, 10.0.0.8]",
+        "flow add 1 ipv6,ipv6_dst=web,actions=drop | no IPv6 address of web is known",
+        "flow add 1 ip,ip_dst=wep,actions=drop | Did you mean web?",
+        "trace h1 web:80 | vantage trace h1 web tcp/80",
+        "app start firewall | is called acl"
+      })
+  void shouldSayWhatToWriteInstead(String command, String advice) {
+    addWeb("10.0.0.7", "10.0.0.8");
+
+    assertThat(run(command).err()).contains(advice);
+  }
+
+  private void addWeb(String... addresses) {
+    Set<InetAddress> own =
+        Stream.of(addresses).map(InetAddresses::forString).collect(Collectors.toSet());
+    api.submit(
+        new NetworkCommand.UpdateHost(
+            new Host(new MacAddress(7), 0, own, new ConnectPoint(TestApi.S1, 1), 1)));
+    run("name set host " + addresses[0] + " web");
   }
 }

@@ -430,6 +430,8 @@ class AppApiTest {
                 api.send("PUT", "/api/v1/apps/acl/state", "{\"state\":\"running\"}"),
                 api.send("PUT", "/api/v1/apps/acl/settings", "{\"rules\":[\"deny\"]}"),
                 api.send("POST", "/api/v1/routes", "{\"withdraw\":[\"10.9.0.0/16\"]}"),
+                api.send(
+                    "POST", "/api/v1/import", api.get("/api/v1/export?format=json").toString()),
                 api.send("POST", s1 + "/flows", "{\"priority\":7,\"actions\":[]}"),
                 api.send("DELETE", s1 + "/flows?priority=7", ""),
                 api.send("PUT", s1 + "/groups/1", "{\"type\":\"all\",\"buckets\":[]}"),

@@ -50,4 +50,9 @@ class NoSwitches implements SwitchConnections {
   public List<String> versionAlarms() {
     return List.of();
   }
+
+  @Override
+  public CompletableFuture<List<String>> pendingWork() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 }

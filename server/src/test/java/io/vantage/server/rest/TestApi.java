@@ -95,10 +95,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -106,6 +108,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The API of one replica over the real state machine: two switches, a link, a host. */
 public final class TestApi implements AutoCloseable {
@@ -143,6 +146,9 @@ public final class TestApi implements AutoCloseable {
 
   /** Replicas that do not answer this one. */
   public final Set<ReplicaId> deadReplicas = ConcurrentHashMap.newKeySet();
+
+  /** What the switches report as pending. Each request takes one item. */
+  public final Queue<String> pendingWork = new ConcurrentLinkedQueue<>();
 
   /** Whether masters do not tell what is on their switches. */
   final AtomicBoolean silent = new AtomicBoolean();
@@ -287,6 +293,11 @@ public final class TestApi implements AutoCloseable {
   }
 
   private final class TwoSwitches extends NoSwitches {
+    @Override
+    public CompletableFuture<List<String>> pendingWork() {
+      return completedFuture(Stream.ofNullable(pendingWork.poll()).toList());
+    }
+
     @Override
     public SwitchConnectivity connectivity(DatapathId dpid) {
       return connectivity;

@@ -36,7 +36,7 @@ public interface RouteApi {
   record NewRoute(
       @Description("Destination, for example 10.8.0.0/16.") String prefix,
       @Description(
-              "Address of the next hop, in one of the router's subnets. Standbys may follow, separated by commas.")
+              "Address or name of the next hop, in one of the router's subnets. Standbys may follow, separated by commas.")
           String via) {}
 
   @Description("Changes of the dynamic routes. Withdrawals are applied first.")

@@ -1,5 +1,6 @@
 package io.vantage.server.api.cluster;
 
+import io.vantage.server.api.Json;
 import io.vantage.server.api.schema.Body;
 import io.vantage.server.api.schema.Bounds;
 import io.vantage.server.api.schema.Default;
@@ -58,7 +59,8 @@ public interface BackupApi {
       @Description("Number of added items.") int added,
       @Description("Number of changed items.") int changed,
       @Description("Number of removed items.") int removed,
-      @Description("The first changes, up to the limit.") List<ItemChange> changes) {}
+      @Description("The first changes, up to the limit.") List<ItemChange> changes,
+      @Description(Json.WARNINGS) List<String> warnings) {}
 
   @RequiresRole(Role.ADMINISTRATOR)
   @Route(

@@ -59,6 +59,7 @@ public final class AppCommands {
       @Mixin AppChange change,
       @Parameters(paramLabel = "JAR", description = "Jar of the app.") Path jar) {
     change.print(change.awaitInstalled(change.upload(jar)));
+    change.awaitConvergence();
   }
 
   @Command(
@@ -78,6 +79,7 @@ public final class AppCommands {
   static void start(
       @Mixin AppChange change, @Parameters(paramLabel = "APP", description = APP) String app) {
     change.print(change.setState(app, RunState.RUNNING));
+    change.awaitConvergence();
   }
 
   @Command(
@@ -113,6 +115,7 @@ public final class AppCommands {
       meters.listMeters(Optional.empty(), owned).stream()
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
           .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
+      change.awaitConvergence();
     } else if (!change.json && !BuiltInApps.isForwarder(app) && hasRules.getAsBoolean()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");
     }
@@ -159,6 +162,7 @@ public final class AppCommands {
       ObjectNode changed = Json.MAPPER.createObjectNode();
       changes.forEach(change -> parseSetting(change, changed));
       api.warn(api.of(AppApi.class).changeSettingsOfApp(app, changed).warnings());
+      api.awaitConvergence();
     }
     api.out().println(api.of(AppApi.class).getSettingsOfApp(app).toPrettyString());
   }

@@ -48,7 +48,8 @@ public final class RouteCommands {
               names = "--via",
               required = true,
               paramLabel = "ADDRESS",
-              description = "Next hop, in one of the router's subnets. Add standbys after commas.")
+              description =
+                  "Address or name of the next hop, in one of the router's subnets. Add standbys after commas.")
           String via) {
     change(
         api,
@@ -68,5 +69,6 @@ public final class RouteCommands {
     RouteChangeResponse response = api.of(RouteApi.class).changeRoutes(request);
     api.warn(response.warnings());
     api.print(response, "dynamic routes: " + response.routes());
+    api.awaitConvergence();
   }
 }

@@ -44,7 +44,11 @@ final class Upload extends ApiOptions {
     try {
       DifferenceResponse difference =
           operation.apply(new ApplyOptions(dryRun, limit), InputFiles.read(file, maxBytes));
+      warn(difference.warnings());
       print(difference, describe(difference));
+      if (!dryRun) {
+        awaitConvergence();
+      }
       return ExitCode.OK;
     } catch (ApiException e) {
       if (e.errors().isEmpty() || e.errors().get(0).field().equals("limit")) {

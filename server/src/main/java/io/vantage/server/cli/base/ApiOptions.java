@@ -10,6 +10,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
+import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.api.network.NameApi;
 import io.vantage.server.client.ApiClient;
 import io.vantage.server.local.LocalCluster;
@@ -37,6 +38,9 @@ public class ApiOptions {
 
   /** After this time without a result, a command says what it is waiting for. */
   private static final Duration PROGRESS_DELAY = Duration.ofSeconds(2);
+
+  /** The time within which a change reaches the switches of a healthy network. */
+  private static final int CONVERGENCE_SECONDS = 5;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -134,6 +138,23 @@ public class ApiOptions {
         noted = true;
       }
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
+    }
+  }
+
+  /**
+   * Waits until the switches have caught up with a committed change, so that the next line of a
+   * script can rely on it. If they take too long, this only warns, because the change itself has
+   * succeeded.
+   */
+  public void awaitConvergence() {
+    try {
+      await(
+          of(ConvergenceApi.class)::getConvergence,
+          CONVERGENCE_SECONDS,
+          state -> state.pendingWork().stream().findFirst(),
+          work -> work);
+    } catch (CliException | ApiException e) {
+      warn(List.of("the change is stored, but may not be in force yet: " + e.getMessage()));
     }
   }
 
