@@ -55,7 +55,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | {"actions":[],"match":[]}                     | 400 | match          | object of fields or a string
           POST   | switches/1/flows | {"actions":[],"match":{"ip_dts":"10.0.0.1"}}  | 400 | match          | Did you mean ip_dst?
           POST   | switches/1/flows | {"actions":[],"match":{"ip_dst":"10.0.0.1"}}  | 400 | match          | ip_dst=10.0.0.1 needs eth_type=0x0800
-          POST   | switches/1/flows | {"actions":[],"match":{"eth_dst":"zz"}}       | 400 | match          | not a MAC address
+          POST   | switches/1/flows | {"actions":[],"match":{"eth_dst":"00:zz"}}    | 400 | match          | not a MAC address
           POST   | switches/1/flows | {"actions":[],"match":{"vlan_vid":[1]}}       | 400 | match          | vlan_vid
           POST   | switches/1/flows | {"actions":[],"dpid":"2"}                   | 400 | dpid         | as in the path
           POST   | switches/1/flows | [{"actions":[]},{"actions":[],"table":999}]   | 400 | [1].table      | from 0 to 254
