@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import sys
 
 import pytest
@@ -42,12 +41,12 @@ class ExamplesTest(LiveTest):
         rules = self.net.do("ofctl", args=["dump-flows", "s1", "table=5"])["out"].splitlines()
         return [rule for rule in rules if "dl_dst" in rule]
 
-    def ping_all(self) -> None:
+    def ping_all(self, app: Program) -> None:
         await_convergence()
 
         def leaves_rules() -> bool:
             answer = self.net.do("pingall")
-            self.assertEqual(answer["received"], 12, json.dumps(answer))
+            self.assertEqual(answer["received"], 12, f"{answer} with {len(self.vantage.links())} links. {app.said}")
             return bool(self.forwarding_rules())
 
         # The examples clear their rules at each event of a link or host, and one may come after the last ping.
@@ -67,9 +66,9 @@ class ExamplesTest(LiveTest):
         for example in ("spanning_tree.py", "shortest_path.py"):
             with self.subTest(example):
                 app = self.start(example)
-                self.ping_all()
+                self.ping_all(app)
                 self.link(up=False)
-                self.ping_all()
+                self.ping_all(app)
                 self.link(up=True)
                 self.stop(app)
         with self.subTest("monitor.py"):
@@ -77,9 +76,9 @@ class ExamplesTest(LiveTest):
         with self.subTest("learning_switch.py, whose replica is killed"):
             app = self.start("learning_switch.py")
             app.expect("at replica r1")
-            self.ping_all()
+            self.ping_all(app)
             kill_replica("r1")
             eventually(lambda: app.said.count("ready") == 2, "the app has moved")
             self.net.do("ofctl", args=["del-flows", "s1", "table=5,dl_dst=00:00:00:00:00:03"])
-            self.ping_all()
+            self.ping_all(app)
             self.stop(app)

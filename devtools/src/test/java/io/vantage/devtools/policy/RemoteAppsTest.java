@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import io.vantage.datapath.simulated.PlainSwitch;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
@@ -47,6 +48,8 @@ class RemoteAppsTest {
   private static final int TYPE = 0x88b5;
   private static final int FIRST = 2;
   private static final int SECOND = 3;
+  private static final List<PartitionId> PARTITIONS =
+      List.of(PartitionId.SYSTEM, PartitionId.data(1), PartitionId.data(2));
 
   @TempDir private Path directory;
 
@@ -68,6 +71,53 @@ class RemoteAppsTest {
           PacketIn own = new PacketIn(new DatapathId(2), 1, -1, 0, 0, 0, frame(77));
           world.at(1, () -> app.subscriber.send(new SwitchCommand.SendPacket(own, to(SECOND))));
           assertThat(world.left(SECOND)).containsExactly(77);
+        });
+  }
+
+  @Test
+  void shouldConfirmASubscriptionOnlyWhenADistantMasterKnowsIt() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          world
+              .cluster
+              .network()
+              .delay(world.replica(0).id(), world.replica(2).id(), Duration.ofMillis(300));
+          Client app = world.subscribe("a", 0, FIRST, false);
+          assertThat(Async.until(() -> app.isSubscribed, Duration.ofSeconds(3)).join()).isTrue();
+          world.send(9);
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(9));
+        });
+  }
+
+  @Test
+  void shouldConfirmASubscriptionAlthoughAMasterCannotBeReached() throws Exception {
+    run(
+        1,
+        world -> {
+          world.lead(world.replica(2));
+          world.cluster.network().cut(world.replica(0).id(), world.replica(2).id());
+          Client app = world.subscribe("a", 0, FIRST, false);
+          world.simulation.sleep(Duration.ofSeconds(2));
+          assertThat(app.isSubscribed).isTrue();
+        });
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3})
+  void shouldLoseNoPacketWhileTheLeadersMove(long seed) throws Exception {
+    run(
+        seed,
+        world -> {
+          world.subscribe("a", 0, FIRST, false);
+          for (int move = 0; move < 9; move++) {
+            world.inject(5);
+            world.beginToLead(world.replica(move % 3));
+            world.inject(45);
+          }
+          world.simulation.sleep(Duration.ofSeconds(3));
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(450));
         });
   }
 
@@ -205,6 +255,7 @@ class RemoteAppsTest {
     private Subscriber subscriber;
     private int delayMillis = 20;
     private int offered;
+    private boolean isSubscribed;
 
     Client(ScheduledExecutorService thread, int port) {
       this.thread = thread;
@@ -220,7 +271,9 @@ class RemoteAppsTest {
     }
 
     @Override
-    public void subscribed() {}
+    public void subscribed() {
+      isSubscribed = true;
+    }
 
     @Override
     public void flowRemoved(FlowRemoved removed) {}
@@ -306,13 +359,17 @@ class RemoteAppsTest {
       simulation.sleep(Duration.ofMillis(100));
     }
 
-    void lead(SimulatedReplica leader) {
-      for (PartitionId id : List.of(PartitionId.SYSTEM, PartitionId.data(1), PartitionId.data(2))) {
+    void beginToLead(SimulatedReplica leader) {
+      for (PartitionId id : PARTITIONS) {
         leader.call(
             0, it -> it.cluster().partition(id).transfer(leader.id(), Duration.ofSeconds(1)));
-        simulation.sleep(Duration.ofSeconds(1));
-        assertThat(cluster.leader(id)).contains(leader.id());
       }
+    }
+
+    void lead(SimulatedReplica leader) {
+      beginToLead(leader);
+      simulation.sleep(Duration.ofSeconds(3));
+      PARTITIONS.forEach(id -> assertThat(cluster.leader(id)).contains(leader.id()));
     }
 
     Client subscribe(String name, int home, int port, boolean late) {

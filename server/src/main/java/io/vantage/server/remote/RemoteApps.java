@@ -55,9 +55,10 @@ public final class RemoteApps implements AutoCloseable {
   private static final Duration LEASE_TIME = Duration.ofSeconds(4);
 
   /**
-   * How long an app waits for the rules that send it its packets, before it starts without some.
+   * How long a new app waits for the masters, and for the rules that send it its packets. It then
+   * starts without those that are missing.
    */
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * After this time without contact to a majority, the apps are told to connect to another replica.
@@ -66,7 +67,6 @@ public final class RemoteApps implements AutoCloseable {
 
   private static final String ISOLATED = "this replica cannot reach a majority of the cluster";
   private static final String REPLACED = "another app with the name %s has started";
-  ;
 
   private record Announced(List<Lease> leases, long nanos) {}
 
@@ -138,7 +138,8 @@ public final class RemoteApps implements AutoCloseable {
 
   /**
    * Adds a subscription with this replica as its home. The outlet is notified when a majority of
-   * the replicas knows the subscription, or when it is refused. Packets may arrive before that.
+   * the replicas and the masters of all switches know the subscription, or when it is refused.
+   * Packets may arrive before that.
    */
   public Subscriber subscribe(Subscription subscription, Subscriber.Outlet outlet) {
     Subscriber added = new Subscriber(this, new Lease(subscription, cluster.local()), outlet);
@@ -164,12 +165,14 @@ public final class RemoteApps implements AutoCloseable {
     Optional.ofNullable(subscribers.put(added.lease.app(), added))
         .ifPresent(RemoteApps::endReplaced);
     reconcile();
+    CompletableFuture<?> mastersKnow = announceToMasters();
     var unused =
         announce()
             .thenAccept(
                 isKnown -> {
                   if (isKnown) {
-                    apps.requests.whenInForce(REQUEST_TIMEOUT).thenRun(added.outlet::subscribed);
+                    CompletableFuture.allOf(mastersKnow, apps.requests.whenInForce(READY_TIMEOUT))
+                        .thenRun(added.outlet::subscribed);
                   } else {
                     added.outlet.leave(ISOLATED);
                   }
@@ -209,6 +212,25 @@ public final class RemoteApps implements AutoCloseable {
               lastMajorityNanos = isMajority ? System.nanoTime() : lastMajorityNanos;
               return isMajority;
             });
+  }
+
+  /**
+   * Announces the local subscriptions to the leaders of all partitions, and completes when each has
+   * responded or timed out. A majority is not enough, because a master outside it would not send
+   * the app the first packets of its switches.
+   */
+  private CompletableFuture<?> announceToMasters() {
+    Announcement announcement = new Announcement(localLeases());
+    List<ReplicaId> masters =
+        cluster.partitions().values().stream()
+            .flatMap(log -> log.leadership().leader().stream())
+            .filter(leader -> !leader.equals(cluster.local()))
+            .distinct()
+            .toList();
+    return Async.gather(
+        masters,
+        master ->
+            RemoteCalls.ANNOUNCE.call(cluster.messaging(), master, announcement, READY_TIMEOUT));
   }
 
   /** Runs a proxy for the newest subscription of each name, and ends older local subscriptions. */
