@@ -44,8 +44,6 @@ public final class PacketRouter {
   private static final int MAX_BROADCASTS = 512;
 
   private static final TimeoutException OVERLOADED = new TimeoutException("too many messages");
-  ;
-  ;
 
   private final Cluster cluster;
   private final MasteredSwitches switches;

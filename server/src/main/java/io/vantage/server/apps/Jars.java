@@ -48,7 +48,6 @@ public final class Jars implements AutoCloseable {
   private static final int CHUNK_BYTES = 256 << 10;
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration REPLICATE_TIMEOUT = Duration.ofSeconds(20);
-  ;
 
   /** A position in a jar: where a chunk begins, or where the jar ends. */
   private record Position(String sha256, int offset) {}
