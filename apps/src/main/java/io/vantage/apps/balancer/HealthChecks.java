@@ -97,6 +97,11 @@ final class HealthChecks {
     unansweredProbes.keySet().retainAll(servers);
   }
 
+  /** Checks the backends of one service between two rounds. Must be called on the app's thread. */
+  void check(Service service, int misses) {
+    service.backends().forEach(each -> check(service, each, serverKey(service, each), misses));
+  }
+
   /** Removes the servers that are no longer checked from the replicated state. */
   void retainOnly(List<Service> services) {
     Set<String> gone = new HashSet<>(healthy.all().keySet());

@@ -76,6 +76,7 @@ final class LoadBalancer {
     context.configure(Balancer.Settings.DEFAULT, this::applySettings);
     context.onPacketIn(this::handle);
     context.every(TICK, this::check);
+    context.reportPendingWork(this::awaitsFirstCheck);
   }
 
   private void applySettings(Balancer.Settings changed) {
@@ -98,6 +99,8 @@ final class LoadBalancer {
   private void check() {
     long now = context.nanoTime();
     if (now - nextCheckNanos < 0) {
+      // The first round only finds a silent host, so do not wait a whole interval to probe it.
+      servicesAwaitingFirstCheck().forEach(service -> checks.check(service, settings.misses()));
       return;
     }
     nextCheckNanos = now + TimeUnit.MILLISECONDS.toNanos(settings.checkMillis());
@@ -163,9 +166,14 @@ final class LoadBalancer {
    * Otherwise a service whose backends are all new would briefly drop all connections.
    */
   private boolean awaitsFirstCheck() {
-    return context.nanoTime() - settingsChangedNanos < FIRST_CHECK_TIMEOUT.toNanos()
-        && services.stream()
-            .anyMatch(
+    return servicesAwaitingFirstCheck().findAny().isPresent();
+  }
+
+  private Stream<Service> servicesAwaitingFirstCheck() {
+    return context.nanoTime() - settingsChangedNanos >= FIRST_CHECK_TIMEOUT.toNanos()
+        ? Stream.empty()
+        : services.stream()
+            .filter(
                 service ->
                     service.backends().stream().noneMatch(each -> checks.isHealthy(service, each)));
   }

@@ -120,6 +120,20 @@ class BalancerTest {
         .containsOnly(0, 3);
   }
 
+  @Test
+  void shouldServeFromSilentHostsAsSoonAsTheNetworkHasConverged() {
+    build();
+    fabric.advance(Duration.ofSeconds(5));
+    String service = "dst=10.0.0.100 proto=udp to=10.0.0.2,10.0.0.3";
+    fabric.configure(balancer, new Balancer.Settings(List.of(service), 10_000, 3));
+
+    for (int i = 0; i < 100 && !fabric.pendingWork().isEmpty(); i++) {
+      fabric.advance(Duration.ofMillis(20));
+    }
+
+    assertThat(spreadOver(1)).isEqualTo(2);
+  }
+
   private static long requests(FakeHost host) {
     return IntStream.range(1000, 1040).mapToLong(port -> packets(host, port).size()).sum();
   }
