@@ -2,6 +2,7 @@ package io.vantage.server.admin;
 
 import com.google.common.collect.Streams;
 import io.vantage.apps.policy.Endpoint;
+import io.vantage.apps.support.Tracking;
 import io.vantage.apps.verification.AddressResolution;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.TestTraffic;
@@ -13,6 +14,7 @@ import io.vantage.model.packet.Payload;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.HostName;
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
 public final class Conversation {
   private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
 
-  /** The fields by which NAT recognises a connection. */
+  /** The fields by which connection tracking recognises a connection. */
   private static final Set<Field> ENDPOINT_FIELDS =
       Set.of(
           Field.IP_SRC, Field.IP_DST, Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
@@ -126,6 +128,7 @@ public final class Conversation {
                     lossIn(onSwitches)
                         .map(loss -> withFailedIntent(loss, traffic.get()))
                         .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
+            .or(() -> findStoppedApp(onSwitches.packet))
             .or(() -> checkHosts(traffic.get(), onSwitches.packet, real))
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
@@ -173,6 +176,18 @@ public final class Conversation {
     return actionsOf(packet)
         .anyMatch(
             action -> action instanceof Action.Conntrack tracking && tracking.nat().isPresent());
+  }
+
+  /** Names what must recognise the reply by its connection. A trace assumes that it does. */
+  private static Optional<String> trackerOf(Exchange exchange) {
+    if (exchange.traces().anyMatch(Conversation::passesNat)) {
+      return Optional.of("NAT");
+    }
+    return exchange.reply.stream()
+        .flatMap(reply -> reply.steps().stream())
+        .filter(step -> step.rule().match().fields().contains(Tracking.REPLY))
+        .findAny()
+        .map(step -> "the firewall");
   }
 
   private static boolean rewritesEndpoint(Trace packet) {
@@ -234,6 +249,21 @@ public final class Conversation {
             });
   }
 
+  /** The rules of a stopped app stay, and may still send it packets, such as pings to a gateway. */
+  private Optional<Problem> findStoppedApp(Trace packet) {
+    return Streams.findLast(packet.steps().stream())
+        .map(Trace.Step::rule)
+        .filter(rule -> packet.delivery().isEmpty() && rule.actions().contains(TO_CONTROLLER))
+        .map(FlowRule::owner)
+        .filter(tracers::isStopped)
+        .map(
+            app ->
+                Problem.of(
+                    packet,
+                    "it goes to the app %s, which is stopped (see 'vantage app start %1$s')"
+                        .formatted(app)));
+  }
+
   /**
    * Checks the sender, and then the host that gets its packet. Lost ARP explains a silent host, but
    * does no harm if the host has a static entry.
@@ -277,10 +307,11 @@ public final class Conversation {
               + String.join(" or ", apps)
               + ", whose code a trace cannot follow");
     }
-    if (onSwitches.traces().anyMatch(Conversation::passesNat)
-        && onSwitches.traces().anyMatch(Conversation::rewritesEndpoint)) {
+    Optional<String> tracker = trackerOf(onSwitches);
+    if (tracker.isPresent() && onSwitches.traces().anyMatch(Conversation::rewritesEndpoint)) {
       return Problem.unknown(
-          "the balancer or another rule rewrites its addresses or ports, so NAT may not recognise the reply");
+          "the balancer or another rule rewrites its addresses or ports, so %s may not recognise the reply"
+              .formatted(tracker.get()));
     }
     return onSwitches
         .traces()

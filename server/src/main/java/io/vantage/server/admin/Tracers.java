@@ -17,6 +17,7 @@ import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
+import io.vantage.server.apps.DesiredApp;
 import io.vantage.server.apps.JsonSettings;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,11 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
             Maps.filterValues(apps.list(), app -> app.run() && !app.isBuiltIn()).keySet().stream()
                 .filter(app -> !apps.strategies().contains(app)))
         .toList();
+  }
+
+  boolean isStopped(String app) {
+    DesiredApp desired = apps.list().get(app);
+    return desired != null && !desired.run();
   }
 
   /** Returns why a packet is lost. If the firewall drops it, this quotes the line. */
