@@ -79,7 +79,13 @@ public final class AppCommands {
   static void start(
       @Mixin AppChange change, @Parameters(paramLabel = "APP", description = APP) String app) {
     change.print(change.setState(app, RunState.RUNNING));
-    change.awaitConvergence();
+    awaitRules(change, app);
+  }
+
+  /** Waits for the switches, and then warns of problems such as rules that a switch has refused. */
+  private static void awaitRules(ApiOptions api, String app) {
+    api.awaitConvergence();
+    api.warn(api.of(AppApi.class).getApp(app).warnings());
   }
 
   @Command(
@@ -162,7 +168,7 @@ public final class AppCommands {
       ObjectNode changed = Json.MAPPER.createObjectNode();
       changes.forEach(change -> parseSetting(change, changed));
       api.warn(api.of(AppApi.class).changeSettingsOfApp(app, changed).warnings());
-      api.awaitConvergence();
+      awaitRules(api, app);
     }
     api.out().println(api.of(AppApi.class).getSettingsOfApp(app).toPrettyString());
   }

@@ -17,10 +17,12 @@ import io.vantage.server.local.LocalCluster;
 import io.vantage.server.local.LocalReplica;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -56,6 +58,8 @@ public class ApiOptions {
   public boolean json;
 
   /** All requests of a command go to the same replica, so that it reads what it has written. */
+  private final Set<String> printedWarnings = new HashSet<>();
+
   private final Supplier<ApiClient> client =
       Suppliers.memoize(
           () ->
@@ -225,8 +229,9 @@ public class ApiOptions {
     return ImmutableMap.of(name, items, "total", items.size());
   }
 
+  /** Prints each warning that this command has not printed yet. */
   public void warn(List<String> warnings) {
-    warnings.forEach(warning -> note("warning: " + warning));
+    warnings.stream().filter(printedWarnings::add).forEach(warning -> note("warning: " + warning));
   }
 
   /** Prints a line to standard error, for example about progress. */
