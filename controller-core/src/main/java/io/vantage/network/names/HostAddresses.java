@@ -11,17 +11,49 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds the address that the name of a host stands for. It never guesses, so its methods throw an
- * {@link IllegalArgumentException} if the name is unknown, or if the host has no such address or
- * several. Like {@link Names}, it is not thread-safe.
+ * Finds the address that the name of a host stands for. Its methods throw an {@link
+ * IllegalArgumentException} if the name is unknown, or if the host has no such address or several.
+ * Like {@link Names}, it is not thread-safe.
  */
-public record HostAddresses(NetworkView view, Names names) {
+public final class HostAddresses {
   private static final int IPV4_BITS = 32;
+
+  private final NetworkView view;
+  private final Names names;
+  private final Map<InetAddress, String> used = new LinkedHashMap<>();
+
+  public HostAddresses(NetworkView view, Names names) {
+    this.view = view;
+    this.names = names;
+  }
+
+  /**
+   * Returns the IP addresses that {@link #parse} has put in place of names, with these names. A
+   * host may have changed its address unnoticed, so a caller that can wait should confirm them.
+   */
+  public Map<InetAddress, String> used() {
+    return Collections.unmodifiableMap(used);
+  }
+
+  /**
+   * Returns 10.0.0.5 for h5 if no host has that name yet. This applies only to a plain Mininet,
+   * which declares no hosts.
+   */
+  public Optional<InetAddress> assumedAddress(String name) {
+    return NetworkNames.mininetAddress(name)
+        .filter(
+            any ->
+                names.idsOf(Names.Kind.HOST, name).isEmpty() && DeclaredHost.all(view).isEmpty());
+  }
 
   /**
    * Parses the value of a field. In a field that holds an address, it may be a name, as in {@code
@@ -31,7 +63,9 @@ public record HostAddresses(NetworkView view, Names names) {
     if (field.isMacAddress() && Names.isName(value)) {
       return field.is(mac(value));
     } else if (field.isIpAddress() && Names.isName(value)) {
-      return field.is(IpPrefix.of(ip(value, field.width() == IPV4_BITS)));
+      InetAddress address = ip(value, field.width() == IPV4_BITS);
+      used.put(address, value);
+      return field.is(IpPrefix.of(address));
     }
     return field.parse(value);
   }
@@ -41,6 +75,10 @@ public record HostAddresses(NetworkView view, Names names) {
    * it. Link-local addresses do not count.
    */
   public InetAddress ip(String name, boolean isV4) {
+    Optional<InetAddress> assumed = assumedAddress(name);
+    if (isV4 && assumed.isPresent()) {
+      return assumed.get();
+    }
     MacAddress mac = mac(name);
     List<InetAddress> found =
         select(

@@ -64,7 +64,6 @@ public final class HostProbes {
   private static final int MAX_SEARCHES = 100;
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(30);
 
-
   private final ClusterMessaging messaging;
   private final MasteredSwitches switches;
   private final PacketRouter router;

@@ -5,10 +5,10 @@ import com.google.common.net.InetAddresses;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.names.DeclaredHost;
 import io.vantage.network.names.HostAddresses;
 import io.vantage.network.names.Names;
-import io.vantage.network.names.NetworkNames;
 import io.vantage.network.topology.Topology;
 import io.vantage.runtime.hosts.HostProbes;
 import io.vantage.server.api.ApiException;
@@ -18,9 +18,12 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,11 +46,7 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
       return host;
     }
     Optional<InetAddress> guess =
-        NetworkNames.mininetAddress(host.text())
-            .filter(
-                any ->
-                    names.idsOf(Names.Kind.HOST, host.text()).isEmpty()
-                        && DeclaredHost.all(state.view()).isEmpty());
+        new HostAddresses(state.view(), names).assumedAddress(host.text());
     return guess.isPresent()
         ? new HostName(host.text(), Optional.empty(), guess)
         : new HostName(
@@ -115,8 +114,46 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
    */
   public String addressOf(String name, boolean isV4) {
     search(List.of(HostName.parse(name)));
-    return InetAddresses.toAddrString(
-        new HostAddresses(state.view(), state.names()).ip(name, isV4));
+    return InetAddresses.toAddrString(state.hostAddresses().ip(name, isV4));
+  }
+
+  /**
+   * Asks hosts whether they have the addresses that were used for their names, and returns a
+   * warning for each that does not answer. All are asked at once.
+   */
+  public List<String> warningsAbout(HostAddresses addresses) {
+    Map<InetAddress, String> unconfirmed = new LinkedHashMap<>(addresses.used());
+    if (unconfirmed.isEmpty() || GatewayMode.isOn(state.view())) {
+      return List.of();
+    }
+    Names names = state.names();
+    Map<InetAddress, HostName> owners =
+        Maps.toMap(
+            unconfirmed.keySet(),
+            address -> resolve(HostName.parse(unconfirmed.get(address)), names));
+    search(owners.values());
+    for (int attempt = 0; attempt < ARP_ATTEMPTS && !unconfirmed.isEmpty(); attempt++) {
+      Maps.toMap(unconfirmed.keySet(), address -> confirm(owners.get(address), address))
+          .forEach(
+              (address, answer) -> {
+                if (answer.join()) {
+                  unconfirmed.remove(address);
+                }
+              });
+    }
+    return unconfirmed.entrySet().stream()
+        .map(
+            each ->
+                "%s does not answer for %s, which was used for its name. If it has another address now, write that one"
+                    .formatted(each.getValue(), InetAddresses.toAddrString(each.getKey())))
+        .toList();
+  }
+
+  private CompletableFuture<Boolean> confirm(HostName resolved, InetAddress address) {
+    return entries(resolved).stream()
+        .findFirst()
+        .map(host -> probes.confirm(host, address))
+        .orElse(CompletableFuture.completedFuture(false));
   }
 
   /** Probes whether a host still has an address. */

@@ -166,8 +166,18 @@ public record ReplicatedState(Cluster cluster, Network network) {
     return commit;
   }
 
+  /** Returns the current addresses of the hosts, for one request. */
+  public HostAddresses hostAddresses() {
+    return new HostAddresses(view(), names());
+  }
+
   /** Returns what a parser of rules must know about a switch. */
   public TargetSwitch target(DatapathId dpid) {
+    return target(dpid, hostAddresses());
+  }
+
+  /** Like {@link #target(DatapathId)}, for a caller that checks which addresses were used. */
+  public TargetSwitch target(DatapathId dpid, HostAddresses hosts) {
     Topology topology = topology();
     SwitchInfo sw = topology.switches().get(dpid);
     if (sw == null) {
@@ -181,8 +191,6 @@ public record ReplicatedState(Cluster cluster, Network network) {
         ports.add(new Port(dpid, port.number(), given, port.mac(), port.up(), port.speedKbps()));
       }
     }
-    Names names = names();
-    return new TargetSwitch(
-        sw.version(), ports, names::table, new HostAddresses(view(), names)::parse);
+    return new TargetSwitch(sw.version(), ports, names()::table, hosts::parse);
   }
 }

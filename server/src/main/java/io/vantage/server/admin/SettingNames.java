@@ -33,8 +33,8 @@ public record SettingNames(HostFinder hosts) {
   private static final Pattern SWITCH = Pattern.compile("(?<!\\S)switch=(?:\\S*@)?(\\S+)");
 
   /**
-   * A value without an ID, which may end in a port or weight, as in {@code web:80} or {@code
-   * web*2}.
+   * A value without an ID. That of a server may end in a port or weight, as in {@code web:80} or
+   * {@code web*2}.
    */
   private static final Pattern UNRESOLVED = Pattern.compile("([^@:*]+)([:*]\\d+)?");
 
@@ -81,6 +81,9 @@ public record SettingNames(HostFinder hosts) {
     Matcher parts = UNRESOLVED.matcher(value);
     if (!parts.matches() || Stream.of(parts.group(1).split("/")).noneMatch(Names::isName)) {
       return value;
+    }
+    if (parts.group(2) != null && !key.equals("to")) {
+      return value; // After an IPv6 address, a port would read as a part of another address.
     }
     String name = parts.group(1);
     return idOf(key, name, line, names)

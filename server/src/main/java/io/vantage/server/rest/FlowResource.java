@@ -13,7 +13,9 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.names.HostAddresses;
 import io.vantage.server.admin.FlowRules;
+import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
@@ -35,7 +37,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Serves the operations on flow rules. */
-record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
+record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access, HostFinder hosts)
     implements FlowApi {
   private static final int DEFAULT_WAIT_MILLIS = 10_000;
   private static final int MAX_ERRORS = 20;
@@ -66,11 +68,10 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
       Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
       OneOrMany<FlowRequest> requests) {
-    return add(
-        dpid,
-        wait,
-        timeoutMs,
-        resolve(dpid, requests.all(), FlowRequest::dpid, FlowRequest::toRule));
+    HostAddresses addresses = state.hostAddresses();
+    List<FlowRule> rules =
+        resolve(dpid, requests.all(), FlowRequest::dpid, FlowRequest::toRule, addresses);
+    return add(dpid, wait, timeoutMs, rules, addresses);
   }
 
   @Override
@@ -80,7 +81,8 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
       Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
       FlowTextRequest request) {
-    TargetSwitch target = state.target(dpid);
+    HostAddresses addresses = state.hostAddresses();
+    TargetSwitch target = state.target(dpid, addresses);
     List<FlowRule> rules =
         parseLines(
             request.text(),
@@ -93,7 +95,7 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
         replace
             .map(text -> parseLines(text, line -> RuleText.parseKey(dpid, line, target)).get(0))
             .filter(key -> rules.stream().noneMatch(rule -> rule.key().equals(key)));
-    FlowChangeResponse added = add(Optional.of(dpid), wait, timeoutMs, rules);
+    FlowChangeResponse added = add(Optional.of(dpid), wait, timeoutMs, rules, addresses);
     obsolete.ifPresent(key -> flows.remove(List.of(key)));
     return added;
   }
@@ -126,17 +128,21 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
       Optional<DatapathId> dpid,
       Optional<AwaitedState> wait,
       Optional<Integer> timeoutMs,
-      List<FlowRule> rules) {
+      List<FlowRule> rules,
+      HostAddresses addresses) {
     checkField(
         wait.isPresent() || timeoutMs.isEmpty(), "timeoutMs", "is allowed only with wait=ADDED");
+    // Ask the hosts first, because the new rules may drop their answers.
+    List<String> warnings = new ArrayList<>(hosts.warningsAbout(addresses));
     FlowRules.Added added =
         flows.add(rules, wait.map(any -> Duration.ofMillis(timeoutMs.orElse(DEFAULT_WAIT_MILLIS))));
+    warnings.addAll(added.warnings());
     return toResponse(
         dpid,
         rules.size(),
         added.commits(),
         wait,
-        access.withWarningIfNotInForce(added.warnings(), Lists.transform(rules, FlowRule::dpid)));
+        access.withWarningIfNotInForce(warnings, Lists.transform(rules, FlowRule::dpid)));
   }
 
   @Override
@@ -184,7 +190,10 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
   }
 
   private FlowChangeResponse remove(Optional<DatapathId> dpid, OneOrMany<FlowKeyRequest> rules) {
-    return remove(dpid, resolve(dpid, rules.all(), FlowKeyRequest::dpid, FlowKeyRequest::toKey));
+    return remove(
+        dpid,
+        resolve(
+            dpid, rules.all(), FlowKeyRequest::dpid, FlowKeyRequest::toKey, state.hostAddresses()));
   }
 
   private FlowChangeResponse remove(Optional<DatapathId> dpid, List<FlowKey> keys) {
@@ -201,7 +210,8 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
       Optional<DatapathId> inPath,
       List<R> items,
       Function<R, Optional<DatapathId>> ownSwitch,
-      Converter<R, T> converter) {
+      Converter<R, T> converter,
+      HostAddresses addresses) {
     Map<DatapathId, TargetSwitch> targets = new HashMap<>();
     List<T> converted = new ArrayList<>();
     List<FieldError> errors = new ArrayList<>();
@@ -218,9 +228,9 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access)
         errors.add(new FieldError(field, "no switch " + dpid.get()));
       } else {
         try {
-          converted.add(
-              converter.convert(
-                  items.get(i), dpid.get(), targets.computeIfAbsent(dpid.get(), state::target)));
+          TargetSwitch target =
+              targets.computeIfAbsent(dpid.get(), id -> state.target(id, addresses));
+          converted.add(converter.convert(items.get(i), dpid.get(), target));
         } catch (InvalidFieldException e) {
           errors.add(new FieldError(prefix + e.field(), e.getMessage()));
         }

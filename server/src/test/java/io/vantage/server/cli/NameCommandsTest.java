@@ -150,6 +150,22 @@ class NameCommandsTest {
     assertThat(run(command).err()).contains(advice);
   }
 
+  @Test
+  void shouldAssumeTheAddressOfASilentHostInAPlainMininetAndWarn() {
+    assertThat(run("flow add 1 ip,ip_dst=h42,actions=drop").err())
+        .contains("h42 does not answer for 10.0.0.42");
+    assertThat(run("flow list").out()).contains("ip_dst=10.0.0.42");
+  }
+
+  @Test
+  void shouldNotAppendAPortToTheIpv6AddressOfAName() {
+    addWeb("fd00::7");
+
+    api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\": [\"deny dst=web:80\"]}");
+
+    assertThat(api.get("/api/v1/apps/acl/settings").path("rules")).isEmpty();
+  }
+
   private void addWeb(String... addresses) {
     Set<InetAddress> own =
         Stream.of(addresses).map(InetAddresses::forString).collect(Collectors.toSet());
