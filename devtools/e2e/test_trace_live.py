@@ -169,8 +169,52 @@ def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
         sentence = trace("isp", "192.0.2.1", "tcp/81")
         run("flow", "remove", "s2", rule)
         assert "NAT may not recognise the reply" in sentence
+
+        run("app", "stop", "router")
+        assert " 0 received" in net["web"].cmd("ping -c1 -W1 192.168.7.1")
+        assert "the app router, which is stopped" in trace("web", "192.168.7.1", "ping")
     finally:
         run("app", "stop", "router", "--clear")
+
+
+def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any) -> None:
+    text = "table=4,tcp,tcp_dst=8080,actions=mod_tp_dst:80,goto_table:5\n"
+    text += "table=4,tcp,tcp_src=80,actions=mod_tp_src:8080,goto_table:5"
+    run("app", "settings", "acl", 'rules=["allow reply", "deny src=web"]')
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
+    try:
+        sentence = vantage("trace?from=laptop&to=web&traffic=tcp/8080")["verdict"]["sentence"]
+        assert "the firewall may not recognise the reply" in sentence
+        assert verdict() == "laptop can reach web with ping."
+    finally:
+        vantage("switches/s2/flows/text", "DELETE", {"text": text})
+        run("app", "settings", "acl", "rules=[]")
+
+
+def test_should_warn_if_a_rule_gets_the_old_address_of_a_host(net: Any) -> None:
+    def warnings() -> list[str]:
+        rule = {"text": "table=forwarding,ip,ip_dst=printer,actions=drop"}
+        added = vantage("switches/s1/flows/text?wait=ADDED", "POST", rule)
+        vantage("switches/s1/flows/text", "DELETE", rule)
+        return added["warnings"]
+
+    assert warnings() == []
+    net["printer"].setIP("192.168.7.31/24")
+    try:
+        assert "printer does not answer for 192.168.7.30" in warnings()[0]
+    finally:
+        net["printer"].setIP("192.168.7.30/24")
+
+
+def test_should_warn_if_a_switch_refuses_the_rules_of_the_firewall(net: Any) -> None:
+    table = "--id=@table create Flow_Table flow_limit=1 overflow_policy=refuse"
+    assert not net["s2"].pexec(f"ovs-vsctl -- {table} -- set Bridge s2 flow_tables:0=@table")[2]
+    try:
+        command = [LAUNCHER, "app", "settings", "acl", 'rules=["deny dst=web"]']
+        assert "not fully in force" in subprocess.run(command, capture_output=True, text=True, check=True).stderr
+    finally:
+        net["s2"].cmd("ovs-vsctl clear Bridge s2 flow_tables")
+        run("app", "settings", "acl", "rules=[]")
 
 
 def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net: Any) -> None:
