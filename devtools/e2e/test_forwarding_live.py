@@ -434,6 +434,15 @@ class EverydayTest(LiveTest):
             self.assertIn(" 1 received", net["h1"].cmd("ping -c 1 10.0.0.101"))
 
     def test_should_rewrite_the_port_of_a_fragmented_datagram(self) -> None:
+        self.check_rewriting_of_fragments()
+
+    def test_should_rewrite_fragments_beside_a_stateful_firewall(self) -> None:
+        settings = 'rules=["allow reply", "deny src=10.0.0.2"]'
+        subprocess.run([LAUNCHER, "app", "settings", "acl", settings], check=True)
+        subprocess.run([LAUNCHER, "app", "start", "acl"], check=True)
+        self.check_rewriting_of_fragments()
+
+    def check_rewriting_of_fragments(self) -> None:
         with network(topology("single,2"), 1) as net:
             net.staticArp()
             for family in ("udp", "eth_type=0x86dd,ip_proto=17"):
