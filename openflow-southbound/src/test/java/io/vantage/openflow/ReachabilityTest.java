@@ -128,6 +128,23 @@ class ReachabilityTest {
   }
 
   @Test
+  void shouldBeRelayedInAboutThreeSecondsWhenTheConnectionToItsMasterFallsSilent() {
+    SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_3, 2);
+    SimulatedChannel direct = sw.connect(scenario.replica(1));
+    scenario.until(() -> scenario.masters(sw).equals(List.of(1)));
+    sw.connect(scenario.replica(2));
+    scenario.pass(Duration.ofSeconds(10));
+
+    direct.beAway(Duration.ofDays(1));
+
+    Duration took =
+        scenario.until(
+            () ->
+                scenario.replica(1).channel(sw.id()).filter(SwitchChannel::isRelayed).isPresent());
+    assertThat(took).isLessThan(Duration.ofMillis(3_500));
+  }
+
+  @Test
   void shouldMoveToAPartitionWhoseLeaderItKnowsOnceThatHasLasted() {
     SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
     scenario.until(() -> scenario.masters(sw).equals(List.of(1)));

@@ -26,6 +26,7 @@ import io.vantage.southbound.SwitchMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -64,6 +65,9 @@ class LinkFaultsTest {
   private final Simulation simulation = Simulation.current().orElseThrow();
   private final SplittableRandom random = simulation.random("faults");
   private final List<FaultySwitch> switches = new ArrayList<>();
+  private final Map<String, Object> settings =
+      new HashMap<>(
+          Map.of("partitions", PARTITIONS, "seer.strategy", "off", "discovery.interval", "300ms"));
   private SimulatedCluster cluster;
   private int linksLost;
   private double packetInsLost;
@@ -71,8 +75,6 @@ class LinkFaultsTest {
 
   /** Port 1 of each switch leads to port 2 of the next; all delays are one way. */
   private void start(int count, int ports, long delayMillis) {
-    Map<String, ?> settings =
-        Map.of("partitions", PARTITIONS, "seer.strategy", "off", "discovery.interval", "300ms");
     cluster =
         new SimulatedCluster(
             simulation,
@@ -179,6 +181,19 @@ class LinkFaultsTest {
       assertThat(isSettled(sw.at(port))).as("may pass for an edge").isFalse();
       sw.setSilent(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
+    }
+  }
+
+  @Test
+  void shouldNoticeASilentLinkInAboutFiveSecondsByDefault() {
+    settings.remove("discovery.interval");
+    start(4, 2, 1);
+    for (FaultySwitch sw : switches) {
+      pause(5_000, 7_000);
+      sw.setSilent(1, true);
+      within(Duration.ofMillis(5_500), () -> everywhere(view -> links(view) == 7));
+      sw.setSilent(1, false);
+      within(TIMEOUT, () -> everywhere(view -> links(view) == 8));
     }
   }
 
