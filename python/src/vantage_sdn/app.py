@@ -67,7 +67,8 @@ class App(Client):
         url: as for `Client`.
         order: `"early"` gets packets before the built-in apps. `"late"` gets them after apps like `dhcp`, but
             before `forwarding`.
-        deadline: seconds after which a packet goes on to the next app if this one has not answered.
+        deadline: seconds after which a packet goes on to the next app if this one has not answered. If there is no next
+            app, this one gets at least ten seconds.
         keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default they are removed
             at both times.
     """

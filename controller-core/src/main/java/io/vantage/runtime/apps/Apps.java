@@ -173,6 +173,14 @@ public final class Apps implements AutoCloseable {
     offerAfter(before.get(), packet, from.get());
   }
 
+  /** Returns whether {@link #passOn} would offer this packet to any app. */
+  public boolean hasHandlerAfter(String app, PacketIn packet) {
+    return running.stream()
+        .dropWhile(each -> !each.name.equals(app))
+        .skip(1)
+        .anyMatch(each -> !each.context.handlersFor(packet).isEmpty());
+  }
+
   /** Records an exception in the process of a remote app. */
   public void failed(String app, String during, String error) {
     runtime(app).ifPresent(each -> each.recordRemoteFailure(during, error));

@@ -159,6 +159,24 @@ class RemoteAppsTest {
   }
 
   @Test
+  void shouldWaitLongerForAnAppIfNoOtherOneWouldGetItsPackets() throws Exception {
+    run(
+        1,
+        world -> {
+          Client slow = world.subscribe("a", 1, FIRST, false);
+          slow.delayMillis = 2500;
+          world.send(30);
+          assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
+          assertThat(slow.notices).isEmpty();
+
+          slow.delayMillis = 60_000;
+          world.send(1);
+          world.simulation.sleep(Duration.ofSeconds(8));
+          assertThat(slow.notices).singleElement().asString().contains("did not answer");
+        });
+  }
+
+  @Test
   void shouldEndTheOlderOfTwoAppsWithOneName() throws Exception {
     run(
         1,

@@ -34,6 +34,12 @@ final class RemoteApp {
   /** The minimum size that a packet counts as, so that at most 1,024 packets wait. */
   private static final int MIN_PACKET_COST = 4 << 10;
 
+  /**
+   * The time that an app gets at least if no other app would get its packet. To give up earlier
+   * would only lose the packet, for example on a busy machine.
+   */
+  private static final int LAST_APP_DEADLINE_MILLIS = 10_000;
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(25);
 
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
@@ -136,7 +142,11 @@ final class RemoteApp {
       remoteApps.apps.passOn(name(), packet, true);
       return true;
     }
-    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(subscription.deadlineMillis()));
+    int deadlineMillis =
+        remoteApps.apps.hasHandlerAfter(name(), packet)
+            ? subscription.deadlineMillis()
+            : Math.max(subscription.deadlineMillis(), LAST_APP_DEADLINE_MILLIS);
+    offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));
     // Learn the sender here, because no other app sees the packet if this app claims it.
     learnSender(packet);
     return true;
