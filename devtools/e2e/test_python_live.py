@@ -21,9 +21,13 @@ from vantage_sdn import Client
 PYTHON = HOME / "python"
 
 
-@pytest.mark.slow
+@pytest.mark.alone
 class ExamplesTest(LiveTest):
-    """A ring in which nothing but the example forwards."""
+    """A ring in which nothing but the example forwards.
+
+    The test runs alone, because Linux drops a ping if ARP takes three seconds. All hosts ping at once, so about 200
+    packets pass the app first. That takes longer if other tests leave each replica only a fifth of a core.
+    """
 
     def start(self, example: str) -> Program:
         app = Program([sys.executable, str(PYTHON / "examples" / example)], PYTHONPATH=str(PYTHON / "src"))
