@@ -150,7 +150,7 @@ class RemoteAppsTest {
           assertThat(world.left(FIRST)).isEmpty();
           assertThat(world.left(SECOND)).containsExactlyInAnyOrderElementsOf(numbers(300));
           assertThat(slow.offered).as("packets that it was still offered").isLessThan(200);
-          assertThat(slow.notices).anyMatch(text -> text.contains("did not answer within 1000 ms"));
+          assertThat(slow.notices).anyMatch(text -> text.contains("missed its deadline"));
 
           slow.delayMillis = 1;
           world.send(30);

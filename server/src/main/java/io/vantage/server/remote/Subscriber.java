@@ -124,9 +124,7 @@ public final class Subscriber {
     outlet.heartbeat();
     long packets = missed.getAndSet(0);
     if (packets > 0) {
-      outlet.warn(
-          "packets that went on to the next app because this one did not answer within %d ms: %d"
-              .formatted(lease.subscription().deadlineMillis(), packets));
+      outlet.warn("packets that skipped this app because it missed its deadline: " + packets);
     }
   }
 
