@@ -18,14 +18,13 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the host that a request names, and explains why it may be unknown. */
@@ -122,30 +121,19 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
    * warning for each that does not answer. All are asked at once.
    */
   public List<String> warningsAbout(HostAddresses addresses) {
-    Map<InetAddress, String> unconfirmed = new LinkedHashMap<>(addresses.used());
-    if (unconfirmed.isEmpty() || GatewayMode.isOn(state.view())) {
+    Map<InetAddress, String> used = addresses.used();
+    if (used.isEmpty() || GatewayMode.isOn(state.view())) {
       return List.of();
     }
     Names names = state.names();
     Map<InetAddress, HostName> owners =
-        Maps.toMap(
-            unconfirmed.keySet(),
-            address -> resolve(HostName.parse(unconfirmed.get(address)), names));
+        Maps.toMap(used.keySet(), address -> resolve(HostName.parse(used.get(address)), names));
     search(owners.values());
-    for (int attempt = 0; attempt < ARP_ATTEMPTS && !unconfirmed.isEmpty(); attempt++) {
-      Maps.toMap(unconfirmed.keySet(), address -> confirm(owners.get(address), address))
-          .forEach(
-              (address, answer) -> {
-                if (answer.join()) {
-                  unconfirmed.remove(address);
-                }
-              });
-    }
-    return unconfirmed.entrySet().stream()
+    return unanswered(used.keySet(), address -> confirm(owners.get(address), address)).stream()
         .map(
-            each ->
+            address ->
                 "%s does not answer for %s, which was used for its name. If it has another address now, write that one"
-                    .formatted(each.getValue(), InetAddresses.toAddrString(each.getKey())))
+                    .formatted(used.get(address), InetAddresses.toAddrString(address)))
         .toList();
   }
 
@@ -158,8 +146,18 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
 
   /** Probes whether a host still has an address. */
   boolean answers(Host host, InetAddress address) {
-    return IntStream.range(0, ARP_ATTEMPTS)
-        .anyMatch(attempt -> probes.confirm(host, address).join());
+    return unanswered(Set.of(address), each -> probes.confirm(host, each)).isEmpty();
+  }
+
+  /** Probes all addresses at once, and returns those for which no attempt gets an answer. */
+  private static Set<InetAddress> unanswered(
+      Set<InetAddress> addresses, Function<InetAddress, CompletableFuture<Boolean>> probe) {
+    Set<InetAddress> silent = new LinkedHashSet<>(addresses);
+    for (int attempt = 0; attempt < ARP_ATTEMPTS; attempt++) {
+      Map<InetAddress, CompletableFuture<Boolean>> answers = Maps.toMap(silent, probe::apply);
+      silent.removeIf(address -> answers.get(address).join());
+    }
+    return silent;
   }
 
   /** Returns the addresses of a host except its link-local ones, IPv4 first. */
