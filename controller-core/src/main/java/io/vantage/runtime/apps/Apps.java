@@ -173,12 +173,13 @@ public final class Apps implements AutoCloseable {
     offerAfter(before.get(), packet, from.get());
   }
 
-  /** Returns whether {@link #passOn} would offer this packet to any app. */
-  public boolean hasHandlerAfter(String app, PacketIn packet) {
+  /** Returns the names of the apps to which {@link #passOn} may offer this packet. */
+  public Stream<String> appsAfter(String app, PacketIn packet) {
     return running.stream()
         .dropWhile(each -> !each.name.equals(app))
         .skip(1)
-        .anyMatch(each -> !each.context.handlersFor(packet).isEmpty());
+        .filter(each -> !each.context.handlersFor(packet).isEmpty())
+        .map(each -> each.name);
   }
 
   /** Records an exception in the process of a remote app. */

@@ -16,6 +16,7 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
@@ -164,6 +165,7 @@ class RemoteAppsTest {
         1,
         world -> {
           Client slow = world.subscribe("a", 1, FIRST, false);
+          world.subscribe("only-arp", 2, SECOND, false, Match.of(MatchField.ARP));
           slow.delayMillis = 2500;
           world.send(30);
           assertThat(world.left(FIRST)).containsExactlyInAnyOrderElementsOf(numbers(30));
@@ -172,7 +174,7 @@ class RemoteAppsTest {
           slow.delayMillis = 60_000;
           world.send(1);
           world.simulation.sleep(Duration.ofSeconds(8));
-          assertThat(slow.notices).singleElement().asString().contains("did not answer");
+          assertThat(slow.notices).singleElement().asString().contains("missed its deadline");
         });
   }
 
@@ -391,9 +393,14 @@ class RemoteAppsTest {
     }
 
     Client subscribe(String name, int home, int port, boolean late) {
+      return subscribe(name, home, port, late, Match.ANY);
+    }
+
+    Client subscribe(String name, int home, int port, boolean late, Match match) {
       Client client = new Client(replica(home).switchLoop(), port);
-      var all = List.of(new Subscription.Filter(List.of(), Match.ANY));
-      var wanted = new Subscription(name, all, late, false, deadlineMillis, simulation.now(), 0);
+      var filters = List.of(new Subscription.Filter(List.of(), match));
+      var wanted =
+          new Subscription(name, filters, late, false, deadlineMillis, simulation.now(), 0);
       var apps = replica(home).controller().remoteApps();
       at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;

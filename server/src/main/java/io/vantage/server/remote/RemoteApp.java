@@ -143,7 +143,7 @@ final class RemoteApp {
       return true;
     }
     int deadlineMillis =
-        remoteApps.apps.hasHandlerAfter(name(), packet)
+        remoteApps.isWantedAfter(name(), packet)
             ? subscription.deadlineMillis()
             : Math.max(subscription.deadlineMillis(), LAST_APP_DEADLINE_MILLIS);
     offer(packet, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMillis));

@@ -8,6 +8,8 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
+import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Masters;
 import io.vantage.network.NetworkView;
@@ -313,6 +315,16 @@ public final class RemoteApps implements AutoCloseable {
     if (System.nanoTime() - lastMajorityNanos > ISOLATION_TIMEOUT.toNanos()) {
       subscribers.values().forEach(each -> each.outlet.leave(ISOLATED));
     }
+  }
+
+  /** Returns whether a later app would get a packet that the named app passes on. */
+  boolean isWantedAfter(String app, PacketIn packet) {
+    return apps.appsAfter(app, packet)
+        .map(running::get)
+        .anyMatch(
+            remote ->
+                remote == null
+                    || remote.lease.subscription().takes(packet.dpid(), new PacketFields(packet)));
   }
 
   /** Counts a command of an app that has not reached its switch. */
