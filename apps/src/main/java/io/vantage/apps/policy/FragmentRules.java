@@ -139,8 +139,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    */
   private List<FlowRule> rulesForLabelledFragments(FlowRule rule) {
     MatchField label = FragmentLabel.matching(rule.match());
-    List<Action> laterActions =
-        rule.actions().stream().filter(action -> !needsProtocol(action)).toList();
+    List<Action> laterActions = withoutProtocol(rule.actions());
     if (laterActions.equals(rule.actions())) {
       return List.of(fragmentRule(rule, List.of(label)));
     }
@@ -153,11 +152,25 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     return isIpv6(rule.match()) ? List.of(first, later) : List.of(first);
   }
 
-  private static boolean needsProtocol(Action action) {
-    if (action instanceof Action.Move move) {
-      return needsProtocol(move.from().field()) || needsProtocol(move.to().field());
+  /** Leaves out the actions that need an IP protocol, also from an action set. */
+  private static List<Action> withoutProtocol(List<Action> actions) {
+    List<Action> kept = new ArrayList<>();
+    for (Action action : actions) {
+      if (action instanceof Action.WriteActions set && !set.actions().isEmpty()) {
+        List<Action> written = withoutProtocol(set.actions());
+        if (!written.isEmpty()) {
+          kept.add(new Action.WriteActions(written));
+        }
+      } else if (!needsProtocol(action)) {
+        kept.add(action);
+      }
     }
-    return action instanceof Action.SetField set && needsProtocol(set.field().field());
+    return kept;
+  }
+
+  private static boolean needsProtocol(Action action) {
+    return (action instanceof Action.Move move && needsProtocol(move.from().field()))
+        || action.writtenField().filter(FragmentRules::needsProtocol).isPresent();
   }
 
   private static boolean needsProtocol(Field field) {
