@@ -38,7 +38,14 @@ public final class Conversation {
   /** The fields by which connection tracking recognises a connection. */
   private static final Set<Field> ENDPOINT_FIELDS =
       Set.of(
-          Field.IP_SRC, Field.IP_DST, Field.TCP_SRC, Field.TCP_DST, Field.UDP_SRC, Field.UDP_DST);
+          Field.IP_SRC,
+          Field.IP_DST,
+          Field.IPV6_SRC,
+          Field.IPV6_DST,
+          Field.TCP_SRC,
+          Field.TCP_DST,
+          Field.UDP_SRC,
+          Field.UDP_DST);
 
   /** A packet, and its reply if it reaches a host. */
   public record Exchange(Trace packet, Optional<Trace> reply) {
@@ -192,10 +199,8 @@ public final class Conversation {
 
   private static boolean rewritesEndpoint(Trace packet) {
     return actionsOf(packet)
-        .anyMatch(
-            action ->
-                action instanceof Action.SetField set
-                    && ENDPOINT_FIELDS.contains(set.field().field()));
+        .flatMap(action -> action.writtenField().stream())
+        .anyMatch(ENDPOINT_FIELDS::contains);
   }
 
   private static Stream<Action> actionsOf(Trace packet) {
