@@ -57,9 +57,9 @@ public class ApiOptions {
   @Option(names = "--json", description = "Prints JSON.")
   public boolean json;
 
-  /** All requests of a command go to the same replica, so that it reads what it has written. */
   private final Set<String> printedWarnings = new HashSet<>();
 
+  /** All requests of a command go to the same replica, so that it reads what it has written. */
   private final Supplier<ApiClient> client =
       Suppliers.memoize(
           () ->
