@@ -177,9 +177,14 @@ def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
         run("app", "stop", "router", "--clear")
 
 
-def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any) -> None:
-    text = "table=4,tcp,tcp_dst=8080,actions=mod_tp_dst:80,goto_table:5\n"
-    text += "table=4,tcp,tcp_src=80,actions=mod_tp_src:8080,goto_table:5"
+@pytest.mark.parametrize(
+    ("there", "back"),
+    [("mod_tp_dst:80", "mod_tp_src:8080"), ("load:80->NXM_OF_TCP_DST[]", "load:8080->NXM_OF_TCP_SRC[]")],
+    ids=["set-field", "load"],
+)
+def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any, there: str, back: str) -> None:
+    text = f"table=4,tcp,tcp_dst=8080,actions={there},goto_table:5\n"
+    text += f"table=4,tcp,tcp_src=80,actions={back},goto_table:5"
     run("app", "settings", "acl", 'rules=["allow reply", "deny src=web"]')
     vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
     try:
@@ -201,7 +206,7 @@ def test_should_warn_if_a_rule_gets_the_old_address_of_a_host(net: Any) -> None:
     assert warnings() == []
     net["printer"].setIP("192.168.7.31/24")
     try:
-        assert "printer does not answer for 192.168.7.30" in warnings()[0]
+        assert "cannot confirm that printer has the address 192.168.7.30" in warnings()[0]
     finally:
         net["printer"].setIP("192.168.7.30/24")
 
@@ -230,6 +235,19 @@ def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net
     finally:
         vantage("switches/s2/flows/text", "DELETE", rules)
         run("app", "settings", "acl", "rules=[]")
+
+
+@pytest.mark.parametrize(
+    "actions", ["load:5353->NXM_OF_UDP_DST[],output:1", "write_actions(set_field:5353->udp_dst,output:1)"]
+)
+def test_should_give_the_switch_valid_fragment_rules_for_a_rewritten_port(net: Any, actions: str) -> None:
+    rules = {"text": "".join(f"table=forwarding,{udp},udp_dst=53,actions={actions}\n" for udp in ("udp", "udp6"))}
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", rules)
+    try:
+        await_convergence()
+        assert {rule["state"] for rule in vantage("flows?owner=fragments")["flows"]} == {"ADDED"}
+    finally:
+        vantage("switches/s2/flows/text", "DELETE", rules)
 
 
 def test_should_name_an_intent_that_has_failed(net: Any) -> None:

@@ -153,8 +153,18 @@ class NameCommandsTest {
   @Test
   void shouldAssumeTheAddressOfASilentHostInAPlainMininetAndWarn() {
     assertThat(run("flow add 1 ip,ip_dst=h42,actions=drop").err())
-        .contains("h42 does not answer for 10.0.0.42");
+        .contains("cannot confirm that h42 has the address 10.0.0.42");
     assertThat(run("flow list").out()).contains("ip_dst=10.0.0.42");
+  }
+
+  @Test
+  void shouldNotWarnAboutASilentHostIfAUsersRuleTakesItsAnswer() {
+    run("flow add 1 arp,actions=flood");
+
+    Run added = run("flow add 1 ip,ip_dst=h42,actions=drop");
+
+    assertThat(added.out()).startsWith("committed");
+    assertThat(added.err()).doesNotContain("h42");
   }
 
   @Test
