@@ -8,7 +8,7 @@ stamp=$home/target/built
 
 conda_packages=$home/target/conda-forge
 
-# The kernel and the Debian roots of './vantage test --machines'. They are not in target/, because they must stay root's.
+# The kernel and the Debian roots of './vantage test --release'. They are not in target/, because they must stay root's.
 machines=/var/cache/vantage-machines
 
 say() { echo "vantage: $*" >&2; }

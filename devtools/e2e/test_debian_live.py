@@ -1,4 +1,4 @@
-"""Follows the README as an ordinary user of a minimal Debian 13. It runs only with './vantage test --machines'."""
+"""Follows the README as an ordinary user of a minimal Debian 13. It runs only with './vantage test --release'."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from container import Container
 from harness import HOME
 
 SECONDS = 3600
-pytestmark = [pytest.mark.machines, pytest.mark.timeout(SECONDS)]
+pytestmark = [pytest.mark.release, pytest.mark.timeout(SECONDS)]
 
 PACKAGES = "dpkg-query --show | wc -l"
 SHOW_FAILURES = "grep -rhs -A 60 -e '<<< ' -e '= FAILURES' */target/surefire-reports/*.txt target/test-results"

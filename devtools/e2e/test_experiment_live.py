@@ -26,7 +26,7 @@ def replica_folders() -> set[Path]:
     return set(Path(tempfile.gettempdir()).glob("vantage-experiment*"))
 
 
-@pytest.mark.alone
+@pytest.mark.release
 def test_should_get_similar_results_live_and_in_simulation(tmp_path: Path) -> None:
     before = replica_folders()
 

@@ -222,7 +222,7 @@ class DifferentialTest(LiveTest):
         self.compare(SEEDS[:1], 3)
 
     @pytest.mark.kernel
-    @pytest.mark.slow
+    @pytest.mark.release
     def test_should_match_learning_switches_in_more_networks(self) -> None:
         self.compare(SEEDS[1:], 3)
 

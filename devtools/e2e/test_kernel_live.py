@@ -1,4 +1,4 @@
-"""Tests that need a kernel with Open vSwitch's module. They run only with './vantage test --machines'."""
+"""Tests that need a kernel with Open vSwitch's module. They run only with './vantage test --release'."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from harness import LAUNCHER, VANTAGE, Program, ScenarioProgram
 
-pytestmark = [pytest.mark.machines, pytest.mark.kernel]
+pytestmark = [pytest.mark.release, pytest.mark.kernel]
 
 
 def test_should_choose_the_datapath_of_the_kernel() -> None:

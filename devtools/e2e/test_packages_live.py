@@ -1,4 +1,4 @@
-"""Makes the packages and installs them, each time in a new container. It runs only with './vantage test --machines'."""
+"""Makes the packages and installs them, each time in a new container. It runs only with './vantage test --release'."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def until(command: str) -> str:
     return "timeout 120 sh -c " + shlex.quote(f"until {command}; do sleep 0.2; done")
 
 
-@pytest.mark.machines
+@pytest.mark.release
 class PackagesTest(unittest.TestCase):
     """What people get who only use Vantage."""
 

@@ -18,9 +18,15 @@ def empty_machine() -> Iterator[None]:
     eventually(lambda: not remains(), "the page leaves nothing running")
 
 
-@pytest.mark.slow
+def in_its_tier(page: Path) -> object:
+    """Puts a page with experiments into the tier --release, because each takes minutes of both cores."""
+    has_experiments = any(command.text.startswith("vantage experiment") for command in run_pages.commands(page))
+    tier = pytest.mark.release if has_experiments else pytest.mark.slow
+    return pytest.param(page, marks=tier, id=f"{page.parent.name}/{page.stem}")
+
+
 @pytest.mark.usefixtures("empty_machine")
-@pytest.mark.parametrize("page", run_pages.all_pages(), ids=lambda page: f"{page.parent.name}/{page.stem}")
+@pytest.mark.parametrize("page", [in_its_tier(page) for page in run_pages.all_pages()])
 def test_should_print_what_the_page_shows(page: Path) -> None:
     run_pages.run(page)
 
