@@ -188,9 +188,9 @@ def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any, t
     run("app", "settings", "acl", 'rules=["allow reply", "deny src=web"]')
     vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
     try:
+        assert verdict() == "laptop can reach web with ping."
         sentence = vantage("trace?from=laptop&to=web&traffic=tcp/8080")["verdict"]["sentence"]
         assert "the firewall may not recognise the reply" in sentence
-        assert verdict() == "laptop can reach web with ping."
     finally:
         vantage("switches/s2/flows/text", "DELETE", {"text": text})
         run("app", "settings", "acl", "rules=[]")
