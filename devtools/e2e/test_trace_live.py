@@ -84,6 +84,28 @@ def test_should_find_silent_hosts_by_their_names(net: Any) -> None:
     assert verdict("tcp/80").endswith("no program on web accepts connections to TCP port 80.")
 
 
+@pytest.mark.parametrize(
+    ("text", "sentence"),
+    [
+        ("arp,actions=flood", "laptop can reach web with ping."),
+        ("table=forwarding,arp,actions=flood\nicmp,actions=drop", "laptop cannot reach web, because a rule of"),
+        ("in_port=1,actions=drop", "laptop cannot reach web, because the reply is lost: a rule of"),
+    ],
+    ids=["flood", "flood-and-drop", "blocked-port"],
+)
+def test_should_find_a_host_whose_arp_a_users_rule_takes(net: Any, text: str, sentence: str) -> None:
+    assert verdict() == "laptop can reach web with ping."
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
+    try:
+        subprocess.run(["ovs-appctl", "revalidator/purge"], check=True)
+        vantage("hosts/web", "DELETE")
+        await_convergence()
+        assert verdict().startswith(sentence)
+    finally:
+        vantage("switches/s2/flows/text", "DELETE", {"text": text})
+        await_convergence()
+
+
 @pytest.mark.parametrize(("node", "fault", "repair", "cause"), FAULTS, ids=[each[3] for each in FAULTS])
 def test_should_name_the_cause(net: Any, node: str, fault: str, repair: str, cause: str) -> None:
     def change(command: str) -> None:

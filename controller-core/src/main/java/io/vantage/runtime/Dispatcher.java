@@ -48,6 +48,7 @@ import io.vantage.runtime.flooding.PortLists;
 import io.vantage.runtime.hosts.HostAging;
 import io.vantage.runtime.hosts.HostLearning;
 import io.vantage.runtime.hosts.HostProbes;
+import io.vantage.runtime.hosts.ProbeReplyFilter;
 import io.vantage.runtime.hosts.ReplyProbes;
 import io.vantage.runtime.hosts.SenderFilter;
 import io.vantage.southbound.SouthboundListener;
@@ -136,6 +137,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             router,
             edges,
             conflicts,
+            new ProbeReplyFilter(view),
             timer,
             nanoTime,
             this::onProbeResult);

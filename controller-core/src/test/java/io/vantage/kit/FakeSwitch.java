@@ -14,6 +14,8 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowKey;
@@ -68,7 +70,9 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
     datapath = new Datapath(id, TABLES, all, fabric.time()::nanoTime, this);
     baseRules =
         Maps.uniqueIndex(
-            Iterables.concat(tableMissRules(), priorityTagRule().stream().toList()), FlowRule::key);
+            Iterables.concat(
+                tableMissRules(), priorityTagRule().stream().toList(), List.of(probeReplyRule())),
+            FlowRule::key);
     baseRules.values().forEach(rule -> program(rule, true));
     fabric
         .loop()
@@ -102,6 +106,14 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
                 .gotoTable(table + 1)
                 .build())
         .filter(rule -> description().supportsPolicyTables());
+  }
+
+  private FlowRule probeReplyRule() {
+    return baseRule(0)
+        .priority(TableLayout.PROBE_PRIORITY)
+        .match(Frames.TO_CONTROLLER)
+        .output(PortNumbers.CONTROLLER)
+        .build();
   }
 
   private FlowRule.Builder baseRule(int table) {

@@ -62,7 +62,7 @@ class EphemeralRulesTest {
   private SimulatedSwitch settled(OpenFlowVersion version) {
     SimulatedSwitch sw = scenario.newSwitch(1, version, 4);
     scenario.connectToAll(sw);
-    int base = version == OpenFlowVersion.OF_1_0 ? 2 : BASE_RULES;
+    int base = version == OpenFlowVersion.OF_1_0 ? 3 : BASE_RULES;
     scenario.until(() -> scenario.masters(sw).size() == 1 && scenario.allFlowsAdded(sw, base));
     return sw;
   }

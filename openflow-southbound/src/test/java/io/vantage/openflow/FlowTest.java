@@ -266,6 +266,7 @@ class FlowTest {
         .containsExactlyInAnyOrder(
             tuple(0, 40000, List.of(controller), OptionalInt.empty()),
             tuple(0, 40000, List.of(controller), OptionalInt.empty()),
+            tuple(0, 40000, List.of(controller), OptionalInt.empty()),
             tuple(0, 0, List.of(), OptionalInt.of(1)),
             tuple(1, 0, List.of(), OptionalInt.of(2)),
             tuple(2, 0, List.of(), OptionalInt.of(3)),
@@ -278,7 +279,7 @@ class FlowTest {
 
     SimulatedSwitch old = scenario.newSwitch(2, OpenFlowVersion.OF_1_0, 1);
     scenario.connectToAll(old);
-    scenario.until(() -> scenario.allFlowsAdded(old, 2));
+    scenario.until(() -> scenario.allFlowsAdded(old, 3));
     assertThat(old.flows().keySet()).extracting(FlowKey::priority).containsOnly(40000);
   }
 

@@ -48,10 +48,6 @@ record SourceRules(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
     // A probe for a host must not travel on if its port turns out to have a link.
     rules.add(rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER))).build());
-    rules.add(
-        rule(PROBES, Match.of(Field.ETH_DST.is(Frames.CONTROLLER)))
-            .output(PortNumbers.CONTROLLER)
-            .build());
     for (Port port : topology.portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
       Match from = Match.of(Field.IN_PORT.is(port.number()));

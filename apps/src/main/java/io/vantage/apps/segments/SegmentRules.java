@@ -8,6 +8,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
@@ -84,6 +85,7 @@ final class SegmentRules {
     if (!sw.canResubmit()) {
       return DesiredRules.of(List.copyOf(rules));
     }
+    addProbeRules();
     addEgressEntry();
     for (ConnectPoint port : ports) {
       if (paths.isEdge(port)) {
@@ -144,6 +146,19 @@ final class SegmentRules {
     addGoto(
         priority, List.of(new Action.PushVlan(VLAN_ETHERTYPE), set), member, MatchField.UNTAGGED);
     addGoto(priority, List.of(set), member, MatchField.PRIORITY_TAGGED);
+  }
+
+  /**
+   * Adds the rules that let a host's reply to a probe get its tag before it goes to the controller.
+   * Otherwise the host would be learned outside its segment.
+   */
+  private void addProbeRules() {
+    int priority = TableLayout.SEGMENT_PROBE_PRIORITY;
+    add(
+        rule(Stage.ACCESS, priority)
+            .match(Frames.TO_CONTROLLER)
+            .gotoTable(sw.table(Stage.SEGMENTS)));
+    add(rule(Stage.SERVICES, priority).match(Frames.TO_CONTROLLER).output(PortNumbers.CONTROLLER));
   }
 
   /**

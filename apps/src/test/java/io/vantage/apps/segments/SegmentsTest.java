@@ -113,6 +113,20 @@ class SegmentsTest {
         .count();
   }
 
+  @Test
+  void shouldKeepAQuietHostInItsSegmentWhileItAnswersProbes() {
+    run(new Forwarding(), segments);
+    configure("sales ports=1/1,3/1 vlan=10");
+    assertTogether(fabric.addHost(1, at(1, 1)), fabric.addHost(2, at(3, 1)));
+    fabric.advance(Duration.ofSeconds(5));
+    long before = fabric.applied();
+
+    fabric.advance(Duration.ofMinutes(1));
+
+    assertThat(knownHosts()).hasSize(2).allMatch(host -> host.vlan() == 10);
+    assertThat(fabric.applied()).isEqualTo(before);
+  }
+
   static List<List<App>> others() {
     return List.of(List.of(new Forwarding()), List.of(new ProxyArp(), new LearningSwitch()));
   }

@@ -14,6 +14,9 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.text.RuleText;
+import io.vantage.model.text.TargetSwitch;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.northbound.App;
@@ -26,6 +29,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was learned of hosts holds for as long as they say so. */
 class NeighboursTest {
@@ -144,6 +149,85 @@ class NeighboursTest {
 
     assertThat(fabric.known(two)).isEmpty();
     assertThat(fabric.known(one)).isPresent();
+  }
+
+  private void addRules(FakeHost at, String rules) {
+    DatapathId dpid = at.location().dpid();
+    for (String text : rules.split(" ", -1)) {
+      FlowRule rule = RuleText.parse(dpid, text, TargetSwitch.ANY).owner("cli").build();
+      fabric.network().apply(new NetworkCommand.AddFlows(dpid, List.of(rule)));
+    }
+    fabric.rest();
+  }
+
+  private static byte[] probeReply(MacAddress sender, InetAddress address) {
+    return Frames.arpReply(sender, address, Frames.CONTROLLER, address, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "arp,actions=flood",
+        "table=5,arp,actions=flood",
+        "actions=output:1",
+        "actions=drop"
+      })
+  void shouldKeepAHostWhateverAUsersRuleDoesWithItsArp(String rule) {
+    fabric.introduce(one, two);
+    addRules(two, rule);
+
+    fabric.advance(MINUTE);
+
+    assertThat(fabric.known(two).orElseThrow().addresses()).containsExactly(two.address());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "arp,actions=flood priority=0,actions=drop",
+        "arp,actions=flood table=1,actions=drop",
+        "actions=goto_table:5 table=1,actions=drop table=5,actions=flood"
+      })
+  void shouldLearnAHostFromAReplyThatUsersRulesWouldForward(String rules) {
+    addRules(three, rules);
+
+    three.send(probeReply(three.mac(), three.address()));
+    fabric.rest();
+
+    assertThat(fabric.known(three)).isPresent();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "in_port=9,actions=drop",
+        "table=5,priority=65535,arp,actions=drop",
+        "actions=goto_table:20 table=20,actions=drop"
+      })
+  void shouldNotLetABlockedHostClaimAddressesInProbeReplies(String rules) {
+    fabric.introduce(one, two);
+    addRules(three, rules);
+
+    three.send(probeReply(two.mac(), two.address()));
+    three.send(probeReply(three.mac(), two.address()));
+    three.send(probeReply(three.mac(), three.address()));
+    fabric.rest();
+
+    assertThat(fabric.known(two).orElseThrow().location()).isEqualTo(two.location());
+    assertThat(fabric.known(three)).isEmpty();
+  }
+
+  @Test
+  void shouldForgetABlockedHostThatHasTheAddressOfAnother() {
+    fabric.introduce(one, two);
+    three.take(two.address());
+    three.askFor(one);
+    fabric.until("the second owner", () -> fabric.known(three).isPresent());
+    addRules(three, "in_port=9,actions=drop");
+
+    fabric.advance(MINUTE);
+
+    assertThat(fabric.known(three)).isEmpty();
   }
 
   /** Fails on every frame that is to leave, also on questions to hosts. */

@@ -68,8 +68,14 @@ public final class TableLayout {
   /** The last of twelve priorities that send IP fragments to the controller, two per stage. */
   public static final int FRAGMENT_PRIORITY = 39_999;
 
-  /** The priority of the rules that send the probes of link discovery to the controller. */
+  /**
+   * The priority of the rules that send link probes and the replies of probed hosts to the
+   * controller.
+   */
   public static final int PROBE_PRIORITY = 40_000;
+
+  /** The priority of the rules that lead those replies through the table of segments first. */
+  public static final int SEGMENT_PROBE_PRIORITY = PROBE_PRIORITY + 1;
 
   /** The first of four priorities that carry mirrored copies to another switch. */
   public static final int REMOTE_MIRROR_PRIORITY = 45_000;

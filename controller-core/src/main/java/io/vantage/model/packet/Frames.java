@@ -3,6 +3,8 @@ package io.vantage.model.packet;
 import com.google.common.net.InetAddresses;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
+import io.vantage.model.rule.Field;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -14,10 +16,11 @@ import java.util.Arrays;
  * Ethernet requires.
  */
 public final class Frames {
-  /**
-   * The controller's own MAC address. No rule forwards frames to it, so they reach the controller.
-   */
+  /** The controller's own MAC address, from which it probes hosts. */
   public static final MacAddress CONTROLLER = MacAddress.parse("02:56:4e:54:47:48");
+
+  /** Matches the replies of hosts to these probes. Every switch sends them to the controller. */
+  public static final Match TO_CONTROLLER = Match.of(Field.ETH_DST.is(CONTROLLER));
 
   static final int SOLICITATION = 135;
   static final int ADVERTISEMENT = 136;

@@ -69,6 +69,7 @@ public final class HostProbes {
   private final PacketRouter router;
   private final Edges edges;
   private final ConflictDetection conflicts;
+  private final ProbeReplyFilter replyFilter;
   private final ScheduledExecutorService timer;
   private final Listener listener;
 
@@ -105,6 +106,7 @@ public final class HostProbes {
       PacketRouter router,
       Edges edges,
       ConflictDetection conflicts,
+      ProbeReplyFilter replyFilter,
       ScheduledExecutorService timer,
       LongSupplier nanoTime,
       Listener listener) {
@@ -113,6 +115,7 @@ public final class HostProbes {
     this.router = router;
     this.edges = edges;
     this.conflicts = conflicts;
+    this.replyFilter = replyFilter;
     this.timer = timer;
     this.listener = listener;
     this.recentlySearched = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, nanoTime);
@@ -274,7 +277,7 @@ public final class HostProbes {
   public boolean consume(PacketIn packet) {
     byte[] frame = packet.data();
     if (EthernetHeader.dst(frame) == Frames.CONTROLLER.value()) {
-      EthernetFrame.parse(frame).ifPresent(answer -> onReply(answer, packet.receivedAt()));
+      EthernetFrame.parse(frame).ifPresent(answer -> onReply(answer, packet));
       return true;
     }
     if (EthernetHeader.src(frame) == Frames.CONTROLLER.value()) {
@@ -284,7 +287,8 @@ public final class HostProbes {
     return false;
   }
 
-  private void onReply(EthernetFrame frame, ConnectPoint at) {
+  private void onReply(EthernetFrame frame, PacketIn packet) {
+    ConnectPoint at = packet.receivedAt();
     Optional<InetAddress> address = frame.claimedAddress();
     Optional<ConnectPoint> location =
         edges
@@ -295,8 +299,10 @@ public final class HostProbes {
                         .filter(port -> edges.isNewPortOf(frame.src(), frame.vlan(), port)));
     if (address.isPresent() && location.isPresent()) {
       Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), location.get(), 0);
-      listener.onProbeResult(host, true);
-      Optional.ofNullable(pending.remove(host)).ifPresent(answer -> answer.complete(true));
+      if (replyFilter.accepts(packet, host)) {
+        listener.onProbeResult(host, true);
+        Optional.ofNullable(pending.remove(host)).ifPresent(answer -> answer.complete(true));
+      }
     }
   }
 }

@@ -6,12 +6,14 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
@@ -33,12 +35,14 @@ public final class BaseRules {
   private BaseRules() {}
 
   /**
-   * Returns the rules for LLDP and BDDP, and the table-miss rules that OpenFlow 1.0 does not need.
+   * Returns the rules for LLDP, BDDP and the replies of probed hosts, and the table-miss rules that
+   * OpenFlow 1.0 does not need.
    */
   public static List<FlowRule> of(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(probeRule(sw.id(), MatchField.LLDP));
-    rules.add(probeRule(sw.id(), Field.ETH_TYPE.is(BDDP)));
+    rules.add(probeRule(sw.id(), Match.of(MatchField.LLDP)));
+    rules.add(probeRule(sw.id(), Match.of(Field.ETH_TYPE.is(BDDP))));
+    rules.add(probeRule(sw.id(), Frames.TO_CONTROLLER));
     if (sw.version() != OpenFlowVersion.OF_1_0) {
       rules.add(toController(sw.id()).table(sw.table(Stage.DESTINATIONS)).priority(0).build());
     }
@@ -96,8 +100,8 @@ public final class BaseRules {
         && entry.state() != FlowState.FAILED;
   }
 
-  private static FlowRule probeRule(DatapathId dpid, MatchField type) {
-    return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(type).build();
+  private static FlowRule probeRule(DatapathId dpid, Match match) {
+    return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(match).build();
   }
 
   private static FlowRule.Builder toNextStage(SwitchInfo sw, Stage stage) {

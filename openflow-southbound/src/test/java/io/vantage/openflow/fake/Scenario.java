@@ -43,7 +43,7 @@ public final class Scenario {
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
   /** Rules that every OpenFlow 1.3 switch has: probes, and the miss of each table. */
-  public static final int BASE_RULES = 4 + Stage.DESTINATIONS.ordinal();
+  public static final int BASE_RULES = 5 + Stage.DESTINATIONS.ordinal();
 
   private static final long SEED = 42;
 

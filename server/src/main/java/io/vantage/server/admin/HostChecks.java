@@ -74,7 +74,7 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
     if (name.address().isPresent() ? entries.isEmpty() : HostFinder.addresses(entries).isEmpty()) {
       String cause =
           entries.isEmpty()
-              ? "host %s is not known: it is off, has another address, or has not sent anything yet"
+              ? "host %s is not known: it is off, has another address, has not sent anything yet, or a rule drops its ARP packets"
               : "no IP address of %s is known: it has none, or must first send a packet, such as a ping";
       return Optional.of(new Problem(Reach.UNKNOWN, cause.formatted(name), port));
     }

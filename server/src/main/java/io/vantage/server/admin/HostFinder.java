@@ -5,11 +5,6 @@ import com.google.common.net.InetAddresses;
 import io.vantage.concurrent.Async;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import io.vantage.model.packet.Frames;
-import io.vantage.model.rule.Field;
-import io.vantage.model.rule.FlowEntry;
-import io.vantage.model.rule.Match;
-import io.vantage.model.rule.MatchField;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.names.DeclaredHost;
 import io.vantage.network.names.HostAddresses;
@@ -18,14 +13,11 @@ import io.vantage.network.topology.Topology;
 import io.vantage.runtime.hosts.HostProbes;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
-import io.vantage.server.api.rules.InternalRules;
 import io.vantage.server.apps.AppControl;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds the host that a request names, and explains why it may be unknown. */
@@ -127,7 +118,7 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
 
   /**
    * Asks hosts whether they have the addresses that were used for their names, and returns a
-   * warning for each that does not answer. A host is left out if its answer may not reach Vantage.
+   * warning for each that does not answer.
    */
   public List<String> warningsAbout(HostAddresses addresses) {
     Map<InetAddress, String> used = addresses.used();
@@ -136,9 +127,7 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
     }
     Names names = state.names();
     Map<InetAddress, HostName> owners =
-        new LinkedHashMap<>(
-            Maps.transformValues(used, name -> resolve(HostName.parse(name), names)));
-    owners.entrySet().removeIf(owner -> mayDivertAnswer(owner.getValue(), owner.getKey()));
+        Maps.toMap(used.keySet(), address -> resolve(HostName.parse(used.get(address)), names));
     search(owners.values());
     return unanswered(owners.keySet(), address -> confirm(owners.get(address), address)).stream()
         .map(
@@ -146,24 +135,6 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
                 "Vantage cannot confirm that %s has the address %s, which was used for its name. If it has another address now, write that one"
                     .formatted(used.get(address), InetAddresses.toAddrString(address)))
         .toList();
-  }
-
-  /**
-   * Returns whether a user's rule, such as {@code arp,actions=flood}, may match a host's answer to
-   * a probe. If the host's location is unknown, the rules of all switches count.
-   */
-  private boolean mayDivertAnswer(HostName resolved, InetAddress address) {
-    Match answer =
-        (address instanceof Inet4Address
-                ? Match.of(MatchField.ARP)
-                : Match.of(MatchField.IPV6, MatchField.ICMPV6))
-            .and(Field.ETH_DST.is(Frames.CONTROLLER));
-    Predicate<FlowEntry> diverts =
-        entry -> !InternalRules.includes(entry) && entry.rule().match().overlaps(answer);
-    return state
-        .switches(entries(resolved).stream().findFirst().map(host -> host.location().dpid()))
-        .stream()
-        .anyMatch(dpid -> !state.view().flows(dpid, diverts).isEmpty());
   }
 
   private CompletableFuture<Boolean> confirm(HostName resolved, InetAddress address) {

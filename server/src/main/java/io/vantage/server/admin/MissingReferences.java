@@ -11,8 +11,6 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
-import io.vantage.model.rule.Match;
-import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import java.util.Collection;
@@ -21,23 +19,17 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds likely mistakes in flow rules and groups. One mistake is a reference to a port, group,
- * meter or table that the switch does not have. For example, a switch accepts a rule for a missing
- * port, and then drops the packets. The other mistake is a rule that keeps ARP packets from
- * reaching the controller.
+ * Finds the references of flow rules and groups to a port, group, meter or table that the switch
+ * does not have. For example, a switch accepts a rule for a missing port, and then drops the
+ * packets.
  *
  * <p>An instance caches what it reads, so use it for one request only.
  */
 public final class MissingReferences {
-  /** The match fields that do not exclude the ARP requests of a host. */
-  private static final Set<Field> ARP_COMPATIBLE_FIELDS =
-      Set.of(Field.IN_PORT, Field.ETH_SRC, Field.VLAN_VID, Field.VLAN_PCP);
-
   private final NetworkView view;
   private final Topology topology;
 
@@ -69,11 +61,6 @@ public final class MissingReferences {
     Set<String> warnings = new LinkedHashSet<>();
     for (FlowRule rule : rules) {
       missingReferences(rule).forEach(missing -> warnings.add(warning(rule.dpid(), missing)));
-      if (divertsArp(rule)) {
-        warnings.add(
-            "a rule of switch %s also forwards ARP, without which Vantage forgets the hosts there. Add ip to its match"
-                .formatted(rule.dpid()));
-      }
     }
     return List.copyOf(warnings);
   }
@@ -89,26 +76,6 @@ public final class MissingReferences {
 
   private static String warning(DatapathId dpid, String missing) {
     return "switch " + dpid + " has no " + missing;
-  }
-
-  /**
-   * Returns whether a rule forwards the ARP packets of hosts without sending them to the
-   * controller. Vantage would soon forget those hosts.
-   */
-  private boolean divertsArp(FlowRule rule) {
-    Match match = rule.match();
-    List<Action> actions = rule.actions();
-    Optional<ConnectPoint> from =
-        match.get(Field.IN_PORT).map(in -> new ConnectPoint(rule.dpid(), in.number()));
-    return rule.gotoTable().isEmpty()
-        && actions.stream().anyMatch(MissingReferences::isForwarding)
-        && !actions.contains(new Action.Output(PortNumbers.CONTROLLER))
-        && match.fields().stream().map(MatchField::field).allMatch(ARP_COMPATIBLE_FIELDS::contains)
-        && topology.links().stream().noneMatch(link -> from.equals(Optional.of(link.from())));
-  }
-
-  private static boolean isForwarding(Action action) {
-    return action instanceof Action.Output output && PortNumbers.isOrdinary(output.port());
   }
 
   /**

@@ -158,16 +158,6 @@ class NameCommandsTest {
   }
 
   @Test
-  void shouldNotWarnAboutASilentHostIfAUsersRuleTakesItsAnswer() {
-    run("flow add 1 arp,actions=flood");
-
-    Run added = run("flow add 1 ip,ip_dst=h42,actions=drop");
-
-    assertThat(added.out()).startsWith("committed");
-    assertThat(added.err()).doesNotContain("h42");
-  }
-
-  @Test
   void shouldNotAppendAPortToTheIpv6AddressOfAName() {
     addWeb("fd00::7");
 

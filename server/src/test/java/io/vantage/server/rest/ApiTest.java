@@ -30,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiTest {
@@ -196,26 +195,6 @@ class ApiTest {
         .isEqualTo("[\"switch 0000000000000001 has no port 98\"]");
     assertThat(api.send("POST", FLOWS, RULE.replace("output:2", "group:5")).body().path("warnings"))
         .isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          in_port=1    | output:2            | true
-          eth_src=00:00:00:00:00:02 | output:2 | true
-          in_port=1,ip | output:2            | false
-          in_port=1    | output:2,output:controller | false
-          in_port=1    | drop                | false
-          """)
-  void shouldWarnOfARuleThatKeepsArpFromTheController(
-      String match, String actions, boolean warned) {
-    String rule =
-        "{\"priority\":200,\"match\":\"%s\",\"actions\":\"%s\"}".formatted(match, actions);
-
-    assertThat(api.send("POST", FLOWS, rule).body().path("warnings").toString().contains("ARP"))
-        .isEqualTo(warned);
   }
 
   @Test

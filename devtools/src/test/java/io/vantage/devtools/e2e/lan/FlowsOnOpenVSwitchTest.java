@@ -48,7 +48,7 @@ class FlowsOnOpenVSwitchTest {
   private static final int RULES_FOR_FRAGMENTS = RULES / 5 + 1;
 
   /** Two of discovery, one for priority tags, and the misses of all tables. */
-  private static final int BASE_RULES = 4 + Stage.DESTINATIONS.ordinal();
+  private static final int BASE_RULES = 5 + Stage.DESTINATIONS.ordinal();
 
   @TempDir Path directory;
 

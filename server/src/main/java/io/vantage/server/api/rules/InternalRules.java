@@ -15,7 +15,7 @@ import io.vantage.runtime.apps.PacketRequests;
 import java.util.Set;
 
 /** Tells Vantage's own plumbing from the rules that a user has asked for. */
-public final class InternalRules {
+final class InternalRules {
   private static final Set<String> OWNERS =
       Set.of(
           StateKey.CORE,
@@ -31,7 +31,7 @@ public final class InternalRules {
   private InternalRules() {}
 
   /** A rule that its switch has refused never counts as internal, because the user must see it. */
-  public static boolean includes(FlowEntry entry) {
+  static boolean includes(FlowEntry entry) {
     FlowRule rule = entry.rule();
     return entry.state() != FlowState.FAILED
         && (OWNERS.contains(rule.owner())
