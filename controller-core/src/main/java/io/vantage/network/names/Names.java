@@ -168,8 +168,16 @@ public final class Names {
         .filter(own::containsKey)
         .findFirst()
         .map(this::port)
-        .orElseThrow(
-            () -> unknown("port of switch " + label(Kind.SWITCH, dpid), text, own.values()));
+        .orElseThrow(() -> unknownPort(label(Kind.SWITCH, dpid), text, own.values()));
+  }
+
+  /** The name of another switch's port is no typing error, so a similar name would mislead. */
+  private UnknownNameException unknownPort(String sw, String name, Collection<String> own) {
+    return idsOf(Kind.PORT, name).isEmpty() || own.isEmpty()
+        ? unknown("port of switch " + sw, name, own)
+        : new UnknownNameException(
+            "'%s' is a port of another switch. The ports of %s are %s, and 'vantage link list' shows where they lead"
+                .formatted(name, sw, list(own)));
   }
 
   /** Resolves the name or number of a flow table. */

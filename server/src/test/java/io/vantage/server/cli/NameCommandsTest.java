@@ -58,6 +58,16 @@ class NameCommandsTest {
   }
 
   @Test
+  void shouldNotSuggestASimilarPortForThatOfAnotherSwitch() {
+    run("name set port 1/1 s1-eth1");
+    run("name set port 2/1 s2-eth1");
+
+    assertThat(run("flow add 1 ip,actions=output:s2-eth1").err())
+        .contains("'s2-eth1' is a port of another switch")
+        .doesNotContain("Did you mean");
+  }
+
+  @Test
   void shouldKeepAFirewallAsItIsWhenAHostIsRenamed() {
     run("name set host 127.0.0.1 web");
     api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\": [\"deny dst=web\"]}");
