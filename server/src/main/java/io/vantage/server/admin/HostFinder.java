@@ -222,7 +222,7 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
         Maps.filterValues(apps.list(), app -> app.run() && !app.isBuiltIn()).keySet();
     return installed.isEmpty() || !state.topology().hosts().isEmpty()
         ? ""
-        : ". The app 'forwarding' learns hosts only from packets that these apps do not handle: "
+        : ". Vantage learns hosts only from packets that these apps do not handle: "
             + String.join(", ", installed);
   }
 }

@@ -8,13 +8,18 @@ import io.vantage.server.api.network.TopologyApi.HostResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** The commands for hosts. */
 @Command(name = "host", description = "Lists the hosts that have sent packets.")
 public final class HostCommands {
+  private static final Set<String> APPS_THAT_LEARN_HOSTS =
+      Set.of("forwarding", "reactive", "proxy-arp", "router", "segments");
+
   @Command(
       description = {
         "Lists the known hosts.",
@@ -41,20 +46,16 @@ public final class HostCommands {
   }
 
   private static void explainWhyNoneIsKnown(ApiOptions api) {
-    api.out()
-        .println(
-            "The app 'forwarding' learns a host when the host sends a packet. The app"
-                + " 'learning-switch' does not record hosts.");
-    List<String> installed =
+    List<String> running =
         api.of(AppApi.class).listApps().stream()
-            .filter(app -> !app.builtIn() && app.desiredState() == RunState.RUNNING)
+            .filter(app -> app.desiredState() == RunState.RUNNING)
             .map(AppResponse::name)
             .toList();
-    if (!installed.isEmpty()) {
-      api.out()
-          .println(
-              "The app 'forwarding' receives only the packets that these apps do not handle: "
-                  + Columns.text(installed));
-    }
+    api.out()
+        .println(
+            Collections.disjoint(running, APPS_THAT_LEARN_HOSTS)
+                ? "No app is running that learns hosts from their packets, as 'forwarding' does."
+                : "Vantage learns a host from its first packet, unless your own rules or apps take that packet.");
+    api.out().println("To search for two hosts, type for example 'vantage trace h1 h2'.");
   }
 }
