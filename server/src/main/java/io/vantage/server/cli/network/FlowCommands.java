@@ -66,7 +66,7 @@ public final class FlowCommands {
         "The table leaves out Vantage's own rules, unless you give --all, --owner or --state.",
         "STATE shows whether the switch has confirmed a rule. The counters are read from the switches now."
       },
-      footer = "  vantage flow list 1 --owner cli")
+      footer = "  vantage flow list s1 --owner cli")
   static void list(
       @Mixin ReadOptions api,
       @Mixin SwitchArgument switchFilter,
@@ -212,7 +212,8 @@ public final class FlowCommands {
     @Option(
         names = "--match",
         paramLabel = "FIELD=VALUE,...",
-        description = "Packets to match, for example in_port=1,tcp,ip_dst=10.0.0.2 (default: all).")
+        description =
+            "Packets to match, for example in_port=1,tcp,ip_dst=10.0.0.2 (default: all). Hosts and ports may be given by name.")
     private String match = "";
 
     @Spec(Spec.Target.MIXEE)
@@ -264,9 +265,9 @@ public final class FlowCommands {
         "It replaces the rule with the same table, priority and match."
       },
       footer = {
-        "  vantage flow add 1 priority=200,ip,nw_dst=10.0.0.2,actions=output:2",
-        "  vantage flow add 1 --priority 200 --match ip,ip_dst=10.0.0.2 --actions output:2",
-        "  vantage flow add 1 --file rules.txt --wait ADDED"
+        "  vantage flow add s1 priority=200,ip,nw_dst=10.0.0.2,actions=output:2",
+        "  vantage flow add s1 --table forwarding --match ip,ip_dst=h2 --actions output:s1-eth2",
+        "  vantage flow add s1 --file rules.txt --wait ADDED"
       })
   static void add(
       @Mixin ApiOptions api,
@@ -350,7 +351,7 @@ public final class FlowCommands {
 
   @Command(
       description = "Removes the rule with exactly this table, priority and match.",
-      footer = "  vantage flow remove 1 --priority 200 --match ip,ip_dst=10.0.0.2")
+      footer = "  vantage flow remove s1 --priority 200 --match ip,ip_dst=10.0.0.2")
   static void remove(@Mixin ApiOptions api, @Mixin RuleKey key) {
     Optional<FlowTextRequest> text = key.asText(api);
     FlowApi flows = api.of(FlowApi.class);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "Follows ARP, the packet and its reply through the rules on the switches, and then probes both hosts. The last line names the cause. Exits with 1 unless the conversation works.",
       "With a switch and a packet in place of two hosts, it follows that packet through the tables of this switch, like 'ovs-appctl ofproto/trace'."
     },
-    footer = {"  vantage trace h1 h2 tcp,80", "  vantage trace 1 in_port=1,mpls,mpls_label=100"})
+    footer = {"  vantage trace h1 h2 tcp/80", "  vantage trace s1 in_port=1,mpls,mpls_label=100"})
 public final class TraceCommand extends LocalCommand {
   @Mixin private ApiOptions api;
 
@@ -52,7 +52,7 @@ public final class TraceCommand extends LocalCommand {
       arity = "0..1",
       paramLabel = "TRAFFIC",
       description =
-          "Kind of packet: 'tcp,PORT', 'udp,PORT', 'ip,NUMBER' or 'ping' (default). Or, after a switch, a whole frame in hexadecimal.")
+          "Kind of packet: 'tcp/PORT', 'udp/PORT', 'ip/NUMBER' or 'ping' (default). Or, after a switch, a whole frame in hexadecimal.")
   private String traffic = "ping";
 
   @Option(
