@@ -1,7 +1,7 @@
 """Configures Sphinx. Build the site with './vantage docs', which first generates the reference from the code.
 
 The pages are plain Markdown, so that they read well in the repository. The functions below add what only the site
-needs: the navigation, the generated reference, and links to the Javadoc.
+needs: the navigation and links to the Javadoc.
 """
 
 import re
@@ -77,7 +77,6 @@ def link_to_javadoc(text: str, page: str) -> str:
 def prepare_page(_app: object, page: str, source: list[str]) -> None:
     """Changes a page before Sphinx parses it."""
     text = link_to_javadoc(source[0], page)
-    text = re.sub(r"^<!-- generated: (\S+) -->$", lambda it: (GENERATED / it[1]).read_text("utf-8"), text, flags=re.M)
     source[0] = text + (navigation(text) if page in INDEX_PAGES else "")
 
 

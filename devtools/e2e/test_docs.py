@@ -12,7 +12,7 @@ from harness import HOME, LAUNCHER
 
 pytestmark = pytest.mark.slow
 
-COMMITTED = {page: page.read_text() for page in check_prose.GENERATED}
+COMMITTED = {page: page.read_text() for page in HOME.glob("docs/reference/*.md")}
 """The generated pages as they were before any test has built the site."""
 
 

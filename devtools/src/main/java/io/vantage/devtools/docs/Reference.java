@@ -21,9 +21,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/**
- * Generates Markdown from the code. Sphinx inserts each text into a page in {@code docs/reference}.
- */
+/** Generates Markdown from the code. Each text becomes part of a page in {@code docs/reference}. */
 final class Reference {
   /** Matches the name, description, type and first label of a metric in Prometheus's format. */
   private static final Pattern METRIC =
@@ -31,8 +29,8 @@ final class Reference {
 
   private Reference() {}
 
-  /** Returns the texts by page. It runs a replica briefly, to read its REST API and its metrics. */
-  static Map<String, String> pages(CommandLine vantage) throws IOException {
+  /** Returns the texts by name. It runs a replica briefly, to read its REST API and its metrics. */
+  static Map<String, String> texts(CommandLine vantage) throws IOException {
     String settings = Resources.toString(Resources.getResource("reference.conf"), UTF_8);
     return SingleReplica.runWith(
         replica -> {
