@@ -4,7 +4,6 @@ import com.google.common.base.CharMatcher;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.Spelling;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.MatchField;
 import java.util.Collection;
@@ -59,9 +58,12 @@ public record TargetSwitch(
     }
     Optional<Port> port = named(text);
     if (port.isEmpty()) {
+      // This suggests no similar name, because s1-eth1 is no replacement for s2-eth1.
       List<String> names = ports.stream().map(Port::name).limit(20).toList();
       throw new IllegalArgumentException(
-          "'" + text + "' is not a port of this switch" + Spelling.hint(text, names));
+          "'%s' is not a port of this switch, which has %s%s"
+              .formatted(
+                  text, String.join(", ", names), names.size() < ports.size() ? ", ..." : ""));
     }
     return port.get().number();
   }

@@ -168,16 +168,12 @@ public final class Names {
         .filter(own::containsKey)
         .findFirst()
         .map(this::port)
-        .orElseThrow(() -> unknownPort(label(Kind.SWITCH, dpid), text, own.values()));
-  }
-
-  /** The name of another switch's port is no typing error, so a similar name would mislead. */
-  private UnknownNameException unknownPort(String sw, String name, Collection<String> own) {
-    return idsOf(Kind.PORT, name).isEmpty() || own.isEmpty()
-        ? unknown("port of switch " + sw, name, own)
-        : new UnknownNameException(
-            "'%s' is a port of another switch. The ports of %s are %s, and 'vantage link list' shows where they lead"
-                .formatted(name, sw, list(own)));
+        .orElseThrow(
+            // This suggests no similar name, because s1-eth1 is no replacement for s2-eth1.
+            () ->
+                new UnknownNameException(
+                    "no port of switch %s is named '%s'. %s"
+                        .formatted(label(Kind.SWITCH, dpid), text, candidates(own.values()))));
   }
 
   /** Resolves the name or number of a flow table. */
@@ -192,7 +188,11 @@ public final class Names {
                 what,
                 name,
                 Spelling.closest(name, known).map(near -> "Did you mean " + near + "? ").orElse(""),
-                known.isEmpty() ? "None has a name yet" : "Known: " + list(known)));
+                candidates(known)));
+  }
+
+  private static String candidates(Collection<String> known) {
+    return known.isEmpty() ? "None has a name yet" : "Known: " + list(known);
   }
 
   private static String list(Collection<String> all) {

@@ -63,7 +63,7 @@ class NameCommandsTest {
     run("name set port 2/1 s2-eth1");
 
     assertThat(run("flow add 1 ip,actions=output:s2-eth1").err())
-        .contains("'s2-eth1' is a port of another switch")
+        .contains("'s2-eth1' is not a port of this switch, which has eth1")
         .doesNotContain("Did you mean");
   }
 
