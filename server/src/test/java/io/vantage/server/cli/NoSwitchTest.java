@@ -21,7 +21,7 @@ class NoSwitchTest {
       }
       assertThat(Run.execute("switches", "--url", api.url()).out()).contains("vantage doctor");
       assertThat(Run.execute("hosts", "--url", api.url()).out())
-          .contains("when the host sends a packet");
+          .contains("None of the built-in apps that learn hosts", "vantage trace h1 h2");
     }
   }
 }

@@ -8,7 +8,6 @@ import io.vantage.server.api.network.TopologyApi.HostResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -18,7 +17,7 @@ import picocli.CommandLine.Mixin;
 @Command(name = "host", description = "Lists the hosts that have sent packets.")
 public final class HostCommands {
   private static final Set<String> APPS_THAT_LEARN_HOSTS =
-      Set.of("forwarding", "reactive", "proxy-arp", "router", "segments");
+      Set.of("forwarding", "reactive", "proxy-arp", "router", "segments", "dhcp", "balancer");
 
   @Command(
       description = {
@@ -46,16 +45,23 @@ public final class HostCommands {
   }
 
   private static void explainWhyNoneIsKnown(ApiOptions api) {
-    List<String> running =
+    List<AppResponse> running =
         api.of(AppApi.class).listApps().stream()
             .filter(app -> app.desiredState() == RunState.RUNNING)
-            .map(AppResponse::name)
             .toList();
     api.out()
         .println(
-            Collections.disjoint(running, APPS_THAT_LEARN_HOSTS)
-                ? "No app is running that learns hosts from their packets, as 'forwarding' does."
-                : "Vantage learns a host from its first packet, unless your own rules or apps take that packet.");
+            running.stream().map(AppResponse::name).anyMatch(APPS_THAT_LEARN_HOSTS::contains)
+                ? "Vantage learns a host when the host sends a packet that your own rules do not forward."
+                : "None of the built-in apps that learn hosts is running, such as 'forwarding'.");
+    List<String> installed =
+        running.stream().filter(app -> !app.builtIn()).map(AppResponse::name).toList();
+    if (!installed.isEmpty()) {
+      api.out()
+          .println(
+              "Built-in apps get only the packets that these apps do not handle: "
+                  + Columns.text(installed));
+    }
     api.out().println("To search for two hosts, type for example 'vantage trace h1 h2'.");
   }
 }
