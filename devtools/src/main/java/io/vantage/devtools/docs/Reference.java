@@ -3,7 +3,9 @@ package io.vantage.devtools.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.io.Resources;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.model.rule.ActionType;
 import io.vantage.model.rule.Field;
 import io.vantage.server.api.cluster.DocumentationApi;
@@ -27,6 +29,8 @@ final class Reference {
   private static final Pattern METRIC =
       Pattern.compile("# HELP (\\S+) (.*)\n# TYPE \\S+ (\\S+)\n(?:\\S*\\{(\\w+)=)?");
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   private Reference() {}
 
   /** Returns the texts by name. It runs a replica briefly, to read its REST API and its metrics. */
@@ -35,15 +39,14 @@ final class Reference {
     return SingleReplica.runWith(
         replica -> {
           ApiClient client =
-              new ApiClient(
-                  List.of("http://127.0.0.1:" + replica.httpPort()), Duration.ofSeconds(30));
+              new ApiClient(List.of("http://127.0.0.1:" + replica.httpPort()), TIMEOUT);
           return Map.of(
               "commands", commands(vantage.setUsageHelpAutoWidth(false)),
               "settings", "```text\n" + settings + "```\n",
               "match-fields", fields(),
               "actions", actions(),
               "rest", RestReference.markdown(client.of(DocumentationApi.class).getOpenApi()),
-              "metrics", metrics(client.of(MetricsApi.class).getMetrics().bytes()));
+              "metrics", metrics(awaitAllMetrics(client.of(MetricsApi.class))));
         });
   }
 
@@ -96,11 +99,24 @@ final class Reference {
                 type -> List.of(code(type.name() + (type.bits() > 0 ? ":N" : "")), type.effect())));
   }
 
-  private static String metrics(byte[] response) {
+  /** A new replica leaves out the metrics of SEER and of the apps until they have started. */
+  private static String awaitAllMetrics(MetricsApi api) {
+    Stopwatch waiting = Stopwatch.createStarted();
+    while (waiting.elapsed().compareTo(TIMEOUT) < 0) {
+      String response = new String(api.getMetrics().bytes(), UTF_8);
+      if (response.contains("vantage_seer_") && response.contains("vantage_app_")) {
+        return response;
+      }
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(100));
+    }
+    throw new IllegalStateException("the replica serves no metrics of SEER or of its apps");
+  }
+
+  private static String metrics(String response) {
     return table(
         List.of("name", "type", "label", "description"),
         METRIC
-            .matcher(new String(response, UTF_8))
+            .matcher(response)
             .results()
             .map(
                 metric ->
