@@ -71,10 +71,10 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
     if (port.isPresent() && !topology.isUp(port.get())) {
       return Problem.broken("the port of %s, %s, is down".formatted(name, port.get()), port.get());
     }
-    if (name.address().isPresent() ? entries.isEmpty() : HostFinder.addresses(entries).isEmpty()) {
+    if (!hosts.hasAddress(name)) {
       String cause =
           entries.isEmpty()
-              ? "host %s is not known: it is off, has another address, has not sent anything yet, or a rule drops its ARP packets"
+              ? "host %s is not known: it is off, has another address, or has not sent anything yet"
               : "no IP address of %s is known: it has none, or must first send a packet, such as a ping";
       return Optional.of(new Problem(Reach.UNKNOWN, cause.formatted(name), port));
     }

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,24 +88,24 @@ public record HostFinder(ReplicatedState state, AppControl apps, HostProbes prob
    */
   public void search(Collection<HostName> hosts) {
     Names names = state.names();
-    List<InetAddress> silent =
-        hosts.stream()
-            .map(host -> resolve(host, names))
-            .filter(host -> addresses(entries(host)).isEmpty())
-            .flatMap(
-                host ->
-                    host
-                        .address()
-                        .or(() -> declaration(host).flatMap(DeclaredHost::address))
-                        .stream())
-            .distinct()
-            .toList();
-    silent.forEach(probes::search);
-    Async.until(
-            () ->
-                silent.stream().noneMatch(address -> state.topology().hostsWith(address).isEmpty()),
-            SEARCH_TIME)
-        .join();
+    Map<HostName, InetAddress> silent = new LinkedHashMap<>();
+    for (HostName given : hosts) {
+      HostName host = resolve(given, names);
+      if (!hasAddress(host)) {
+        host.address()
+            .or(() -> declaration(host).flatMap(DeclaredHost::address))
+            .ifPresent(address -> silent.put(host, address));
+      }
+    }
+    silent.values().stream().distinct().forEach(probes::search);
+    // Wait for the hosts themselves, because another host with the same address may answer first.
+    Async.until(() -> silent.keySet().stream().allMatch(this::hasAddress), SEARCH_TIME).join();
+  }
+
+  /** Returns whether a host is known with an address at which others can reach it. */
+  boolean hasAddress(HostName resolved) {
+    List<Host> entries = entries(resolved);
+    return resolved.address().isPresent() ? !entries.isEmpty() : !addresses(entries).isEmpty();
   }
 
   /**
