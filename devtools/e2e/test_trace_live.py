@@ -59,6 +59,9 @@ class Office(Topo):
             self.addLink(self.addHost(name, ip=f"192.168.7.{address}/24"), self.addSwitch(switch))
         self.addLink("s1", "s2")
         self.addLink(self.addHost("isp", ip="192.0.2.2/24"), "s2")
+        # Each guest is silent until its test. The last two have the same address.
+        for number, address in enumerate((41, 42, 43, 44, 44), 1):
+            self.addLink(self.addHost(f"guest{number}", ip=f"192.168.7.{address}/24"), "s2")
 
 
 @pytest.fixture(name="net", scope="module")
@@ -85,24 +88,23 @@ def test_should_find_silent_hosts_by_their_names(net: Any) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "sentence"),
+    ("guest", "rules", "expected"),
     [
-        ("arp,actions=flood", "laptop can reach web with ping."),
-        ("table=forwarding,arp,actions=flood\nicmp,actions=drop", "laptop cannot reach web, because a rule of"),
-        ("in_port=1,actions=drop", "laptop cannot reach web, because the reply is lost: a rule of"),
+        ("guest1", "arp,actions=flood", "laptop can reach guest1 with ping."),
+        ("guest2", "table=forwarding,arp,actions=flood icmp,actions=drop", "cannot reach guest2, because a rule of"),
+        ("guest3", "in_port=s2-eth6,actions=drop", "cannot reach guest3, because the reply is lost: a rule of"),
+        ("guest4", "arp,actions=flood ip,actions=flood priority=1,actions=drop", "has the same address as guest4"),
     ],
-    ids=["flood", "flood-and-drop", "blocked-port"],
+    ids=["flood", "flood-and-drop", "blocked-port", "duplicate"],
 )
-def test_should_find_a_host_whose_arp_a_users_rule_takes(net: Any, text: str, sentence: str) -> None:
-    assert verdict() == "laptop can reach web with ping."
-    vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
+def test_should_find_a_host_whose_arp_a_users_rule_takes(net: Any, guest: str, rules: str, expected: str) -> None:
+    body = {"text": rules.replace(" ", "\n")}
+    vantage("switches/s2/flows/text?wait=ADDED", "POST", body)
     try:
         subprocess.run(["ovs-appctl", "revalidator/purge"], check=True)
-        vantage("hosts/web", "DELETE")
-        await_convergence()
-        assert verdict().startswith(sentence)
+        assert expected in vantage(f"trace?from=laptop&to={guest}", "POST")["verdict"]["sentence"]
     finally:
-        vantage("switches/s2/flows/text", "DELETE", {"text": text})
+        vantage("switches/s2/flows/text", "DELETE", body)
         await_convergence()
 
 

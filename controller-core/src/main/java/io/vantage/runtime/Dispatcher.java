@@ -137,7 +137,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             router,
             edges,
             conflicts,
-            new ProbeReplyFilter(view),
+            new ProbeReplyFilter(view, router),
             timer,
             nanoTime,
             this::onProbeResult);

@@ -288,7 +288,7 @@ class FlowTest {
     SimulatedSwitch small = scenario.newSwitch(2, OpenFlowVersion.OF_1_3, 1);
     small.limitTables(Stage.FORWARDING.ordinal());
     scenario.connectToAll(small);
-    scenario.until(() -> scenario.allFlowsAdded(small, 3));
+    scenario.until(() -> scenario.allFlowsAdded(small, 4));
 
     assertThat(small.flows().values())
         .allMatch(rule -> rule.table() == 0 && rule.gotoTable().isEmpty());

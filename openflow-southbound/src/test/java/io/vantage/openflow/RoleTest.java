@@ -227,7 +227,7 @@ class RoleTest {
   void shouldPassOnWhatASwitchWithoutSlavesSendsBetweenTwoLeaders() {
     SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
     scenario.connectToAll(sw);
-    scenario.until(() -> scenario.allFlowsAdded(sw, 2));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 3));
 
     scenario.cluster().depose(scenario.partitionOf(sw));
     sw.receive(1, new byte[60]);
@@ -241,7 +241,7 @@ class RoleTest {
   void shouldImplyMastershipByLeadershipOnOpenFlow10() {
     SimulatedSwitch sw = scenario.newSwitch(7, OpenFlowVersion.OF_1_0, 2);
     scenario.connectToAll(sw);
-    scenario.until(() -> scenario.allFlowsAdded(sw, 2));
+    scenario.until(() -> scenario.allFlowsAdded(sw, 3));
 
     sw.receive(1, new byte[60]);
     scenario.pass(Duration.ofMillis(10));

@@ -82,10 +82,12 @@ final class SegmentRules {
           .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       addIngressRules();
     }
+    if (sw.supportsPolicyTables()) {
+      addProbeRules();
+    }
     if (!sw.canResubmit()) {
       return DesiredRules.of(List.copyOf(rules));
     }
-    addProbeRules();
     addEgressEntry();
     for (ConnectPoint port : ports) {
       if (paths.isEdge(port)) {

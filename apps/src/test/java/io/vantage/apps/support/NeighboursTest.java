@@ -151,12 +151,10 @@ class NeighboursTest {
     assertThat(fabric.known(one)).isPresent();
   }
 
-  private void addRules(FakeHost at, String rules) {
+  private void addRule(FakeHost at, String text) {
     DatapathId dpid = at.location().dpid();
-    for (String text : rules.split(" ", -1)) {
-      FlowRule rule = RuleText.parse(dpid, text, TargetSwitch.ANY).owner("cli").build();
-      fabric.network().apply(new NetworkCommand.AddFlows(dpid, List.of(rule)));
-    }
+    FlowRule rule = RuleText.parse(dpid, text, TargetSwitch.ANY).owner("cli").build();
+    fabric.network().apply(new NetworkCommand.AddFlows(dpid, List.of(rule)));
     fabric.rest();
   }
 
@@ -174,7 +172,7 @@ class NeighboursTest {
       })
   void shouldKeepAHostWhateverAUsersRuleDoesWithItsArp(String rule) {
     fabric.introduce(one, two);
-    addRules(two, rule);
+    addRule(two, rule);
 
     fabric.advance(MINUTE);
 
@@ -182,35 +180,13 @@ class NeighboursTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "arp,actions=flood priority=0,actions=drop",
-        "arp,actions=flood table=1,actions=drop",
-        "actions=goto_table:5 table=1,actions=drop table=5,actions=flood"
-      })
-  void shouldLearnAHostFromAReplyThatUsersRulesWouldForward(String rules) {
-    addRules(three, rules);
-
-    three.send(probeReply(three.mac(), three.address()));
-    fabric.rest();
-
-    assertThat(fabric.known(three)).isPresent();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "in_port=9,actions=drop",
-        "table=5,priority=65535,arp,actions=drop",
-        "actions=goto_table:20 table=20,actions=drop"
-      })
-  void shouldNotLetABlockedHostClaimAddressesInProbeReplies(String rules) {
+  @ValueSource(strings = {"drop", "clear_actions", "goto_table:20"})
+  void shouldNotLetAnIsolatedHostTakeOverAddressesWithProbeReplies(String actions) {
     fabric.introduce(one, two);
-    addRules(three, rules);
+    addRule(three, "in_port=9,actions=" + actions);
 
     three.send(probeReply(two.mac(), two.address()));
     three.send(probeReply(three.mac(), two.address()));
-    three.send(probeReply(three.mac(), three.address()));
     fabric.rest();
 
     assertThat(fabric.known(two).orElseThrow().location()).isEqualTo(two.location());
@@ -223,7 +199,7 @@ class NeighboursTest {
     three.take(two.address());
     three.askFor(one);
     fabric.until("the second owner", () -> fabric.known(three).isPresent());
-    addRules(three, "in_port=9,actions=drop");
+    addRule(three, "in_port=9,actions=drop");
 
     fabric.advance(MINUTE);
 

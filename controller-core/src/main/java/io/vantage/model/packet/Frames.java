@@ -10,6 +10,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Builds the frames that the controller itself sends. Frames shorter than 60 bytes are padded, as
@@ -117,6 +118,19 @@ public final class Frames {
     return host.isBroadcast()
         ? request(CONTROLLER, requester, address, vlan)
         : neighbourDiscovery(host, CONTROLLER, vlan, requester, address, SOLICITATION, 0, address);
+  }
+
+  /** Returns the address that a frame of {@link #whoHas} asks for, or empty for any other frame. */
+  public static Optional<InetAddress> addressInWhoHas(byte[] frame) {
+    return EthernetFrame.parse(frame)
+        .filter(parsed -> parsed.src().equals(CONTROLLER))
+        .flatMap(
+            parsed ->
+                parsed.payload() instanceof Payload.Ip ip
+                        && ip.transport()
+                            instanceof TransportHeader.NeighbourSolicitation solicitation
+                    ? Optional.of(solicitation.target())
+                    : parsed.probedAddress());
   }
 
   /** Returns an unsolicited announcement to all hosts that {@code owner} now has this address. */

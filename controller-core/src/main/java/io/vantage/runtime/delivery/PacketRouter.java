@@ -7,8 +7,10 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
+import io.vantage.northbound.ExpiringSet;
 import io.vantage.runtime.delivery.Backlog.OtherLeaderAction;
 import io.vantage.runtime.delivery.Backlog.Waiting;
 import io.vantage.runtime.delivery.ForwardedPacket.Arrival;
@@ -16,6 +18,7 @@ import io.vantage.runtime.delivery.ForwardedPacket.Broadcast;
 import io.vantage.runtime.delivery.ForwardedPacket.Departure;
 import io.vantage.runtime.flooding.Edges;
 import io.vantage.runtime.flooding.FloodTree;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,11 @@ public final class PacketRouter {
 
   /** Maximum number of unanswered broadcasts to one replica. One port can use half of them. */
   private static final int MAX_BROADCASTS = 512;
+
+  /** How long hosts may answer a search. The search itself may wait for a leader. */
+  private static final Duration SEARCH_LIFETIME = MAX_WAIT.plusSeconds(1);
+
+  private static final int MAX_SEARCHES = 4096;
 
   private static final TimeoutException OVERLOADED = new TimeoutException("too many messages");
 
@@ -79,6 +87,8 @@ public final class PacketRouter {
 
   private final Map<ReplicaId, PortConcurrencyLimiter> broadcastsTo = new ConcurrentHashMap<>();
 
+  private final ExpiringSet<InetAddress> searches;
+
   public PacketRouter(
       Cluster cluster,
       MasteredSwitches switches,
@@ -92,6 +102,7 @@ public final class PacketRouter {
     this.floodTree = floodTree;
     this.conflicts = conflicts;
     this.nanoTime = nanoTime;
+    this.searches = new ExpiringSet<>(MAX_SEARCHES, SEARCH_LIFETIME, nanoTime);
     this.packets = new Backlog(nanoTime);
     this.broadcasts = new Backlog(nanoTime);
     this.undecidedArrivals = new Backlog(nanoTime);
@@ -253,7 +264,13 @@ public final class PacketRouter {
     return isLedLocally;
   }
 
+  /** Returns whether any replica has just broadcast a {@link Frames#whoHas} for this address. */
+  public boolean isSearchingFor(InetAddress address) {
+    return searches.contains(address);
+  }
+
   private void sendOutOfEdgePorts(Broadcast broadcast) {
+    Frames.addressInWhoHas(broadcast.frame()).ifPresent(searches::renew);
     for (SwitchHandle handle : switches.handles.values()) {
       if (handle.isActive() && isInBroadcastDomain(broadcast, handle.id())) {
         sendOutOfEdgePorts(handle, broadcast);

@@ -299,7 +299,7 @@ public final class HostProbes {
                         .filter(port -> edges.isNewPortOf(frame.src(), frame.vlan(), port)));
     if (address.isPresent() && location.isPresent()) {
       Host host = new Host(frame.src(), frame.vlan(), Set.of(address.get()), location.get(), 0);
-      if (replyFilter.accepts(packet, host)) {
+      if (replyFilter.accepts(packet, host, pending.containsKey(host))) {
         listener.onProbeResult(host, true);
         Optional.ofNullable(pending.remove(host)).ifPresent(answer -> answer.complete(true));
       }

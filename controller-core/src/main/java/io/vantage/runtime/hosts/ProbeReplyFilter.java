@@ -1,81 +1,78 @@
 package io.vantage.runtime.hosts;
 
+import com.google.common.collect.Iterables;
 import io.vantage.model.Host;
 import io.vantage.model.layout.Stage;
-import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkView;
-import io.vantage.network.names.DeclaredHost;
-import java.util.List;
+import io.vantage.network.topology.Topology;
+import io.vantage.runtime.delivery.PacketRouter;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Decides whether to believe a reply to one of the {@link HostProbes}. Thread-safe.
  *
  * <p>These replies bypass the rules of users, so that a rule such as {@code arp,actions=flood}
- * cannot hide a host. But a host on a blocked port must not use that way to take over an address.
- * So a reply that a stored rule would have dropped can only confirm a known or declared host.
+ * cannot hide a host. But an isolated host must not use that way to take over the MAC or IP address
+ * of another. So such a claim counts only if Vantage has asked for it, and its sender is not
+ * blocked.
  */
-public record ProbeReplyFilter(NetworkView view) {
+public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
+  /** These apps drop frames for their own purposes, for example to prevent loops. */
+  private static final Set<String> IGNORED_OWNERS =
+      Set.of(Stage.SEGMENTS.owner(), Stage.SOURCES.owner());
 
   /**
-   * Returns whether a reply counts. The host has the location and address that the reply claims.
+   * Returns whether a reply counts.
+   *
+   * @param claim the sender, with the location and the one address that the reply shows
+   * @param isAwaited whether a probe for exactly this claim is unanswered
    */
-  boolean accepts(PacketIn reply, Host host) {
-    if (hasRival(host)) {
-      return !wouldBeDropped(reply);
+  boolean accepts(PacketIn reply, Host claim, boolean isAwaited) {
+    Topology topology = view.topology();
+    InetAddress address = Iterables.getOnlyElement(claim.addresses());
+    Optional<Host> elsewhere =
+        topology
+            .host(claim.mac(), claim.vlan())
+            .filter(
+                host ->
+                    !host.location().equals(claim.location()) && topology.isUp(host.location()));
+    boolean hasRival =
+        topology.hostsWith(address).stream()
+            .anyMatch(other -> other.vlan() == claim.vlan() && !other.mac().equals(claim.mac()));
+    if (elsewhere.isEmpty() && !hasRival) {
+      return true;
     }
-    // The cheapest check comes first, because nearly all replies come from known hosts.
-    return HostProbes.isKnown(host, view.topology()) || !wouldBeDropped(reply) || isDeclared(host);
+    boolean answersSearch =
+        router.isSearchingFor(address)
+            && elsewhere.map(host -> host.addresses().contains(address)).orElse(true);
+    return (isAwaited || answersSearch || HostProbes.isKnown(claim, topology)) && !isBlocked(reply);
   }
 
-  /** Returns whether another host in the same VLAN has the address too. */
-  private boolean hasRival(Host host) {
-    return host.addresses().stream()
-        .flatMap(address -> view.topology().hostsWith(address).stream())
-        .anyMatch(other -> other.vlan() == host.vlan() && !other.mac().equals(host.mac()));
-  }
-
-  private boolean isDeclared(Host host) {
-    return DeclaredHost.all(view).stream()
-        .anyMatch(
-            declared ->
-                declared.mac().equals(host.mac())
-                    && declared.port().equals(host.location())
-                    && declared.address().filter(host.addresses()::contains).isPresent());
-  }
-
-  /**
-   * Follows the reply from table to table. It does not follow rewrites, groups or resubmissions.
-   */
-  private boolean wouldBeDropped(PacketIn reply) {
+  /** Returns whether the first stored rule for the sender's port or MAC address drops the reply. */
+  private boolean isBlocked(PacketIn reply) {
     PacketFields fields = new PacketFields(reply);
-    List<FlowEntry> matching =
-        view.flows(
-            reply.dpid(), entry -> fields.meets(entry.rule().match()) && applies(entry.rule()));
-    int table = 0;
-    for (FlowEntry entry : matching) {
-      FlowRule rule = entry.rule();
-      if (rule.table() >= table) {
-        if (rule.gotoTable().isEmpty()) {
-          return rule.actions().isEmpty();
-        }
-        table = rule.gotoTable().getAsInt();
-      }
-    }
-    return false;
+    return view
+        .flows(reply.dpid(), entry -> selectsSender(entry) && fields.meets(entry.rule().match()))
+        .stream()
+        .findFirst()
+        .filter(entry -> entry.rule().actions().isEmpty() && entry.rule().gotoTable().isEmpty())
+        .isPresent();
   }
 
-  /**
-   * Returns false for the rules of the bypass itself, and for those of the segments, which the
-   * reply has passed already. The app "forwarding" drops frames only to prevent loops.
-   */
-  private static boolean applies(FlowRule rule) {
-    return !rule.match().equals(Frames.TO_CONTROLLER)
-        && !(rule.table() == Stage.SEGMENTS.ordinal()
-            && rule.owner().equals(Stage.SEGMENTS.owner()))
-        && !rule.owner().equals(Stage.SOURCES.owner());
+  private static boolean selectsSender(FlowEntry entry) {
+    FlowRule rule = entry.rule();
+    return entry.state() == FlowState.ADDED
+        && !IGNORED_OWNERS.contains(rule.owner())
+        && rule.table() <= Stage.FORWARDING.ordinal()
+        && (rule.match().get(Field.IN_PORT).isPresent()
+            || rule.match().get(Field.ETH_SRC).isPresent());
   }
 }

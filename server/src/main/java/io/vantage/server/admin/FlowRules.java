@@ -8,11 +8,16 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.vantage.model.DatapathId;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.packet.Frames;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.MatchField;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.Confirmations;
@@ -121,6 +126,11 @@ public record FlowRules(
     }
     requireLasting(rules);
     List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
+    if (rules.stream().anyMatch(FlowRules::takesProbeReplies)) {
+      warnings.add(
+          "a rule in table 0 also takes the ARP replies to Vantage's probes, so Vantage may forget hosts. To keep them, use a priority below "
+              + TableLayout.PROBE_PRIORITY);
+    }
     if (apps.statistics().containsKey(Stage.ACCESS.owner())) {
       warnings.addAll(FirewallConflicts.warnings(state.view(), rules));
     }
@@ -132,6 +142,14 @@ public record FlowRules(
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
     return new Added(commits, warnings);
+  }
+
+  private static boolean takesProbeReplies(FlowRule rule) {
+    return rule.table() == 0
+        && rule.priority() >= TableLayout.PROBE_PRIORITY
+        && rule.gotoTable().isEmpty()
+        && !rule.actions().contains(new Action.Output(PortNumbers.CONTROLLER))
+        && rule.match().overlaps(Frames.TO_CONTROLLER.and(MatchField.ARP));
   }
 
   /**

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiTest {
@@ -195,6 +196,26 @@ class ApiTest {
         .isEqualTo("[\"switch 0000000000000001 has no port 98\"]");
     assertThat(api.send("POST", FLOWS, RULE.replace("output:2", "group:5")).body().path("warnings"))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          50000 | in_port=1    | output:2                   | true
+          40000 | arp          | flood                      | true
+          39999 | arp          | flood                      | false
+          50000 | in_port=1,ip | output:2                   | false
+          50000 | in_port=1    | output:2,output:controller | false
+          """)
+  void shouldWarnOfARuleThatKeepsProbeRepliesFromTheController(
+      int priority, String match, String actions, boolean warned) {
+    String rule =
+        "{\"priority\":%d,\"match\":\"%s\",\"actions\":\"%s\"}".formatted(priority, match, actions);
+
+    assertThat(api.send("POST", FLOWS, rule).body().path("warnings").toString().contains("ARP"))
+        .isEqualTo(warned);
   }
 
   @Test
