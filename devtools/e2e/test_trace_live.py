@@ -108,6 +108,21 @@ def test_should_find_a_host_whose_arp_a_users_rule_takes(net: Any, guest: str, r
         await_convergence()
 
 
+def test_should_follow_the_action_normal_but_promise_nothing(net: Any) -> None:
+    normal, drop = {"text": "actions=normal"}, {"text": "icmp,actions=drop"}
+    vantage("switches/s1/flows/text?wait=ADDED", "POST", normal)
+    try:
+        assert re.fullmatch("It is not certain .* arrives at s2-eth1, unless the action normal drops it.", verdict())
+        vantage("switches/s2/flows/text?wait=ADDED", "POST", drop)
+        sentence = verdict()
+        vantage("switches/s2/flows/text", "DELETE", drop)
+        assert "on switch s2 (table 0, priority 32768, icmp) drops it" in sentence
+    finally:
+        vantage("switches/s1/flows/text", "DELETE", normal)
+        await_convergence()
+        subprocess.run(["ovs-appctl", "revalidator/purge"], check=True)
+
+
 @pytest.mark.parametrize(("node", "fault", "repair", "cause"), FAULTS, ids=[each[3] for each in FAULTS])
 def test_should_name_the_cause(net: Any, node: str, fault: str, repair: str, cause: str) -> None:
     def change(command: str) -> None:

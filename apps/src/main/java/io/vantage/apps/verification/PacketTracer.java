@@ -270,7 +270,10 @@ public final class PacketTracer {
     private int choicesMade;
     private Outcome outcome = Outcome.DENIED;
     private String reason = "";
-    private String requestNote = "";
+
+    /** The end of a sentence that says why an arrival is not certain, or empty. */
+    private String doubt = "";
+
     private Optional<IpPrefix> natSource = Optional.empty();
     private Optional<IpPrefix> natDestination = Optional.empty();
 
@@ -300,7 +303,7 @@ public final class PacketTracer {
         pending.remove().run();
       }
       String end =
-          arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals) + requestNote;
+          arrivals.isEmpty() ? reason : "arrives at " + String.join(", ", arrivals) + doubt;
       String tieNote =
           steps.stream().flatMap(step -> step.priorityTieNote().stream()).findFirst().orElse("");
       return new Trace(
@@ -309,7 +312,7 @@ public final class PacketTracer {
           List.copyOf(hops),
           steps,
           delivery,
-          tieNote.isEmpty() && (arrivals.isEmpty() ? !isOpaque : requestNote.isEmpty()));
+          tieNote.isEmpty() && (arrivals.isEmpty() ? !isOpaque : doubt.isEmpty()));
     }
 
     /**
@@ -419,7 +422,7 @@ public final class PacketTracer {
       }
       FlowRule rule = matched.get();
       if (!tables.matching(table, packet).findFirst().equals(matched)) {
-        traversal.requestNote = ", unless an app drops it. One has requested it at " + in;
+        traversal.doubt = ", unless an app drops it. One has requested it at " + in;
       }
       tables.step(in, rule, packet).ifPresent(traversal.steps::add);
       if (rule.gotoTable().isEmpty()) {
@@ -511,7 +514,7 @@ public final class PacketTracer {
       boolean isUntagged = vlan == 0 && tables.egress.ports().contains(port);
       Optional<Host> receiver = receiver(frame).filter(host -> lanPorts.contains(host.location()));
       if (port == PortNumbers.NORMAL) {
-        traversal.giveUp(sender + " leaves it to the switch's own forwarding");
+        switchNormally(packet);
       } else if (!topology.isUp(out)) {
         String state =
             topology.ports().containsKey(out) ? ", which is down" : ", which does not exist";
@@ -522,12 +525,30 @@ public final class PacketTracer {
         traversal.end(
             Outcome.UNKNOWN, "no policy drops it, but the hosts were last seen in different VLANs");
       } else {
-        traversal.end(
-            Outcome.DENIED, sender + " sends it out of " + out + ", where the receiver is not");
+        String mistake =
+            receiver(frame).isEmpty()
+                    && EthernetHeader.dst(frame) != EthernetHeader.dst(traversal.sent)
+                ? " with the destination %s, which no known host has"
+                    .formatted(new MacAddress(EthernetHeader.dst(frame)))
+                : ", where the receiver is not";
+        traversal.end(Outcome.DENIED, sender + " sends it out of " + out + mistake);
         lanPorts.stream()
             .filter(peer -> !peer.equals(out))
             .forEach(peer -> traversal.enter(peer, frame));
       }
+    }
+
+    /**
+     * Assumes that the switch's own learning switch takes a shortest path. The result is never
+     * certain, because OpenFlow does not show the VLANs of its ports.
+     */
+    private void switchNormally(PacketFields packet) {
+      traversal.giveUp(sender + " leaves it to the switch's own forwarding");
+      traversal.doubt = ", unless the action normal drops it";
+      receiver(packet.frame())
+          .flatMap(host -> portTowards(host.location()))
+          .filter(port -> port != in.port())
+          .ifPresent(port -> transmit(port, packet));
     }
 
     @Override
@@ -582,6 +603,14 @@ public final class PacketTracer {
     }
 
     private void forward(ConnectPoint to, byte[] frame) {
+      sender = "forwarding";
+      portTowards(to)
+          .map(port -> tables.egress.apply(List.of(new Action.Output(port))))
+          .ifPresent(actions -> new Pipeline(this, in.port(), frame).apply(actions));
+    }
+
+    /** Returns the first port of a shortest path, or ends the traversal if there is no path. */
+    private Optional<Integer> portTowards(ConnectPoint to) {
       Optional<Path> path = paths.toHost(in, to);
       if (path.isEmpty()) {
         String explanation =
@@ -596,11 +625,8 @@ public final class PacketTracer {
                         + to.dpid()
                         + portsOutOfUse(id, to.dpid()));
         traversal.end(Outcome.UNKNOWN, explanation);
-        return;
       }
-      Action output = new Action.Output(path.get().firstOutput().port());
-      sender = "forwarding";
-      new Pipeline(this, in.port(), frame).apply(tables.egress.apply(List.of(output)));
+      return path.map(found -> found.firstOutput().port());
     }
   }
 }

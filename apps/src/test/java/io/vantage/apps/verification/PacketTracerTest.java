@@ -116,6 +116,14 @@ class PacketTracerTest {
 
     add(on(1).output(55));
     assertThat(reason()).contains("port 1/55, which does not exist");
+
+    add(
+        on(1)
+            .actions(
+                new Action.SetField(Field.ETH_DST.parse("00:00:00:00:00:99")),
+                new Action.Output(5)));
+    assertThat(reason())
+        .contains("with the destination 00:00:00:00:00:99, which no known host has");
   }
 
   @Test

@@ -136,7 +136,10 @@ public final class Conversation {
                         .map(loss -> withFailedIntent(loss, traffic.get()))
                         .map(loss -> checks.findOwnGateway(traffic.get()).orElse(loss)))
             .or(() -> findStoppedApp(onSwitches.packet))
-            .or(() -> checkHosts(traffic.get(), onSwitches.packet, real))
+            .or(
+                () ->
+                    checkHosts(traffic.get(), onSwitches.packet, real)
+                        .map(fault -> withNormalAction(fault, onSwitches)))
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
         problem.map(this::verdict).orElseGet(() -> success(traffic.get())), desired, onSwitches);
@@ -238,6 +241,20 @@ public final class Conversation {
         .flatMap(receiver -> intents.failureBetween(traffic.from().mac().orElseThrow(), receiver))
         .map(failure -> new Problem(loss.outcome, loss.cause + ", and " + failure, loss.at))
         .orElse(loss);
+  }
+
+  /** A host also seems silent if the action {@code normal} has dropped its ARP request. */
+  private static Problem withNormalAction(Problem fault, Exchange exchange) {
+    return exchange
+            .traces()
+            .flatMap(Conversation::actionsOf)
+            .anyMatch(new Action.Output(PortNumbers.NORMAL)::equals)
+        ? new Problem(
+            fault.outcome,
+            fault.cause
+                + " (or the action normal separates the hosts, for example by the VLANs of their ports)",
+            fault.at)
+        : fault;
   }
 
   private Optional<Problem> lossIn(Exchange exchange) {
