@@ -14,6 +14,7 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
@@ -244,7 +245,9 @@ public final class Findings {
                   rule.table() < sw.table(stage)
                       || (stage == Stage.ACCESS
                           && rule.table() == 0
-                          && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY))
+                          && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
+                          // An access list lets ARP pass anyway.
+                          && !rule.match().fields().contains(MatchField.ARP)))
           .filter(Findings::forwards)
           .map(FlowRule::owner)
           .distinct()

@@ -12,6 +12,7 @@ import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkCommand;
 import io.vantage.northbound.CheckedSettings;
 import java.util.List;
@@ -105,6 +106,20 @@ class FindingsTest {
 
     assertThat(check("limits", "proto=udp kbps=1")).contains("rules of cli on switch 1 forward");
     assertThat(check("acl", "deny")).as("its rules come first").isEqualTo("[]");
+  }
+
+  @Test
+  void shouldNotWarnOfARuleThatForwardsOnlyArpPastTheFirewall() {
+    FlowRule rule =
+        FlowRule.on(at(1, 1).dpid())
+            .priority(32_768)
+            .match(MatchField.ARP)
+            .output(2)
+            .owner("cli")
+            .build();
+    fabric.network().apply(new NetworkCommand.AddFlows(rule.dpid(), List.of(rule)));
+
+    assertThat(check("acl", "deny")).isEqualTo("[]");
   }
 
   @Test

@@ -50,7 +50,7 @@ final class FirewallConflicts {
       return Optional.empty();
     } else if (drops(firewall) && rule.priority() >= firewall.priority()) {
       return Optional.of(
-          "lets packets pass that the firewall denies. To keep the firewall in force, use table "
+          "may let packets pass that the firewall denies. To keep the firewall in force, use table "
               + Stage.FORWARDING.ordinal());
     } else if (drops(rule) && rule.priority() <= firewall.priority()) {
       return Optional.of(
