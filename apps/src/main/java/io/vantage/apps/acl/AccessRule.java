@@ -30,7 +30,9 @@ record AccessRule(boolean allow, boolean onlyReplies, TrafficSelector traffic, l
         actions.contains(action),
         "must say allow, allow reply or deny, not '%s'%s",
         action,
-        SettingLine.hint(action, actions));
+        line.words().size() > 2
+            ? ". Hosts need keys, as in 'deny src=h1 dst=h2'"
+            : SettingLine.hint(action, actions));
     TrafficSelector traffic = TrafficSelector.of(line);
     return new AccessRule(
         action.startsWith("allow"),

@@ -358,6 +358,7 @@ class AclTest {
       value = {
         "edge | permit src=10.0.0.1 | rules[0]: 'permit src=10.0.0.1': must say allow, allow reply or deny",
         "edge | src=10.0.0.1        | must say allow, allow reply or deny, not ''",
+        "edge | deny h2 h3          | Hosts need keys",
         "edge | allow deny          | must say allow, allow reply or deny, not 'allow deny'",
         "edge | deny to=10.0.0.1    | rules[0]: 'deny to=10.0.0.1': unknown key 'to'",
         "some | deny                | switches: must be edge or all, not some"

@@ -27,7 +27,11 @@ public record Match(List<MatchField> fields) {
       }
       Optional<MatchField> missing = field.missingPrerequisite(sorted);
       if (missing.isPresent()) {
-        throw new IllegalArgumentException(field + " needs " + missing.get());
+        throw new IllegalArgumentException(
+            field
+                + " needs "
+                + missing.get()
+                + ". Name the protocol too, as in ip,ip_dst=10.0.0.1 or tcp,tcp_dst=80");
       }
       redundant |= field.matchesAnything();
     }

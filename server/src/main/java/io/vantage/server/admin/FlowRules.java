@@ -17,6 +17,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
@@ -141,6 +142,7 @@ public record FlowRules(
           .await(state, commits, confirmationTimeout.get());
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
+    warnings.addAll(ShadowedRules.warnings(state.view(), rules));
     return new Added(commits, warnings);
   }
 
@@ -251,7 +253,10 @@ public record FlowRules(
                       ". A rule with this match has table %d and priority %d"
                           .formatted(rule.table(), rule.priority()))
               .findFirst()
-              .orElse("");
+              .orElse(
+                  key.match().equals(Match.ANY)
+                      ? ". To remove all your rules, see 'vantage flow remove --help'"
+                      : "");
       throw ApiException.notFound(
           "switch %s has no rule with table %d, priority %d and match '%s'%s"
               .formatted(

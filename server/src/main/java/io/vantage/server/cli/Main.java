@@ -204,6 +204,10 @@ public final class Main implements Runnable {
     } else if (e instanceof UnmatchedArgumentException unmatched
         && !unmatched.getSuggestions().isEmpty()) {
       message += ". Did you mean " + unmatched.getSuggestions().get(0) + "?";
+    } else if (e instanceof UnmatchedArgumentException unmatched
+        && !unmatched.isUnknownOption()
+        && unmatched.getUnmatched().stream().anyMatch(word -> word.contains("="))) {
+      message += ". Put quotes around a rule or value that contains spaces";
     }
     String name = command.getCommandSpec().qualifiedName();
     command.getErr().println(name + ": " + message + " (see '" + name + " --help')");

@@ -658,6 +658,8 @@ class CommandLineTest {
         "devcies | 2 | Did you mean",
         "flow add | 2 | Missing required",
         "flow add 1 --actions output:2 --prority 3 | 2 | Did you mean --priority?",
+        "flow add 1 ip actions=drop | 2 | Put quotes around a rule",
+        "flow add 1 nw_dst=10.0.0.2,actions=drop | 2 | Name the protocol too",
         "flow add zz --actions output:2 | 3 | no switch is named 'zz'",
         "flow add 1 --actions jump | 2 | --actions: action 'jump': unknown",
         "flow add 1 --actions drop --match in_prot=1 | 2 | Did you mean in_port?",

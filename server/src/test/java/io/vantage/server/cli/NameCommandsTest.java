@@ -68,6 +68,16 @@ class NameCommandsTest {
   }
 
   @Test
+  void shouldWarnOfARuleThatAMoreGeneralOneShadows() {
+    run("flow add 1 ip,actions=output:2");
+
+    assertThat(run("flow add 1 --match tcp --actions drop").err()).contains("has no effect");
+    assertThat(run("flow add 1 udp,actions=drop").err()).contains("may have no effect");
+    assertThat(run("flow add 1 priority=33000,icmp,actions=drop").err())
+        .doesNotContain("no effect");
+  }
+
+  @Test
   void shouldKeepAFirewallAsItIsWhenAHostIsRenamed() {
     run("name set host 127.0.0.1 web");
     api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\": [\"deny dst=web\"]}");

@@ -41,6 +41,9 @@ import java.util.stream.Stream;
 /** Lists, adds and removes flow rules. */
 @Description("Flow rules and their state on the switches.")
 public interface FlowApi {
+  /** The owner of the rules that users add with {@code vantage flow add}. */
+  String COMMAND_LINE_OWNER = "cli";
+
   int MAX_RULES = 10_000;
   String DPID = "Switch of the rule. May be omitted if the path names it.";
 

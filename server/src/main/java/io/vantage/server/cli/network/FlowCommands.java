@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "flow", description = "Lists, adds or removes flow rules.")
 public final class FlowCommands {
   private static final int MAX_WAIT_SECONDS = 120;
-  private static final String OWNER = "cli";
+  private static final String OWNER = FlowApi.COMMAND_LINE_OWNER;
   private static final List<String> RULE_OPTIONS =
       List.of(
           "--table",
@@ -350,8 +350,14 @@ public final class FlowCommands {
   }
 
   @Command(
-      description = "Removes the rule with exactly this table, priority and match.",
-      footer = "  vantage flow remove s1 --priority 200 --match ip,ip_dst=10.0.0.2")
+      description = {
+        "Removes the rule with exactly this table, priority and match.",
+        "The second example removes all your rules from a switch, like 'ovs-ofctl del-flows'."
+      },
+      footer = {
+        "  vantage flow remove s1 --priority 200 --match ip,ip_dst=10.0.0.2",
+        "  vantage flow list s1 --owner cli --ofctl | vantage flow remove s1 --file -"
+      })
   static void remove(@Mixin ApiOptions api, @Mixin RuleKey key) {
     Optional<FlowTextRequest> text = key.asText(api);
     FlowApi flows = api.of(FlowApi.class);
