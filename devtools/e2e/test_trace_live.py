@@ -115,7 +115,10 @@ def test_should_follow_the_action_normal_but_promise_nothing(net: Any) -> None:
         assert re.fullmatch("It is not certain .* arrives at s2-eth1, unless the action normal drops it.", verdict())
         vantage("switches/s2/flows/text?wait=ADDED", "POST", drop)
         sentence = verdict()
+        test = [LAUNCHER, "policy", "test", "-"]
+        policy = subprocess.run(test, input="laptop to web: denied", capture_output=True, text=True, check=False)
         vantage("switches/s2/flows/text", "DELETE", drop)
+        assert "line 1 is unknown" in policy.stdout
         assert "on switch s2 (table 0, priority 32768, icmp) drops it" in sentence
     finally:
         vantage("switches/s1/flows/text", "DELETE", normal)

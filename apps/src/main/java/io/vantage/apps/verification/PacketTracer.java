@@ -338,7 +338,8 @@ public final class PacketTracer {
     }
 
     void end(Outcome newOutcome, String explanation) {
-      outcome = newOutcome;
+      // A copy that the trace could not follow may still arrive.
+      outcome = isOpaque ? Outcome.UNKNOWN : newOutcome;
       reason = explanation;
     }
 

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param reason where the packet arrives, or why it does not
  * @param hops the ports at which the packet and its copies enter switches, in order
  * @param delivery the host that gets the packet, if any
- * @param isCertain false if an app has requested the packet, or if the switch may choose among
- *     rules
+ * @param isCertain false if an app has requested the packet, if it meets the action {@code normal},
+ *     or if the switch may choose among rules
  */
 public record Trace(
     Outcome outcome,
