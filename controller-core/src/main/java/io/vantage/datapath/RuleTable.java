@@ -7,13 +7,13 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -24,8 +24,11 @@ import java.util.stream.Stream;
  * share a hash table, so one lookup checks all of them.
  */
 final class RuleTable {
-  /** The subtables, with the highest priority first. */
-  private final List<Subtable> subtables = new ArrayList<>();
+  /** The subtables by their priority, highest first, and by their masks. None of them is empty. */
+  private final Map<Integer, Map<List<FieldMask>, Subtable>> subtables =
+      new TreeMap<>(Comparator.reverseOrder());
+
+  private int size;
 
   /** Whether a rule with a timeout was ever added. */
   boolean mayExpire;
@@ -38,21 +41,25 @@ final class RuleTable {
   }
 
   int size() {
-    return subtables.stream().mapToInt(subtable -> subtable.rules.size()).sum();
+    return size;
   }
 
   Stream<Entry> rules() {
-    return subtables.stream().flatMap(subtable -> subtable.rules.values().stream());
+    return subtables.values().stream()
+        .flatMap(samePriority -> samePriority.values().stream())
+        .flatMap(subtable -> subtable.rules.values().stream());
   }
 
   /** Returns the matching rule with the highest priority. */
   Optional<Entry> lookup(PacketFields packet) {
     lookups++;
-    for (Subtable subtable : subtables) {
-      Optional<Entry> found = subtable.values(packet).map(subtable.rules::get);
-      if (found.isPresent()) {
-        matches++;
-        return found;
+    for (Map<List<FieldMask>, Subtable> samePriority : subtables.values()) {
+      for (Subtable subtable : samePriority.values()) {
+        Optional<Entry> found = subtable.values(packet).map(subtable.rules::get);
+        if (found.isPresent()) {
+          matches++;
+          return found;
+        }
       }
     }
     return Optional.empty();
@@ -63,14 +70,21 @@ final class RuleTable {
     mayExpire |= added.rule.hasTimeout();
     remove(added.rule).ifPresent(before -> added.count = before.count);
     subtableOf(added.rule).rules.put(values(added.rule.match()), added);
+    size++;
   }
 
   /** Removes the rule with the same key. */
   Optional<Entry> remove(FlowRule rule) {
     Subtable subtable = subtableOf(rule);
-    Optional<Entry> removed = Optional.ofNullable(subtable.rules.remove(values(rule.match())));
-    subtables.removeIf(each -> each.rules.isEmpty());
-    return removed;
+    Entry removed = subtable.rules.remove(values(rule.match()));
+    if (removed != null) {
+      size--;
+    }
+    if (subtable.rules.isEmpty()) {
+      subtables.get(rule.priority()).remove(subtable.masks);
+      subtables.remove(rule.priority(), Map.of());
+    }
+    return Optional.ofNullable(removed);
   }
 
   /** Removes and returns the rules that meet a condition. */
@@ -85,15 +99,9 @@ final class RuleTable {
         rule.match().fields().stream()
             .map(each -> new FieldMask(each.field(), each.highMask(), each.mask()))
             .toList();
-    for (Subtable subtable : subtables) {
-      if (subtable.priority == rule.priority() && subtable.masks.equals(masks)) {
-        return subtable;
-      }
-    }
-    Subtable added = new Subtable(rule.priority(), masks, new LinkedHashMap<>());
-    subtables.add(added);
-    subtables.sort(Comparator.comparingInt(Subtable::priority).reversed());
-    return added;
+    return subtables
+        .computeIfAbsent(rule.priority(), any -> new LinkedHashMap<>())
+        .computeIfAbsent(masks, any -> new Subtable(masks, new LinkedHashMap<>()));
   }
 
   /** Returns the key of a match in its subtable. */
@@ -108,7 +116,7 @@ final class RuleTable {
   private record FieldMask(Field field, long highMask, long mask) {}
 
   /** The rules with the same priority and the same masks, indexed by their match values. */
-  private record Subtable(int priority, List<FieldMask> masks, Map<List<Long>, Entry> rules) {
+  private record Subtable(List<FieldMask> masks, Map<List<Long>, Entry> rules) {
     /**
      * Returns the masked field values of a packet, or empty if the packet lacks one of the fields.
      */
