@@ -163,6 +163,22 @@ class DispatcherTest {
     assertThat(recorder.seen).hasSize(2);
   }
 
+  /** The first frame of a new host comes twice: once to learn the host, and once to forward it. */
+  @Test
+  void shouldHoldBothPacketInsThatTwoRulesSendForOneFrame() {
+    dispatcher.start(List.of(recorder));
+    byte[] frame = packet(1, 5).data();
+    for (int table : List.of(6, 7, 6, 7)) {
+      dispatcher.packetIn(
+          channel.channel(),
+          new PacketIn(dpid, 1, PacketIn.NO_BUFFER, PacketIn.NO_MATCH, table, -1, frame));
+    }
+
+    dispatcher.mastered(channel.channel(), network.leadership(dpid));
+
+    assertThat(recorder.seen).hasSize(2);
+  }
+
   @Test
   void shouldTakeACopyOnceThatComesWhileOtherPacketsArePlaced() {
     DatapathId other = network.connect(2, P1, 4);

@@ -1,6 +1,7 @@
 package io.vantage.runtime.delivery;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.packet.PacketIn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,13 +54,24 @@ public final class Backlog {
 
     /** Returns a key that is equal for duplicates of a packet-in, and unique for other packets. */
     private Object key() {
-      return forwarded instanceof ForwardedPacket.Arrival arrival
-          ? new Content(arrival.port(), ByteBuffer.wrap(arrival.packet().data()))
-          : new Object();
+      if (forwarded instanceof ForwardedPacket.Arrival arrival) {
+        PacketIn packet = arrival.packet();
+        return new Content(
+            arrival.port(),
+            packet.table(),
+            packet.reason(),
+            packet.cookie(),
+            ByteBuffer.wrap(packet.data()));
+      }
+      return new Object();
     }
   }
 
-  private record Content(ConnectPoint from, ByteBuffer data) {}
+  /**
+   * Identifies a packet-in. The frame alone does not, because several rules may send the same one,
+   * for example to learn its sender and to forward it.
+   */
+  private record Content(ConnectPoint from, int table, int reason, long cookie, ByteBuffer data) {}
 
   /** Adds a packet, unless it has expired or its port has too many packets waiting. */
   synchronized void add(Waiting waiting) {
