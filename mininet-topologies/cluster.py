@@ -9,6 +9,7 @@ import json
 import os
 import re
 import secrets
+import shutil
 import signal
 import socket
 import subprocess
@@ -149,6 +150,7 @@ class VantageCluster(Replicas):
         self.wide_area: subprocess.Popen[str] | None = None
         self.launcher = os.environ.get("VANTAGE_LAUNCHER") or str(LAUNCHER)
         self.directory = os.path.abspath(os.path.expanduser(str(dir))) if dir else ""
+        self.is_temporary = not dir
         addresses = [Replica(f"r{i}", f"127.0.0.{i}") for i in range(1, replicas + 1)]
         if not running:
             for replica in addresses:
@@ -162,9 +164,8 @@ class VantageCluster(Replicas):
             return
         if not os.access(self.launcher, os.X_OK):
             raise ClusterError(f"the launcher {self.launcher} is missing or not executable")
-        temporary = not self.directory
-        directory = self.directory or tempfile.mkdtemp(prefix="vantage-mn-")
-        LEDGER.cluster(self.launcher, directory, temporary)
+        directory = tempfile.mkdtemp(prefix="vantage-mn-") if self.is_temporary else self.directory
+        LEDGER.cluster(self.launcher, directory, self.is_temporary)
         command = [self.launcher, "cluster", "start", "--replicas", str(len(self.replicas)), "--dir", directory]
         command += ["--for", str(os.getpid())]
         if self.apps is not None:
@@ -210,13 +211,16 @@ class VantageCluster(Replicas):
         """Stops the replicas. If this is interrupted, the ledger's clean-up stops them."""
         if self.directory:
             command = [self.launcher, "cluster", "stop", "--dir", self.directory]
-            subprocess.run(
+            stopped = subprocess.run(
                 command,
                 stdin=subprocess.DEVNULL,
                 start_new_session=True,
                 timeout=CLUSTER_STOP_DEADLINE_SECONDS,
                 check=False,
             )
+            if self.is_temporary and stopped.returncode == 0:
+                # Without the directory, the clean-up does not spend another second on stopping the replicas.
+                shutil.rmtree(self.directory, ignore_errors=True)
         if self.wide_area:
             self.wide_area.terminate()
             self.wide_area.wait(CLUSTER_STOP_DEADLINE_SECONDS)
@@ -308,10 +312,15 @@ def _list(ip: str, kind: str) -> list[dict[str, Any]]:
 
 def request(ip: str, path: str, method: str = "GET", body: bytes | None = None, timeout: float = 5) -> Any:
     """Calls the REST API of a replica on this machine, and returns its JSON."""
-    headers = {"Content-Type": "application/json", "Authorization": f"Bearer {_token(ip, timeout)}"}
+    return json.loads(request_bytes(ip, path, method, body, "application/json", timeout))
+
+
+def request_bytes(ip: str, path: str, method: str, body: bytes | None, content_type: str, timeout: float) -> bytes:
+    """Calls the REST API of a replica on this machine, and returns the body of its response."""
+    headers = {"Content-Type": content_type, "Authorization": f"Bearer {_token(ip, timeout)}"}
     url = f"http://{ip}:{API_PORT}/api/v1/{path}"
     with _NO_PROXY.open(urllib.request.Request(url, body, headers, method=method), timeout=timeout) as answer:
-        return json.load(answer)
+        return answer.read()
 
 
 def _local(ip: str, challenge: str = "", timeout: float = 5) -> Any:

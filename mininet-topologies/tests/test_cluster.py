@@ -109,7 +109,7 @@ class AwaitNetworkTest(unittest.TestCase):
         self.assertIsNone(self.wait(api.server_port, 3, 2))
 
     def test_should_not_wait_for_another_api(self) -> None:
-        with mock.patch.object(cluster.json, "load", return_value={"switches": "none"}):
+        with mock.patch.object(cluster.json, "loads", return_value={"switches": "none"}):
             self.assertIsNone(self.wait(self.api(0, 0).server_port, 3, 2))
 
     def test_should_ask_the_replica_and_not_a_proxy(self) -> None:
