@@ -22,7 +22,7 @@ import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 HOME = Path(__file__).resolve().parent.parent
@@ -33,6 +33,9 @@ INSTALLING = "install.md"
 BLOCK = re.compile(r"^```(\w*) *(.*)\n((?s:.*?))^```$", re.MULTILINE)
 COMMAND = re.compile(r"^(\$|mininet>) ((?:.*\\\n)*.*)\n((?:(?!\$ |mininet> ).*\n)*)", re.MULTILINE)
 """Matches a prompt, a command that may continue after a backslash, and the output up to the next prompt."""
+
+NEW_CLUSTER = re.compile(r"--controller vantage,(?P<replicas>[13])(?:,apps=(?P<apps>[\w+-]*))?$")
+"""Matches the option with which Mininet starts an ordinary cluster."""
 
 MININET_PROMPT = "mininet> "
 READY = re.compile(f"^(ready|{MININET_PROMPT})", re.MULTILINE)
@@ -49,9 +52,6 @@ QUERY = re.compile(
 
 QUERY_SECONDS = 60
 """How long a query is repeated until it shows the expected state, because counters and measurements take time."""
-
-READING_SECONDS = 3
-"""The time between a change and the packets that test it. A reader needs longer to type the next command."""
 
 TIME_OR_COMMIT = r"(?:[\d-]+T)?\d\d:\d\d:\d\d(?:\.\d+Z?|Z)|\d[\d./]* ?(?:ms|s|min)\b|\bp\d+:\d+"
 """Matches the parts of an output that may always differ."""
@@ -143,7 +143,7 @@ def environment(folder: Path) -> dict[str, str]:
 
 
 def await_convergence() -> None:
-    """Waits for the rest of a change, on a machine that is slower than the reader. This needs the sources."""
+    """Waits until the switches have caught up, as they do while a reader types. This needs the sources."""
     if (module := HOME / "mininet-topologies").exists():
         code = "import cluster; cluster.await_network('127.0.0.1')"
         subprocess.run(["/usr/bin/python3", "-Bc", code], cwd=module, check=True)
@@ -259,7 +259,6 @@ class Reader:
         """Runs a command where its block says, and raises PageError if it does not do what the page shows."""
         if "mininet" in command.markers:
             if command.shown.strip() and not self.is_network_new:  # Mininet's first prompt promises a ready network.
-                time.sleep(READING_SECONDS)
                 await_convergence()
             self._run(command, next(filter(Terminal.is_mininet, reversed(self.terminals))))
         elif "terminal" in command.markers:
@@ -310,17 +309,21 @@ class Reader:
         while len(self.terminals) > keep:
             self.terminals.pop().close()
 
-    def close(self, failed: bool) -> None:
+    def close(self, stop_cluster: bool) -> None:
         """Stops everything. A page that has failed has not stopped the replicas that it started."""
         self.shell.close()
         self._close_terminals(keep=0)
-        if failed:
+        if stop_cluster:
             stop = ["sh", "-c", "vantage cluster stop"]
             subprocess.run(stop, env=environment(self.folder), capture_output=True, check=False, timeout=START_SECONDS)
 
 
-def run(page: Path, update: bool = False) -> None:
-    """Runs a page in a temporary copy of the project's top folder. Raises PageError at the first wrong command."""
+def run(page: Path, update: bool = False, use_running_cluster: bool = False) -> None:
+    """Runs a page in a temporary copy of the project's top folder. Raises PageError at the first wrong command.
+
+    With `use_running_cluster`, Mininet connects to the replicas that run already, instead of starting those that
+    the page names.
+    """
     with tempfile.TemporaryDirectory(prefix="page-") as name:
         folder = Path(name)
         for entry in HOME.iterdir():
@@ -329,10 +332,11 @@ def run(page: Path, update: bool = False) -> None:
         failed = True
         try:
             for command in commands(page):
-                reader.follow(command)
+                text = NEW_CLUSTER.sub("--controller vantage", command.text) if use_running_cluster else command.text
+                reader.follow(replace(command, text=text))
             failed = False
         finally:
-            reader.close(failed)
+            reader.close(stop_cluster=failed and not use_running_cluster)
             _rewrite(page, reader.corrections)
 
 

@@ -29,6 +29,8 @@ VANTAGE = str(HOME / "mininet-topologies/vantage.py")
 FAKE_LAUNCHER = str(HOME / "mininet-topologies/tests" / "fake_launcher")
 LAUNCHER = str(HOME / "vantage")
 REPLICAS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
+SHARED_REPLICAS: list[str] = []
+"""The addresses of the shared cluster while it runs. Only shared_cluster.py changes this list."""
 DEADLINE_SECONDS = 300
 """Only a defect takes this long, so that a slow machine makes tests slower but does not fail them."""
 
@@ -54,6 +56,11 @@ def listening(ip: str, port: int = 6653) -> bool:
     return True
 
 
+def vantage(path: str, method: str = "GET", body: Any = None, at: str = REPLICAS[0]) -> Any:
+    """Calls the REST API."""
+    return cluster.request(at, path, method, None if body is None else json.dumps(body).encode(), timeout=130)
+
+
 def remains() -> list[str]:
     """Returns bridges, interfaces, processes and files of a network that should no longer exist."""
     found = [f"bridge {name}" for name in openvswitch.bridges()]
@@ -65,7 +72,7 @@ def remains() -> list[str]:
                     found.append(f"process {entry.name}")
     if leftovers.STATE_DIR.joinpath("state.jsonl").exists():
         found.append("state file")
-    found += [f"listener {ip}" for ip in REPLICAS if listening(ip)]
+    found += [f"listener {ip}" for ip in REPLICAS if ip not in SHARED_REPLICAS and listening(ip)]
     found += [str(p) for p in Path(tempfile.gettempdir()).glob("vantage-mn-*")]
     return found
 
@@ -85,7 +92,7 @@ def run_mark() -> dict[str, str]:
 
 
 def kill_replica(name: str) -> None:
-    """Kills a replica of `controllers`. The launcher does that, because under QEMU the replicas run outside."""
+    """Kills a replica. The launcher does that, because under QEMU the replicas run outside."""
     subprocess.run([LAUNCHER, "cluster", "kill", name], check=True, timeout=DEADLINE_SECONDS)
 
 
@@ -118,16 +125,15 @@ def host_process(name: str) -> str:
 
 
 @contextlib.contextmanager
-def controllers(launcher: str = FAKE_LAUNCHER, *options: str) -> Iterator[None]:
-    """Three controllers, unless the options name a number: learning switches, or Vantage replicas."""
+def learning_controllers() -> Iterator[None]:
+    """Three learning switches of ovs-testcontroller at the replicas' addresses."""
     directory = tempfile.mkdtemp(prefix="controllers-")
-    three = [] if "--replicas" in options else ["--replicas", "3"]
-    start = [launcher, "cluster", "start", *three, "--dir", directory, *options]
+    start = [FAKE_LAUNCHER, "cluster", "start", "--replicas", "3", "--dir", directory]
     subprocess.run(start, check=True, timeout=DEADLINE_SECONDS)
     try:
         yield
     finally:
-        subprocess.run([launcher, "cluster", "stop", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
+        subprocess.run([FAKE_LAUNCHER, "cluster", "stop", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
         shutil.rmtree(directory)
         eventually(lambda: not any(map(listening, REPLICAS)), "controllers gone")
 

@@ -15,9 +15,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, await_convergence, controllers, eventually, openvswitch
+from harness import await_convergence, eventually, vantage
 from random_site import FAMILIES, HOSTS, Probe, Site
-from test_forwarding_live import SEEDS, network, vantage
+from test_forwarding_live import SEEDS, network
 
 # isort: split
 from mininet.topo import Topo
@@ -26,7 +26,11 @@ from scapy.layers.inet import ICMP, IP, TCP, UDP, fragment
 from scapy.layers.inet6 import ICMPv6EchoRequest, IPv6, IPv6ExtHdrFragment, fragment6
 from scapy.layers.l2 import Ether
 
-pytestmark = [pytest.mark.slow, pytest.mark.kernel]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.kernel,
+    pytest.mark.cluster(replicas=1, apps=["forwarding", "router", "acl"], scope="module"),
+]
 
 ROUTER_MAC = "02:56:4e:52:54:52"
 ALL_PROTOCOLS = 3
@@ -140,9 +144,7 @@ def configure_linux(router: Any, site: Site) -> None:
 
 @pytest.fixture(name="net", scope="module")
 def ring_and_linux_router() -> Iterator[Any]:
-    openvswitch.ensure_open_vswitch()
-    options = "--replicas", "1", "--timeout", "240", "--apps", "forwarding,router,acl"
-    with controllers(LAUNCHER, *options), network(RingAndLinuxRouter(), 1) as net:
+    with network(RingAndLinuxRouter(), 1) as net:
         net["r"].cmd("sysctl -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1")
         yield net
 

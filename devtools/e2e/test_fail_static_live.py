@@ -15,14 +15,14 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, REPLICAS, await_discovery, controllers, eventually, kill_replica, openvswitch
+from harness import LAUNCHER, REPLICAS, await_discovery, eventually, kill_replica, vantage
 
 # isort: split
 from frames import BROADCAST, Frames
-from test_forwarding_live import await_rules_for_hosts, network, ofctl, vantage
+from test_forwarding_live import await_rules_for_hosts, network, ofctl
 from test_router_live import HOSTS, SUBNETS, Ring, await_rules, configure, configure_hosts
 
-pytestmark = [pytest.mark.slow, pytest.mark.kernel]
+pytestmark = [pytest.mark.slow, pytest.mark.kernel, pytest.mark.cluster(replicas=3)]
 
 OUTAGE_SECONDS = int(os.environ.get("VANTAGE_OUTAGE", "12"))
 ROUTER_MAC = "02:56:4e:52:54:52"
@@ -53,8 +53,7 @@ def assert_no_loss(net: Any, change: Callable[[], object], streams: list[tuple[s
 
 
 def test_should_carry_the_network_while_all_replicas_are_gone() -> None:
-    openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--timeout", "240"), network(Ring(), 3) as net:
+    with network(Ring(), 3) as net:
         configure_hosts(net)
         configure("router", subnets=SUBNETS)
         configure("acl", rules=["deny src=10.0.1.0/24 dst=10.0.3.0/24"])

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import json
 import os
 import random
 import re
@@ -21,7 +20,17 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, LiveTest, await_discovery, await_paths, controllers, eventually, kill_replica, openvswitch
+from harness import (
+    LAUNCHER,
+    LiveTest,
+    await_discovery,
+    await_paths,
+    eventually,
+    kill_replica,
+    openvswitch,
+    vantage,
+)
+from shared_cluster import forget_network
 
 # isort: split
 import cluster
@@ -36,11 +45,6 @@ SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(
 PORTS = (5001, 5002)
 NEVER_DROPPED = 9
 API = "127.0.0.1"
-
-
-def vantage(path: str, method: str = "GET", body: Any = None, at: str = API) -> Any:
-    """Calls the REST API."""
-    return cluster.request(at, path, method, None if body is None else json.dumps(body).encode(), timeout=130)
 
 
 def ofctl(*words: str) -> str:
@@ -60,14 +64,6 @@ def network(topo: Topo, replicas: int) -> Iterator[Any]:
         yield emulation.net
     finally:
         emulation.close()
-
-
-def forget_network() -> None:
-    """Removes the switches of the last network from Vantage, because the next one has the same datapath IDs."""
-    eventually(lambda: not any(switch["connected"] for switch in vantage("switches")["switches"]), "switches gone")
-    for switch in vantage("switches")["switches"]:
-        vantage(f"switches/{switch['id']}", "DELETE")
-    eventually(lambda: not vantage("hosts")["hosts"], "hosts gone")
 
 
 def await_broadcasts(net: Any, frames: Frames, parts: list[set[str]]) -> None:
@@ -218,25 +214,27 @@ class DifferentialTest(LiveTest):
     """The same frames reach the same hosts with plain learning switches and with Vantage."""
 
     @pytest.mark.kernel
+    @pytest.mark.slow
+    @pytest.mark.cluster(replicas=3)
     def test_should_match_learning_switches_with_three_replicas(self) -> None:
         self.compare(SEEDS[:1], 3)
 
     @pytest.mark.kernel
     @pytest.mark.release
+    @pytest.mark.cluster(replicas=3)
     def test_should_match_learning_switches_in_more_networks(self) -> None:
         self.compare(SEEDS[1:], 3)
 
     @pytest.mark.slow
+    @pytest.mark.cluster(replicas=1)
     def test_should_match_learning_switches_with_one_replica(self) -> None:
         self.compare(SEEDS, 1)
 
     def compare(self, seeds: list[int], replicas: int) -> None:
-        expected = {seed: self.with_learning_switches(seed) for seed in seeds}
-        with controllers(LAUNCHER, "--replicas", str(replicas), "--timeout", "240"):
-            for seed in seeds:
-                print(f"seed {seed}, {replicas} replicas")
-                self.check_vantage(seed, replicas, expected[seed])
-                forget_network()
+        for seed in seeds:
+            print(f"seed {seed}, {replicas} replicas")
+            self.check_vantage(seed, replicas, self.with_learning_switches(seed))
+            forget_network()
 
     def with_learning_switches(self, seed: int) -> list[dict[Probe, Counter[str]]]:
         """Returns who receives each probe, before and after hosts have moved."""
@@ -288,12 +286,12 @@ class DifferentialTest(LiveTest):
 
 
 @pytest.mark.slow
+@pytest.mark.cluster(replicas=3)
 class LoopTest(LiveTest):
     """A torus of nine switches, which has many loops, under three replicas."""
 
     def setUp(self) -> None:
         super().setUp()
-        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
         # The tests move the leaders themselves. A move by SEER could collide with theirs.
         vantage("seer/strategy", "PUT", {"strategy": "off"})
         self.net = self.cleanup.enter_context(network(topology("torus,3,3"), 3))
@@ -395,12 +393,9 @@ class DelayedLink(Topo):
 
 @pytest.mark.slow
 @pytest.mark.kernel
+@pytest.mark.cluster(replicas=1)
 class EverydayTest(LiveTest):
     """What students do in their first exercises."""
-
-    def setUp(self) -> None:
-        super().setUp()
-        self.cleanup.enter_context(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240"))
 
     def test_should_delay_even_the_first_ping(self) -> None:
         with network(DelayedLink(), 1) as net:

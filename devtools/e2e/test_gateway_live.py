@@ -11,16 +11,15 @@ import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from http.client import HTTPConnection
-from pathlib import Path
 
 import pytest
 from dummy_switches import dummy_switches
-from harness import DEADLINE_SECONDS, LAUNCHER, Program, controllers, eventually, kill_replica
+from harness import DEADLINE_SECONDS, LAUNCHER, Program, eventually, kill_replica
 from scripted_controller import DATAPATH as DP
 from scripted_controller import ScriptedController, messages, ofp
 from vantage_sdn import Client, VantageError
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=3, apps=[])]
 
 SEED = int(os.environ.get("VANTAGE_SEED", "1"))
 FRAME = bytes.fromhex("000000000002 000000000001 88b5").ljust(60, b"\0")
@@ -42,11 +41,11 @@ def attached(ovs, *options: str):
             )
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def cluster():
     """Three replicas that control the switch s1."""
     print("VANTAGE_SEED is", SEED)
-    with controllers(LAUNCHER, "--timeout", "240", "--apps", ""), dummy_switches() as ovs:
+    with dummy_switches() as ovs:
         ovs.add(1, "OpenFlow13", controlled=False)
         ovs.run("ovs-vsctl", "set-controller", "s1", *(f"tcp:127.0.0.{number}" for number in (1, 2, 3)))
         yield ovs
@@ -246,7 +245,7 @@ def test_should_leave_the_switch_to_a_dead_controller_until_it_is_released(clust
 
 
 def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
-    directory, count, pauses = next(Path("/tmp").glob("controllers-*")), 0, []
+    count, pauses = 0, []
     packet_out = messages.OFPPacketOut(DP, ofp.OFP_NO_BUFFER, 1, [], FRAME)
     for victim in ("r1", "r2", "r3"):
         pauses.append(0.0)
@@ -261,7 +260,7 @@ def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
                 pauses[-1] = max(pauses[-1], time.monotonic() - start)
         killed.result()
         assert len(ours.rules()) == count
-        subprocess.run([LAUNCHER, "cluster", "start", "--dir", directory], check=True, timeout=DEADLINE_SECONDS)
+        subprocess.run([LAUNCHER, "cluster", "start"], check=True, timeout=DEADLINE_SECONDS)
         eventually(
             lambda: all(each["ready"] for each in Client().request("GET", "members")["members"]), "all are ready"
         )

@@ -5,16 +5,13 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from harness import LAUNCHER, LiveTest, ScenarioProgram, cluster, controllers, eventually, openvswitch, remains
+from harness import LAUNCHER, LiveTest, ScenarioProgram, cluster, eventually, openvswitch
 
 
 @pytest.mark.slow
+@pytest.mark.cluster(replicas=3)
 class HostsTest(LiveTest):
     """One cluster, first with a network of switches that know every replica, then with one of switches that do not."""
-
-    def setUp(self) -> None:
-        super().setUp()
-        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
 
     def shell(self, host: str, command: str) -> None:
         self.assertEqual(self.net.do("exec", host=host, args=["sh", "-ec", command])["exitCode"], 0, command)
@@ -30,7 +27,7 @@ class HostsTest(LiveTest):
         with self.subTest("the switch in the middle has no controller any more"):
             self.check_a_plain_switch()
         self.assertEqual(self.net.end(), 0)
-        eventually(lambda: all(left.startswith("listener") for left in remains()), "only replicas remain")
+        self.nothing_remains()
         with self.subTest("switches connect to one replica, which leads nothing"):
             self.check_one_address()
 

@@ -6,14 +6,14 @@ import re
 import statistics
 
 import pytest
-from harness import LAUNCHER, controllers, eventually, openvswitch
+from harness import eventually
 from test_forwarding_live import network
 from test_router_live import SECONDS, Client, command
 
 # isort: split
 from mininet.topo import Topo
 
-pytestmark = pytest.mark.alone
+pytestmark = [pytest.mark.alone, pytest.mark.cluster(replicas=3)]
 
 DELAYS_MS = {(1, 2): 5, (2, 3): 25, (1, 3): 150, (1, 4): 0}
 
@@ -42,8 +42,7 @@ def test_should_measure_latencies_and_move_an_intent():
         print(f"set to {delay} ms, ping measures {by_ping:.1f}, and Vantage {latency_ms}")
         return delay - tolerance < latency_ms < by_ping + tolerance
 
-    openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--timeout", "240"), network(Delayed(), 3) as net:
+    with network(Delayed(), 3) as net:
         vantage = Client()
         for ends in DELAYS_MS:
             round_trip(*ends)  # The first pings wait for ARP, so they would make a link seem slower.

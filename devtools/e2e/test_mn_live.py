@@ -15,13 +15,14 @@ from harness import (
     VANTAGE,
     LiveTest,
     Program,
-    controllers,
     eventually,
+    learning_controllers,
     listening,
     remains,
 )
 
 
+@pytest.mark.slow
 @pytest.mark.kernel
 class QuickStartTest(LiveTest):
     def test_should_answer_the_first_pings_and_carry_tcp(self) -> None:
@@ -231,7 +232,7 @@ class MnTest(LiveTest):
         self.assertIn("the launcher /none/vantage is missing", missing.said)
 
     def test_should_name_the_address_that_is_taken(self) -> None:
-        with controllers():
+        with learning_controllers():
             run = self.mn("--topo", "linear,2", "--controller", "vantage,3", "--test", "pingall")
             self.assertEqual(run.end(), 1)
             self.assertIn("something listens on 127.0.0.1:6653 already", run.said)

@@ -9,7 +9,7 @@ import urllib.parse
 import urllib.request
 
 import pytest
-from harness import HOME, LAUNCHER, REPLICAS, ScenarioProgram, controllers, eventually, kill_replica, openvswitch
+from harness import HOME, LAUNCHER, REPLICAS, ScenarioProgram, eventually, kill_replica
 
 MONITORING = HOME / "packaging" / "monitoring"
 
@@ -28,9 +28,9 @@ def alerts(state: str = ".*") -> set[str]:
 
 
 @pytest.mark.slow
+@pytest.mark.cluster(replicas=3)
 def test_should_fill_the_dashboard_and_alert_when_the_majority_is_lost(tmp_path):
-    openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--timeout", "240"), contextlib.ExitStack() as cleanup:
+    with contextlib.ExitStack() as cleanup:
         token = subprocess.check_output([LAUNCHER, "token", "create", "prometheus", "--role", "viewer"], text=True)
         targets = [{"targets": [f"{ip}:8181" for ip in REPLICAS]}]
         job = {"job_name": "vantage", "authorization": {"credentials": token.strip()}, "static_configs": targets}

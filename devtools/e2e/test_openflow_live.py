@@ -8,7 +8,7 @@ import time
 
 import pytest
 from dummy_switches import PORTS, dummy_switches
-from harness import LAUNCHER, controllers, eventually
+from harness import eventually
 from random_rules import LAST_TABLE, Generator
 from vantage_sdn import Client, VantageError
 
@@ -16,13 +16,13 @@ SEED = int(os.environ.get("VANTAGE_SEED", "1"))
 FIRST = 1000
 """The lowest cookie and priority of the random rules, which tells them from Vantage's own."""
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=1, apps=[])]
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def ovs():
     print("VANTAGE_SEED is", SEED)
-    with controllers(LAUNCHER, "--replicas", "1", "--timeout", "240", "--apps", ""), dummy_switches() as switches:
+    with dummy_switches() as switches:
         yield switches
 
 

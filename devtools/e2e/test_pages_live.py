@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,6 +10,10 @@ import openvswitch
 import pytest
 import run_pages
 from harness import eventually, remains
+from shared_cluster import DEFAULT_APPS
+
+NEEDS_OWN_CLUSTER = re.compile(r"vantage (cluster|backup|token create)|from=p1:1")
+"""Matches commands that change the cluster itself, or that show what has happened since its start."""
 
 
 @pytest.fixture
@@ -18,17 +23,27 @@ def empty_machine() -> Iterator[None]:
     eventually(lambda: not remains(), "the page leaves nothing running")
 
 
-def in_its_tier(page: Path) -> object:
+def shared_cluster_for(page: Path) -> list[pytest.MarkDecorator]:
+    """Returns the marker for a shared cluster like the one that the page starts, if the page can do with that."""
+    commands = [command.text for command in run_pages.commands(page)]
+    starts = list(filter(None, map(run_pages.NEW_CLUSTER.search, commands)))
+    if len(starts) != 1 or any(map(NEEDS_OWN_CLUSTER.search, commands)):
+        return []
+    apps = DEFAULT_APPS if starts[0]["apps"] is None else starts[0]["apps"].replace("+", " ").split()
+    return [pytest.mark.cluster(replicas=int(starts[0]["replicas"]), apps=apps)]
+
+
+def with_markers(page: Path) -> object:
     """Puts a page with experiments into the tier --release, because each takes minutes of both cores."""
     has_experiments = any(command.text.startswith("vantage experiment") for command in run_pages.commands(page))
-    tier = pytest.mark.release if has_experiments else pytest.mark.slow
-    return pytest.param(page, marks=tier, id=f"{page.parent.name}/{page.stem}")
+    markers = [pytest.mark.release] if has_experiments else [pytest.mark.slow, *shared_cluster_for(page)]
+    return pytest.param(page, marks=markers, id=f"{page.parent.name}/{page.stem}")
 
 
 @pytest.mark.usefixtures("empty_machine")
-@pytest.mark.parametrize("page", [in_its_tier(page) for page in run_pages.all_pages()])
-def test_should_print_what_the_page_shows(page: Path) -> None:
-    run_pages.run(page)
+@pytest.mark.parametrize("page", [with_markers(page) for page in run_pages.all_pages()])
+def test_should_print_what_the_page_shows(page: Path, request: pytest.FixtureRequest) -> None:
+    run_pages.run(page, use_running_cluster=bool(request.node.get_closest_marker("cluster")))
 
 
 def page_with(folder: Path, blocks: str) -> Path:

@@ -7,12 +7,10 @@ import sys
 import pytest
 from harness import (
     HOME,
-    LAUNCHER,
     LiveTest,
     Program,
     ScenarioProgram,
     await_convergence,
-    controllers,
     eventually,
     kill_replica,
 )
@@ -22,6 +20,7 @@ PYTHON = HOME / "python"
 
 
 @pytest.mark.alone
+@pytest.mark.cluster(replicas=3, apps=[])
 class ExamplesTest(LiveTest):
     """A ring in which nothing but the example forwards.
 
@@ -61,7 +60,6 @@ class ExamplesTest(LiveTest):
         eventually(lambda: len(self.vantage.links()) == (8 if up else 6), "the link has changed")
 
     def test_should_forward_with_each_example(self) -> None:
-        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240", "--apps", ""))
         self.net = ScenarioProgram("ring,4")
         self.addCleanup(self.net.end)
         self.vantage = Client()

@@ -14,14 +14,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import HOME, LAUNCHER, await_convergence, controllers, eventually, kill_replica, openvswitch
+from harness import HOME, LAUNCHER, await_convergence, eventually, kill_replica
 from test_forwarding_live import network, ofctl
 
 # isort: split
 from mininet.topo import Topo
 from vantage_sdn import Client, VantageError
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=3)]
 
 SECONDS = 90
 SUBNETS = [f"10.0.{n}.254/24" for n in (1, 2, 3)] + [f"fd00:{n}::fe/64" for n in (1, 2, 3)]
@@ -141,8 +141,7 @@ def command(*words: str) -> str:
 
 @pytest.fixture(name="net")
 def routed_ring() -> Iterator[Any]:
-    openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--timeout", "240"), network(Ring(), 3) as net:
+    with network(Ring(), 3) as net:
         configure("router", subnets=SUBNETS, routes=ROUTES)
         configure_hosts(net)
         await_rules(15, "table=10")
@@ -151,7 +150,6 @@ def routed_ring() -> Iterator[Any]:
 
 @pytest.fixture(name="linux")
 def seen_with_linux() -> str:
-    openvswitch.ensure_open_vswitch()
     with network(WithLinuxRouter(), 0) as net:
         router = net["r"]
         router.cmd("sysctl -w net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1")

@@ -9,7 +9,7 @@ import urllib.request
 from pathlib import Path
 
 import pytest
-from harness import LAUNCHER, LiveTest, Program, ScenarioProgram, cluster, controllers, eventually, openvswitch
+from harness import LAUNCHER, LiveTest, Program, ScenarioProgram, cluster, eventually, openvswitch
 
 pytestmark = pytest.mark.slow
 
@@ -66,8 +66,8 @@ class RyuTest(LiveTest):
         self.assertIn("a thread of the app runs", ryu.said)
         self.assertNotIn("Traceback", ryu.said)
 
+    @pytest.mark.cluster(replicas=1, apps=[])
     def test_should_join_a_running_vantage_and_forget_the_rules_of_an_earlier_network(self) -> None:
-        self.cleanup.enter_context(controllers(LAUNCHER, "--replicas", "1", "--timeout", "240", "--apps", ""))
         ryu = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
         self.addCleanup(ryu.process.kill)
         ryu.expect("ready: app gateway")

@@ -15,9 +15,9 @@ from harness import (
     SCENARIO,
     LiveTest,
     ScenarioProgram,
-    controllers,
     eventually,
     host_process,
+    learning_controllers,
     remains,
     role_controllers,
     run_mark,
@@ -32,7 +32,7 @@ class CommandsTest(LiveTest):
 
     def setUp(self) -> None:
         super().setUp()
-        self.cleanup.enter_context(controllers())
+        self.cleanup.enter_context(learning_controllers())
 
     def start(self, topo: str, *options: str) -> ScenarioProgram:
         scenario = ScenarioProgram(topo, *options)

@@ -9,21 +9,23 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, await_convergence, controllers, eventually, openvswitch
-from test_forwarding_live import network, ofctl, vantage
+from harness import await_convergence, eventually, vantage
+from test_forwarding_live import network, ofctl
 
 # isort: split
 from mininet.topo import SingleSwitchTopo
 from namespaces import socket_in
 
-pytestmark = [pytest.mark.slow, pytest.mark.kernel]
+pytestmark = [
+    pytest.mark.slow,
+    pytest.mark.kernel,
+    pytest.mark.cluster(replicas=1, apps=["forwarding", "balancer"], scope="module"),
+]
 
 
 @pytest.fixture(name="net", scope="module")
 def five_hosts() -> Iterator[Any]:
-    openvswitch.ensure_open_vswitch()
-    options = "--replicas", "1", "--timeout", "240", "--apps", "forwarding,balancer"
-    with controllers(LAUNCHER, *options), network(SingleSwitchTopo(5), 1) as net:
+    with network(SingleSwitchTopo(5), 1) as net:
         yield net
 
 

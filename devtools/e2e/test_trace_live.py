@@ -10,11 +10,11 @@ from typing import Any
 
 import cluster
 import pytest
-from harness import LAUNCHER, await_convergence, controllers, eventually, openvswitch
+from harness import LAUNCHER, await_convergence, await_discovery, eventually, vantage
 from mininet.topo import Topo
-from test_forwarding_live import API, network, vantage
+from test_forwarding_live import API, network
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=1, apps=["forwarding", "acl"], scope="module")]
 
 # The node that runs the commands, the fault, its repair, and the cause that the trace must name.
 FAULTS = [
@@ -59,17 +59,19 @@ class Office(Topo):
             self.addLink(self.addHost(name, ip=f"192.168.7.{address}/24"), self.addSwitch(switch))
         self.addLink("s1", "s2")
         self.addLink(self.addHost("isp", ip="192.0.2.2/24"), "s2")
-        # Each guest is silent until its test. The last two have the same address.
-        for number, address in enumerate((41, 42, 43, 44, 44), 1):
+        # Each of the following hosts belongs to one test, and is silent before it. guest4 and guest5 share an address.
+        for name, address in ("phone", 50), ("kiosk", 51), ("camera", 52):
+            self.addLink(self.addHost(name, ip=f"192.168.7.{address}/24"), "s1")
+        for number, address in enumerate((41, 42, 43, 44, 44, 46), 1):
             self.addLink(self.addHost(f"guest{number}", ip=f"192.168.7.{address}/24"), "s2")
 
 
 @pytest.fixture(name="net", scope="module")
 def office() -> Iterator[Any]:
-    openvswitch.ensure_open_vswitch()
-    with controllers(LAUNCHER, "--replicas", "1", "--apps", "forwarding,acl,fragments"), network(Office(), 1) as net:
+    with network(Office(), 1) as net:
         cluster.declare_hosts(API, net.switches)
         await_convergence()
+        assert verdict() == "laptop can reach web with ping."
         yield net
 
 
@@ -77,13 +79,13 @@ def run(*words: str) -> str:
     return subprocess.check_output([LAUNCHER, *words], text=True)
 
 
-def verdict(traffic: str = "ping") -> str:
-    return vantage(f"trace?from=laptop&to=web&traffic={traffic}", "POST")["verdict"]["sentence"]
+def verdict(traffic: str = "ping", sender: str = "laptop") -> str:
+    return vantage(f"trace?from={sender}&to=web&traffic={traffic}", "POST")["verdict"]["sentence"]
 
 
 def test_should_find_silent_hosts_by_their_names(net: Any) -> None:
-    output = subprocess.check_output([LAUNCHER, "trace", "laptop", "web"], text=True)
-    assert "\ns1-eth1 " in output and output.endswith("\nlaptop can reach web with ping.\n")
+    output = subprocess.check_output([LAUNCHER, "trace", "phone", "guest6"], text=True)
+    assert "\ns1-eth4 " in output and output.endswith("\nphone can reach guest6 with ping.\n")
     assert verdict("tcp/80").endswith("no program on web accepts connections to TCP port 80.")
 
 
@@ -306,10 +308,14 @@ def test_should_name_an_intent_that_has_failed(net: Any) -> None:
 
 
 def test_should_name_a_port_that_is_down_and_a_duplicate_address(net: Any) -> None:
-    assert verdict() == "laptop can reach web with ping."
+    assert verdict(sender="kiosk") == "kiosk can reach web with ping."
     net.configLinkStatus("s1", "s2", "down")
-    eventually(lambda: not vantage("links")["links"], "the link is gone")
-    await_convergence()
-    assert "port s1-eth3 is down" in verdict()
-    net["printer"].cmd("ip address add 192.168.7.10/24 dev printer-eth0")
-    assert "printer at s1-eth2 has the same address as laptop" in verdict()
+    try:
+        eventually(lambda: not vantage("links")["links"], "the link is gone")
+        await_convergence()
+        assert "port s1-eth3 is down" in verdict(sender="kiosk")
+        net["camera"].cmd("ip address add 192.168.7.51/24 dev camera-eth0")
+        assert "camera at s1-eth6 has the same address as kiosk" in verdict(sender="kiosk")
+    finally:
+        net.configLinkStatus("s1", "s2", "up")
+        await_discovery([API], 2, 1)

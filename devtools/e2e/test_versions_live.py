@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import pytest
 from harness import (
-    LAUNCHER,
     LiveTest,
     ScenarioProgram,
     await_paths,
-    controllers,
     eventually,
     kill_replica,
     openvswitch,
@@ -17,9 +15,9 @@ from vantage_sdn import Client
 
 
 @pytest.mark.slow
+@pytest.mark.cluster(replicas=3)
 class MixedVersionsTest(LiveTest):
     def test_should_forward_before_and_after_a_failover(self) -> None:
-        self.cleanup.enter_context(controllers(LAUNCHER, "--timeout", "240"))
         net, vantage = ScenarioProgram("ring,4"), Client()
         self.addCleanup(net.end)
         eventually(lambda: len(vantage.links()) == 8, "all switches have spoken OpenFlow 1.3")

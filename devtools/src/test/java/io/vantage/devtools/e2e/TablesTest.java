@@ -3,6 +3,7 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.devtools.e2e.lan.SharedReplicas;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.cluster.AccessApi;
@@ -11,7 +12,6 @@ import io.vantage.server.api.network.NameApi.NameRequest;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.client.ApiClient;
-import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -37,7 +37,7 @@ import org.openqa.selenium.Keys;
  * The tables and the changes of the web UI, in a browser, with three replicas and an emulated fat
  * tree.
  */
-@Tag("slow")
+@Tag("browser")
 class TablesTest {
   private static final Deque<AutoCloseable> STARTED = new ArrayDeque<>();
   private static ClusterProcesses cluster;
@@ -50,11 +50,7 @@ class TablesTest {
 
   @BeforeAll
   static void startEverything(@TempDir Path directory) throws IOException {
-    cluster =
-        started(
-            new ClusterProcesses(
-                directory.resolve("cluster"),
-                new LocalClusterPlan(3, 3, List.of("intents", "forwarding"), "text")));
+    cluster = SharedReplicas.with(List.of("intents", "forwarding"));
     EmulatedNetwork network =
         started(new EmulatedNetwork(Topologies.of("fattree,4"), cluster.controllers()));
     cluster.awaitNetwork(network.size());

@@ -2,16 +2,12 @@ package io.vantage.devtools.e2e.lan;
 
 import static io.vantage.Timeouts.TIMEOUT;
 
-import io.vantage.server.api.ApiException;
-import io.vantage.server.api.Json;
-import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppApi.AppResponse;
 import io.vantage.server.api.apps.AppApi.AppStateRequest;
 import io.vantage.server.api.apps.AppApi.RunState;
 import io.vantage.server.api.apps.AppOnReplica;
-import io.vantage.server.api.apps.IntentApi;
-import io.vantage.server.api.apps.IntentApi.IntentResponse;
+import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.network.SwitchApi;
 import io.vantage.server.api.network.SwitchApi.SwitchResponse;
 import io.vantage.server.api.network.TopologyApi;
@@ -24,11 +20,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Three replicas as processes, which the tests of this package use one after the other: to start
- * them takes more than most of what the tests do. Each test gets them as if they were new: all
- * alive, with its own apps, and without a trace of another network. For one thread.
+ * Three replicas as processes, which tests use one after the other: to start them takes more than
+ * most of what the tests do. Each test gets them as if they were new: all alive, with its own apps,
+ * and without a trace of another network. For one thread.
  */
-final class SharedReplicas {
+public final class SharedReplicas {
 
   /** The app that runs whatever a configuration lists. */
   private static final String FRAGMENTS = "fragments";
@@ -37,14 +33,16 @@ final class SharedReplicas {
 
   private final Scratch files;
   private final ClusterProcesses cluster;
+  private final byte[] emptyBackup;
 
   private SharedReplicas() throws IOException {
     files = Scratch.onDisk("vantage-shared");
     cluster = new ClusterProcesses(files.path(), new LocalClusterPlan(3, 3, List.of(), "text"));
+    emptyBackup = cluster.api(0, BackupApi.class).getBackup(/* stale= */ false).bytes();
   }
 
   /** Returns the replicas with these apps, started in this order, and no others. */
-  static ClusterProcesses with(List<String> apps) {
+  public static ClusterProcesses with(List<String> apps) {
     try {
       shared.ifPresent(SharedReplicas::tidy);
     } catch (IllegalStateException e) {
@@ -80,61 +78,35 @@ final class SharedReplicas {
         cluster.restart(replica);
       }
     }
-    ClusterProcesses.await("no intent and no app to be left", TIMEOUT, this::removeIntentsAndApps);
     forgetNetwork(cluster, TIMEOUT);
+    ClusterProcesses.await("no app and no setting to be left", TIMEOUT, this::restoreEmptyState);
   }
 
-  /** Asks for what is still to go; returns whether that was nothing. */
-  private boolean removeIntentsAndApps() {
-    IntentApi intentApi = cluster.api(0, IntentApi.class);
-    List<IntentResponse> intents = intentApi.listIntents(Optional.empty());
-    intents.forEach(intent -> intentApi.removeIntent(new Key(intent.id())));
-    boolean none = intents.isEmpty();
-    for (AppResponse app : apps().listApps()) {
-      if (!app.builtIn()) {
-        apps().removeApp(app.name());
-        none = false;
-      } else if (!app.name().equals(FRAGMENTS) && !isEverywhere(app, AppOnReplica.State.STOPPED)) {
-        if (app.desiredState() == RunState.RUNNING) {
-          setState(app.name(), RunState.STOPPED);
-        }
-        none = false;
-      }
-    }
-    return none;
+  /** Returns whether all apps had stopped before, because a running app may write again. */
+  private boolean restoreEmptyState() {
+    boolean haveStopped =
+        apps().listApps().stream()
+            .filter(app -> !app.name().equals(FRAGMENTS))
+            .allMatch(app -> isEverywhere(app, AppOnReplica.State.STOPPED));
+    cluster
+        .api(0, BackupApi.class)
+        .restoreBackup(
+            new BackupApi.ApplyOptions(/* dryRun= */ false, /* limit= */ 1), emptyBackup);
+    return haveStopped;
   }
 
-  /** With the settings that it has by default, whatever another test has configured. */
   private void start(String app) {
     ClusterProcesses.await(
         app + " to be started",
         TIMEOUT,
         () -> {
-          setState(app, RunState.RUNNING);
+          apps().setStateOfApp(app, new AppStateRequest(RunState.RUNNING));
           return true;
         });
     ClusterProcesses.await(
         app + " to run at every replica",
         TIMEOUT,
         () -> isEverywhere(apps().getApp(app), AppOnReplica.State.RUNNING));
-    ClusterProcesses.await(
-        app + " to forget its settings",
-        TIMEOUT,
-        () -> {
-          try {
-            apps().putSettingsOfApp(app, Json.MAPPER.createObjectNode());
-          } catch (ApiException e) {
-            if (e.status() != ApiException.NOT_FOUND) { // it has none
-              throw e;
-            }
-          }
-          return true;
-        });
-  }
-
-  /** Every such request starts an app anew, also one that runs. */
-  private void setState(String app, RunState state) {
-    apps().setStateOfApp(app, new AppStateRequest(state));
   }
 
   /** Returns whether the latest request has led to this state at all replicas. */
