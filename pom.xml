@@ -71,11 +71,6 @@
     <!-- Later versions create a kind of thread pool that the simulator lacks. -->
     <awaitility.version>4.3.0</awaitility.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
-    <!-- More than one where tests wait, or take long. -->
-    <test.processes>1</test.processes>
-    <!-- Parallel JVMs for tests that start replicas. More than one needs scripts/bin/java. -->
-    <test.clusters>1</test.clusters>
-    <test.timeout>15m</test.timeout>
     <junit.version>5.14.4</junit.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.1</axe.version>
@@ -83,6 +78,15 @@
 
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+
+    <!-- A test has a tag if it needs more than a JDK, or much time (ADR 30). 'mvn test' runs those without one. -->
+    <groups>none()</groups>
+    <!-- The JVMs for a module's tests. Each takes seconds to warm up, so only the modules that all others wait for have more. -->
+    <test.processes>1</test.processes>
+    <!-- The same for tests that start replicas. More than one needs the namespaces of scripts/bin/java. -->
+    <test.clusters>1</test.clusters>
+    <test.timeout>15m</test.timeout>
+    <surefire.runOrder>alphabetical</surefire.runOrder>
 
     <!-- Atomix reads private fields of java.util for its zero-copy collections. -->
     <!-- The JVMs of tests need these options of scripts/run-java too. -->
@@ -551,8 +555,6 @@
             <!-- The simulator attaches to its own JVM; without these it needs another one, and at most 10 s. -->
             <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <forkCount>${test.processes}</forkCount>
-            <!-- A fixed order, in which no long test comes last and runs alone. -->
-            <runOrder>alphabetical</runOrder>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -619,19 +621,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -669,14 +658,26 @@
       </build>
     </profile>
     <profile>
-      <!-- What only developers need; the launcher builds with -Dmaven.test.skip and goes without. -->
-      <id>checks</id>
+      <!-- A test that is named with -Dtest runs whatever its tags are. -->
+      <id>named-tests</id>
       <activation>
         <property>
-          <name>!maven.test.skip</name>
+          <name>test</name>
         </property>
       </activation>
+      <properties>
+        <groups>any() | none()</groups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone sees only what is compiled. So scripts/lint compiles everything, into an empty directory. -->
+      <id>lint</id>
+      <properties>
+        <groups>architecture</groups>
+      </properties>
       <build>
+        <!-- ArchUnit recognises the classes of tests by the name target/test-classes. -->
+        <directory>${maven.multiModuleProjectDirectory}/target/lint/${project.artifactId}/target</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

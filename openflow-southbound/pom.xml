@@ -13,10 +13,6 @@
   <artifactId>openflow-southbound</artifactId>
   <name>Vantage: OpenFlow southbound</name>
 
-  <properties>
-    <test.processes>${test.clusters}</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>

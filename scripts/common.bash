@@ -39,17 +39,6 @@ use_jdk() {
 # Succeeds if Open vSwitch can use the kernel's datapath. It loads the module if necessary, as Open vSwitch would.
 has_kernel_datapath() { [ -d /sys/module/openvswitch ] || /sbin/modprobe openvswitch 2>/dev/null; }
 
-# Removes the compiled classes if a source file has been moved or deleted since the last build, for example by
-# 'git pull'. Maven would keep the old class names in META-INF/services, and every command would then fail.
-forget_removed_sources() {
-  local list=$home/target/sources sources
-  sources=$(cd "$home" && find ./*/src -name '*.java' | sort)
-  if ! [ -f "$list" ] || [ -n "$(comm -23 "$list" - <<<"$sources")" ]; then
-    rm -rf "$home"/*/target/{classes,test-classes}
-  fi
-  echo "$sources" >"$list"
-}
-
 # Gives the files that root has built, for example through 'sudo mn', to the owner of the sources. Otherwise the owner
 # could not build again.
 restore_owner() {

@@ -14,7 +14,7 @@
   <name>Vantage: server</name>
 
   <properties>
-    <test.processes>${test.clusters}</test.processes>
+    <test.processes>3</test.processes>
   </properties>
 
   <dependencies>

@@ -13,10 +13,6 @@
   <artifactId>testbed</artifactId>
   <name>Vantage: testbed</name>
 
-  <properties>
-    <test.processes>${test.clusters}</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>

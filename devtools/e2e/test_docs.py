@@ -1,4 +1,4 @@
-"""Builds the documentation site with Sphinx, and checks the prose with Vale."""
+"""Builds the documentation site with Sphinx, and tests the check of the prose."""
 
 from __future__ import annotations
 
@@ -71,10 +71,6 @@ def test_should_not_build_with_a_broken_link(tmp_path: Path) -> None:
 def test_should_keep_the_reference_in_the_repository_up_to_date() -> None:
     outdated = [page.name for page, text in COMMITTED.items() if page.read_text() != text]
     assert not outdated, "'./vantage docs' has updated these pages. Commit them"
-
-
-def test_should_follow_the_rules_for_prose() -> None:
-    assert check_prose.findings(check_prose.pages() + check_prose.sources()) == []
 
 
 def test_should_find_bad_prose_in_pages_and_messages(tmp_path: Path) -> None:

@@ -17,9 +17,11 @@ import io.vantage.kit.FakeHost;
 import io.vantage.model.rule.FlowRule;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All apps together, in a network without traffic. */
+@Tag("slow")
 class IdleTest {
   @Test
   void shouldCommitNothingThoughASwitchRefusesRules() {

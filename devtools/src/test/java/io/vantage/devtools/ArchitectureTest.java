@@ -24,6 +24,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.vantage.cluster.ClusterMessaging;
@@ -42,6 +43,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Checks the rules that span modules, and those of the apps and the server. */
+@ArchTag("architecture")
 @AnalyzeClasses(
     packages = "io.vantage",
     importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})

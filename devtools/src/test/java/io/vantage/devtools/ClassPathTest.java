@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the class paths of the JVMs that the launcher starts. */
+@Tag("processes")
 class ClassPathTest {
   private static final String TOOLS = "(testbed|simulator|byte-buddy)-.*";
   private static final String DEVTOOLS = "(devtools|commonmark)-.*|.*-tests\\.jar";

@@ -30,6 +30,7 @@ class LauncherTest {
           "scripts/install",
           "scripts/run-java",
           "scripts/test",
+          "scripts/test-subjects.txt",
           "server/src/main/resources/io/vantage/server/doctor.sh");
   private static final List<String> TOOLS =
       List.of(
@@ -41,6 +42,7 @@ class LauncherTest {
           "head",
           "id",
           "nproc",
+          "paste",
           "readlink",
           "sed",
           "sort",
@@ -89,6 +91,12 @@ class LauncherTest {
       throws IOException {
     assertThat(vantage(words)).startsWith(answer);
     assertThat(clone.resolve("target")).doesNotExist();
+  }
+
+  @Test
+  void shouldListTheSubjectsOfTheSlowTests() throws IOException {
+    assertThat(vantage("test --help")).containsPattern("\n  forwarding +switching");
+    assertThat(vantage("test --slow routing")).contains("no subject routing", "cluster openflow");
   }
 
   @Test

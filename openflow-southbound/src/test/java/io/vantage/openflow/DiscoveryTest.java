@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,7 @@ class DiscoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldFindEveryLinkOfARandomNetworkWhileLeadershipMoves() {
     long seed = 7;
     Random random = new Random(seed);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ class GroupTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldNotKeepRulesWaitingForGroupsThatTheSwitchHasNoRoomFor() {
     sw.limitGroups(0);
     sw.installSlowly(Duration.ofMillis(20));

@@ -27,12 +27,14 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Three switches in a ring, through random requests and faults: every switch ends with one master,
  * and with exactly the rules, groups and links that the cluster shows. The second switch knows only
  * one replica. A repetition is a seed.
  */
+@Tag("slow")
 class LivesTest {
   private static final int REPLICAS = 3;
   private static final int PARTITIONS = 3;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.assertj.core.groups.Tuple;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rules that the switch refuses, for ever or for now. */
@@ -107,6 +108,7 @@ class RefusalTest {
 
   /** The next comparison comes before a round of retries is over. */
   @Test
+  @Tag("slow")
   void shouldBackOffOnASlowSwitchThatHasNoRoomForManyRules() {
     sw.installSlowly(Duration.ofMillis(20));
     sw.refuse(rule -> rule.priority() >= 8 ? Optional.of(TABLE_FULL) : Optional.empty());

@@ -101,7 +101,7 @@ class PortsTest {
   }
 
   private static void vantage(String... words) {
-    assertThat(Main.commandLine().setOut(new PrintWriter(new StringWriter())).execute(words))
+    assertThat(Main.commandLine(words).setOut(new PrintWriter(new StringWriter())).execute(words))
         .isZero();
   }
 

@@ -12,6 +12,7 @@ import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +57,7 @@ class RuleTextFuzzTest extends FuzzTarget {
 
   @ParameterizedTest
   @ValueSource(strings = {"%s", "%s=1", "in_port=%s", "ip,ip_dst=%s", "output:%s"})
+  @Tag("slow")
   void shouldRefuseAWordOfFourMegabytes(String form) throws Exception {
     assertThat(check(form.formatted("1".repeat(4_000_000)).getBytes(UTF_8))).isFalse();
   }

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * network has no equal paths and one backend, because the two switches have different hash
  * functions. {@code -Dseed=N} tries other frames.
  */
+@Tag("openvswitch")
 class DatapathAgainstOpenVSwitchTest implements Datapath.Outlet {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int CONVERSATIONS = 1500;

@@ -2,9 +2,9 @@ package io.vantage.apps.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Ordering;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +34,10 @@ class RuleListTest {
         changed += after[at] == before[at] ? 0 : 1;
       }
       list = new ArrayList<>(Arrays.stream(after).boxed().toList());
-      assertThat(list).isSortedAccordingTo(Comparator.reverseOrder()).doesNotHaveDuplicates();
-      assertThat(list).allMatch(priority -> priority > 20_000 && priority <= 30_000);
+      assertThat(list)
+          .matches(Ordering.<Integer>natural().reverse()::isStrictlyOrdered, "descending");
+      assertThat(after[0]).isLessThanOrEqualTo(30_000);
+      assertThat(after[size]).isGreaterThan(20_000);
     }
 
     assertThat(changed)

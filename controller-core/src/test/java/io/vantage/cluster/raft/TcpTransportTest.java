@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class TcpTransportTest {
 
   /** By another one than that which has much to apply. */
   @Test
+  @Tag("slow")
   void shouldReplaceALeaderWhoseProcessEndsBeforeTheElectionTimeout() {
     Duration election = Duration.ofSeconds(6);
     try (LocalCluster cluster = cluster((int) election.toMillis(), 600).start()) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** A user logs in to the web UI of one replica with Chromium. {@link PageTest} covers the rest. */
-@Tag("slow")
+@Tag("browser")
 class PageLoginTest {
   private static final String NETWORK_IS_SHOWN =
       "!document.getElementById('login')?.open"

@@ -59,7 +59,7 @@ import org.openqa.selenium.Keys;
  * an emulated wide-area network. On the same replicas, SEER leads away from a delayed one.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
+@Tag("browser")
 class PageTest {
 
   private static final Duration PING = Duration.ofSeconds(5);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user tries out the REST API in Swagger UI, with Chromium. */
-@Tag("slow")
+@Tag("browser")
 class SwaggerUiTest {
   @Test
   void shouldChangeWithAPastedTokenAndReadWithTheLoginOfTheWebUi(@TempDir Path directory)

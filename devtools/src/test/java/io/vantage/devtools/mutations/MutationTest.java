@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** If this test fails after a refactoring, update the file in devtools/mutations that it names. */
+@Tag("slow")
 class MutationTest {
   private static final Path CHECKOUT = Path.of(System.getProperty("vantage.home"));
 

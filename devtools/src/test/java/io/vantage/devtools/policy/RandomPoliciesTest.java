@@ -8,6 +8,7 @@ import io.vantage.simulator.Simulation;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every packet's fate is that of the old or the new settings, never neither. Runs the seeds of the
  * property {@code seeds}, such as {@code -Dseeds=1..1000}; by default a few.
  */
+@Tag("slow")
 class RandomPoliciesTest {
   /** Jackson reads the calendar when it is first used, which a simulation refuses. */
   @BeforeAll

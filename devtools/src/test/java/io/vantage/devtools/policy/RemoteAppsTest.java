@@ -36,6 +36,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Remote apps on three real replicas in simulated time. Numbered frames enter three switches at
  * port 1; the port where one leaves tells which app has claimed it.
  */
+@Tag("slow")
 class RemoteAppsTest {
   private static final int TYPE = 0x88b5;
   private static final int FIRST = 2;

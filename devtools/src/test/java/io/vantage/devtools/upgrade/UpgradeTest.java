@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a rolling upgrade of real processes from this build to the {@link NextRelease}, as
  * docs/operations/upgrade.md describes it. It prints the pauses that clients see.
  */
-@Tag("slow")
+@Tag("processes")
 class UpgradeTest {
   private enum Release {
     CURRENT,

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A switch that is connected to r1, and r2 that uses the connection, over real sockets. */
@@ -147,6 +148,7 @@ class ConnectionRelaysTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldRelayAConnectionForLongerThanItsOwnSwitchesMayBeSilent() throws Exception {
     sw.close();
     owner.server.close();
@@ -170,6 +172,7 @@ class ConnectionRelaysTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldKnowASwitchThatConnectsAgainWhileItsOldConnectionIsRelayed() throws Exception {
     owner.reachability.connected(DPID);
     open();

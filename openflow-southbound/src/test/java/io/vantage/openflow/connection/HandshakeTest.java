@@ -11,6 +11,7 @@ import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,6 +159,7 @@ class HandshakeTest extends ServerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void shouldAskAgainForLatePortsAndNeverAnnounceASwitchWithoutThem(boolean answers)
       throws Exception {
     restart(handshakeWithin(Duration.ofSeconds(1)));
@@ -195,6 +197,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldKeepAConnectionWhoseHandshakeWasInTime() throws Exception {
     restart(handshakeWithin(Duration.ofSeconds(2)));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
@@ -206,6 +209,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldReplaceAnOlderConnectionOfTheSameSwitchAfterItsEnd() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       SwitchChannel first = listener.connected();
@@ -221,6 +225,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldSendAtOnceToASwitchThatHasReplacedItsOlderConnection() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
@@ -239,6 +244,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldKeepAConnectionWhoseSuccessorEndsBeforeItTakesOver() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       listener.connected();
@@ -249,6 +255,7 @@ class HandshakeTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldKeepASwitchThatAnswersWhenADuplicateConnects() throws Exception {
     try (RawSwitch older = new RawSwitch(address()).handshake13(1)) {
       listener.connected();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.southbound.SwitchChannel;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +50,7 @@ class LivenessTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldGiveEveryEchoRequestItsWholeTimeout() throws Exception {
     waitForAnEcho(Duration.ofSeconds(2));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {
@@ -67,6 +69,7 @@ class LivenessTest extends ServerTest {
   /** One that reads nothing more gets no rules, whatever it sends. */
   @ParameterizedTest
   @ValueSource(ints = {10, 1, 3, 4})
+  @Tag("slow")
   void shouldHangUpOnASwitchThatSendsMessagesButNoAnswers(int type) throws Exception {
     waitForAnEcho(Duration.ofMillis(300));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {

@@ -43,10 +43,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Everything a channel can do, with a bridge of Open vSwitch, in both versions. Needs root. */
+@Tag("openvswitch")
 class OpenVSwitchTest {
   private static final String BRIDGE = "vantage-of";
 

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RequestTest extends ServerTest {
@@ -148,6 +149,7 @@ class RequestTest extends ServerTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldFailRequestsWithoutAnAnswerByTheirDeadline() throws Exception {
     restart(requestsWithin(Duration.ofMillis(200)));
     try (RawSwitch peer = new RawSwitch(address()).handshake13(1)) {

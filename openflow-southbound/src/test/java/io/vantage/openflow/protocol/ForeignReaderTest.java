@@ -11,12 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What Open vSwitch reads in our bytes: an opinion of which nothing comes from this project. */
+@Tag("openvswitch")
 class ForeignReaderTest {
   private static final DatapathId DPID = new DatapathId(1);
 

@@ -29,12 +29,14 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @InVirtualTime
+@Tag("slow")
 class BadInputTest {
   private static final int[][] DELAYS = {{}, {6}, {10, 14}};
   private static final double[] WRONG = {

@@ -14,6 +14,7 @@ import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class DeadReplicaTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldGoOnPredictingWithoutADeadReplica() throws InterruptedException {
     try (SeerCluster cluster = new SeerCluster(3, directory, DefaultSettings.of("seer-ols"));
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(50))) {

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ class LivePlacementTest {
 
   /** Without that, the successor would have every replica lead again, to learn what it is like. */
   @Test
+  @Tag("slow")
   void shouldGoOnWithFittedModelsAfterAChangeOfElector() throws InterruptedException {
     ReplicaId second = SeerCluster.id(2);
     try (SeerCluster cluster = cluster(3, "seer-ols");
@@ -155,6 +157,7 @@ class LivePlacementTest {
   /** It ends by itself; and only the leader could hand over. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
+  @Tag("slow")
   void shouldNotMoveALeaderThatStallsOnce(int elector) throws InterruptedException {
     try (SeerCluster cluster = cluster(3, "vantage");
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(50))) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ class MovesTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void shouldFailNoOperationDuringAHundredMoves() {
     try (SeerCluster cluster = restless(600, () -> {});
         Clients clients = new Clients(cluster, cluster.ids(), Duration.ofMillis(5))) {

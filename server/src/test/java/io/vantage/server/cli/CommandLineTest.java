@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -345,6 +346,7 @@ class CommandLineTest {
 
   /** Like the replicas of a local cluster, which also have long command lines. */
   @Test
+  @Tag("python")
   void shouldNotMistakeAnotherAddressForThatOfThePort() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         Holder other = Holder.at("127.0.0.2", taken.getLocalPort())) {
@@ -357,6 +359,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("python")
   void shouldSayHowToEndAnotherRun() throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
@@ -370,6 +373,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("python")
   void shouldNameTheProgramThatUsesAPortOfAReplica(@TempDir Path directory) throws IOException {
     LocalReplica replica = new LocalReplica(200, directory);
     PortUserFinder.requireFree(replica);
@@ -390,6 +394,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("python")
   void shouldNotDeleteTheStateOfARunningController(@TempDir Path run) throws IOException {
     Path lock = Files.createDirectory(run.resolve("data")).resolve("lock");
     try (Holder other =

@@ -6,6 +6,7 @@ import io.vantage.server.rest.TestApi;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class WaitingCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldWarnIfTheSwitchesDoNotCatchUp() {
     api.pendingWork.addAll(Collections.nCopies(1_000, "r1: the spanning tree is changing"));
 

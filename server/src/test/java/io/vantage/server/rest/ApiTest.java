@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -431,6 +432,7 @@ class ApiTest {
 
   /** The leader has moved, although SEER may move it again. */
   @Test
+  @Tag("slow")
   void shouldReportALeadershipTransferThoughNothingCanBeCommittedForSeer() {
     choose("rtt-only");
     api.cluster.stopCommits(PartitionId.SYSTEM);

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class EventLimitsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldSendAwayWhoDoesNotReadAndKeepTheOthersGoing() throws IOException {
     EventTap reader = EventTap.open(api.url(), "?partition=p1", "");
     taps.add(reader);

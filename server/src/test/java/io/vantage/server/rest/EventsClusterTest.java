@@ -56,10 +56,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the event streams of three replicas with the real Raft implementation in this JVM. */
+@Tag("slow")
 class EventsClusterTest {
   private static final int RULES = 150;
   private static final String START = "system:0.0,p1:0.0,p2:0.0";

@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -139,6 +140,7 @@ class PacketSocketTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldExplainInvalidMessagesAndGoOn() throws Exception {
     Client client = new Client(API.url());
     client.ask("{'type':'subscribe','app':'sloppy'}");

@@ -30,6 +30,7 @@ class DemoTest {
   }
 
   @Test
+  @Tag("mininet")
   void shouldShowThatSeerMovesADelayedLeaderOnOpenVSwitch() {
     assertThat(demo("")).as("%s", err).isZero();
 
@@ -45,7 +46,7 @@ class DemoTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("processes")
   void shouldShowTheSameOnEmulatedSwitchesAsJson() throws IOException {
     assertThat(demo("--embedded --topology ring,5 --json")).as("%s", err).isZero();
 
@@ -62,6 +63,7 @@ class DemoTest {
   }
 
   @Test
+  @Tag("processes")
   void shouldSayWhichStepFailedAndWhyAndWhereTheLogsAre() throws IOException {
     InetAddress second = InetAddress.getByName("127.0.0.2");
     try (ServerSocket taken = new ServerSocket(LocalReplica.OPENFLOW_PORT, 1, second)) {

@@ -32,7 +32,7 @@ class ExperimentCommandTest {
 
   private int execute(String words) {
     out.getBuffer().setLength(0);
-    return Main.commandLine()
+    return Main.commandLine(words.split(" "))
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(words.split(" "));
@@ -68,6 +68,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldWriteRawDelaysThatGiveTheSummaryAndRepeatThemForTheSameSeed() throws Exception {
     JsonNode rows = json(SHORT + "--strategy vantage --out " + directory);
     Path delays = directory.resolve("requests.csv");
@@ -100,6 +101,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldCompareAStrategyFromAJar() throws IOException {
     assertThat(compare(movingTo("r3"))).as(err.toString()).isZero();
 
@@ -112,6 +114,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldNotRateAJarThatFailsOrLeaveOlderResults() throws IOException {
     Files.createFile(directory.resolve("command.txt"));
     Path older = Files.createFile(directory.resolve("results.json"));
@@ -129,6 +132,7 @@ class ExperimentCommandTest {
    * row.
    */
   @Test
+  @Tag("slow")
   void shouldAddRecordedJitterToTheDelays() throws IOException {
     Files.writeString(inputs.resolve("pings"), "time=30.0 ms\ntime=50.0 ms\n");
     Path file = Files.writeString(inputs.resolve("my.conf"), "jitter = pings");
@@ -189,6 +193,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("python")
   void shouldGiveTheSameFiguresWhenContinuedOrMerged() throws IOException {
     String strategy =
         python(
@@ -217,6 +222,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("python")
   void shouldRepeatOnlyTheRunsOfAStrategyWhoseHelperHasChanged() throws IOException {
     String words =
         tiny("a")
@@ -231,6 +237,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("python")
   void shouldEndWithTheTracebackOfAPythonStrategy() throws IOException {
     assertThat(execute(tiny("a") + python("def decide(c):\n  c.move_leader('p1', 'r9')")))
         .isEqualTo(1);
@@ -242,6 +249,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldLetAJarMoveASwitch() throws IOException {
     byte[] jar =
         AppJars.strategy(
@@ -260,6 +268,7 @@ class ExperimentCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldReportTheRepairsOfEachUsableNetworkInAFolder() throws Exception {
     String pair =
         "graph [ node [ id 1 ] node [ id 2 ] node [ id 3 ] edge [ source 1 target 2 delay 4 ] ";

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vantage cluster} as people with different homes type it on one machine. */
-@Tag("slow")
+@Tag("processes")
 class ClusterCommandsTest {
   @TempDir private Path directory;
 

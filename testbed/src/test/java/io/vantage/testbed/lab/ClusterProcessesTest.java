@@ -13,10 +13,12 @@ import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that a bench or an experiment has started. */
+@Tag("processes")
 class ClusterProcessesTest {
 
   @TempDir private Path directory;

@@ -66,7 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
  * another client adds rules there. Prints what that costs. {@code -Dreplicas=3} tries it in a
  * cluster.
  */
-@Tag("slow")
+@Tag("processes")
 class OverloadTest {
   private static final int REPLICAS = Integer.getInteger("replicas", 1);
   private static final int RULES = 100_000;

@@ -9,11 +9,13 @@ import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
+@Tag("slow")
 class PacketInLoadTest {
   private static LoadReport run(ToyController controller, String... more) throws IOException {
     return new PacketInLoad(options(controller.address(), more)).run();

@@ -29,11 +29,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who leads, with SEER, when replicas are drained or end. */
 @InVirtualTime
+@Tag("slow")
 class LeadersTest {
   private static final int PARTITIONS = 4;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

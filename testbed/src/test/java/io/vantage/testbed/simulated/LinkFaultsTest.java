@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links that fall silent and ports that flap, in a ring of switches with three replicas. */
 @InVirtualTime
+@Tag("slow")
 class LinkFaultsTest {
   private static final int PARTITIONS = 2;
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * them.
  */
 @InVirtualTime
+@Tag("slow")
 class PartialPartitionTest {
   private static final Duration PROMISED = Duration.ofSeconds(5);
   private static final List<PartitionId> PARTITIONS =

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vantage flow list --json} and {@code ovs-ofctl} agree on every rule of a switch. */
-@Tag("slow")
+@Tag("mininet")
 class FlowsOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final DatapathId DPID = new DatapathId(1);
@@ -145,10 +145,8 @@ class FlowsOnOpenVSwitchTest {
 
   private static JsonNode flows(int number) throws IOException {
     StringWriter out = new StringWriter();
-    int code =
-        Main.commandLine()
-            .setOut(new PrintWriter(out))
-            .execute("flows", "" + number, "--json", "--url", "http://127.0.0.1:8181");
+    String[] words = {"flows", "" + number, "--json", "--url", "http://127.0.0.1:8181"};
+    int code = Main.commandLine(words).setOut(new PrintWriter(out)).execute(words);
     assertThat(code).isZero();
     return JSON.readTree(out.toString()).path("flows");
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosts get their addresses, and hear of each other's, from the cluster, whoever leads it; so do
  * people of ports that go up and down again and again.
  */
-@Tag("slow")
+@Tag("mininet")
 class HostServicesTest {
 
   /** What udhcpc calls; Debian's own would change the name servers of this machine. */

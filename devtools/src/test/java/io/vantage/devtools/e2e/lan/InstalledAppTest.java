@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new app is written, installed, replaced, and lives beside apps that misbehave. */
-@Tag("slow")
+@Tag("mininet")
 class InstalledAppTest {
 
   /** For pings that nothing is to answer: longer than any app takes. */
@@ -50,7 +50,7 @@ class InstalledAppTest {
   @TempDir Path directory;
 
   private int vantage(String... words) {
-    return Main.commandLine().execute(words);
+    return Main.commandLine(words).execute(words);
   }
 
   private Path jar(String name, byte[] content) throws IOException {

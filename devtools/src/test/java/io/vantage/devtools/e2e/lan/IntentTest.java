@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replicas fail. The figures in the documentation are those of {@code
  * -Dvantage.topology=internet2}.
  */
-@Tag("slow")
+@Tag("mininet")
 class IntentTest {
   private static final Duration INTERVAL = Duration.ofMillis(50);
   private static final Key INTENT = new Key("pair");

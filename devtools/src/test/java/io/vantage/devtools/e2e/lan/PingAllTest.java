@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every host reaches every other, on Open vSwitch, with three replicas. One cluster meets all
  * topologies, and has to forget each before the next: the switches have the same numbers.
  */
-@Tag("slow")
+@Tag("mininet")
 class PingAllTest {
 
   @TempDir static Path directory;

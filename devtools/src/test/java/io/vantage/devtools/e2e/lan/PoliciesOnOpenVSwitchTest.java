@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An access list, a limit, a mirror, segments and a load balancer on a ring of four switches with
  * two hosts each: h1 and h2 are at s1, h3 and h4 at s2, and so on.
  */
-@Tag("slow")
+@Tag("mininet")
 class PoliciesOnOpenVSwitchTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final DatapathId S1 = new DatapathId(1);

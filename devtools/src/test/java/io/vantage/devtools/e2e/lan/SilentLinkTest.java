@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Open vSwitch returns the probes that go through its own table, which the verdict needs. */
-@Tag("slow")
+@Tag("mininet")
 class SilentLinkTest {
 
   @TempDir Path directory;

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What users do to single switches, from the command line, at replicas that are not their master.
  * In a ring of four, port 1 of each switch has a host.
  */
-@Tag("slow")
+@Tag("mininet")
 class SwitchFeaturesTest {
 
   @TempDir static Path directory;
@@ -254,7 +254,9 @@ class SwitchFeaturesTest {
     String master = getSwitch(dpid).master().map(ReplicaId::name).orElse("");
     String url = lab.cluster().replicas().get(master.equals("r1") ? 1 : 0).url();
     String[] words = (command.formatted(dpid) + " --url " + url).split(" ");
-    assertThat(Main.commandLine().setOut(out).setErr(out).execute(words)).as("%s", text).isZero();
+    assertThat(Main.commandLine(words).setOut(out).setErr(out).execute(words))
+        .as("%s", text)
+        .isZero();
 
     return text.toString();
   }

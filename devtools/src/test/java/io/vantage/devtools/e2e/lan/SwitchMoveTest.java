@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * Every switch is moved through all partitions, and then every replica is killed, on emulated
  * switches and three processes.
  */
-@Tag("slow")
+@Tag("processes")
 class SwitchMoveTest {
   private static final int SWITCHES = 4;
 
@@ -41,7 +41,7 @@ class SwitchMoveTest {
     try (EmulatedNetwork network =
         new EmulatedNetwork(Topologies.of("ring," + SWITCHES), cluster.controllers())) {
       cluster.awaitNetwork(network.size());
-      assertThat(network.pingAll().lossPercent()).isZero();
+      assertThat(network.pingAll().unanswered()).isEmpty();
       List<DatapathId> switches = List.of(new DatapathId(1), new DatapathId(2), new DatapathId(3));
       try (CommandLoad load = new CommandLoad(cluster.clients(), switches, 4, PAUSE)) {
         LabNetwork.RunningPings running = network.startPings(Duration.ofMillis(20));

@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,14 +99,12 @@ class BackupCommandsTest {
   private static Printed run(TestApi at, Object... words) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
-    Stream<String> all =
-        Stream.concat(Stream.of(words).map(Object::toString), Stream.of("--url", at.url()));
-    CommandLine vantage = Main.commandLine();
+    String[] all =
+        Stream.concat(Stream.of(words).map(Object::toString), Stream.of("--url", at.url()))
+            .toArray(String[]::new);
+    CommandLine vantage = Main.commandLine(all);
     int code =
-        vantage
-            .setOut(new PrintWriter(out, true))
-            .setErr(new PrintWriter(err, true))
-            .execute(all.toArray(String[]::new));
+        vantage.setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true)).execute(all);
     return new Printed(code, out.toString(), err.toString());
   }
 
@@ -363,6 +362,7 @@ class BackupCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void shouldHandleAHundredThousandRules() throws IOException {
     List<FlowRule> rules =
         IntStream.range(0, 100_000)

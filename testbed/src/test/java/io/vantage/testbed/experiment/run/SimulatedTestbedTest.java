@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks SEER and the measurements with the real replicas and simulated switches. */
+@Tag("slow")
 class SimulatedTestbedTest {
   private static final String DATA_CENTRE =
       "topology = \"ring,6\", workload = packet-ins, cost = 1ms, scenario = quiet, warm-up = 0s, ";
