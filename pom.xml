@@ -667,6 +667,8 @@
       </activation>
       <properties>
         <groups>any() | none()</groups>
+        <!-- Otherwise, the first module that lacks this test would end the build. -->
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>

@@ -1,7 +1,7 @@
 """Prints the last lines of `./vantage test`: what failed, the command that repeats it, and the number of tests.
 
 It reads the JUnit reports of Maven and pytest. The arguments are further problems, such as a failed build.
-$JAVA_TESTS has the names that the user asked for, and $TIER the tier.
+$NAMES has the names that the user asked for, and $TIER the tier.
 The exit code is 0 only if a test ran, and nothing failed.
 """
 
@@ -53,7 +53,9 @@ def cases(report: Path, problems: list[str]) -> list[ElementTree.Element]:
 
 
 def names_a_test(pattern: str, results: list[Result]) -> bool:
-    """Returns whether a test ran for a name such as `RoleTest`, `a.b.RoleTest` or `FlowTest#shouldInstall*`."""
+    """Returns whether a test ran for a name such as `a.b.RoleTest`, `FlowTest#shouldInstall*` or `test_app.py`."""
+    if pattern.endswith(".py"):
+        return any(result.group == Path(pattern).name for result in results)
     group = re.split("[./]", pattern.partition("#")[0].removesuffix(".java"))[-1] or "*"
     methods = (pattern.partition("#")[2] or "*").split("+")
     return any(
@@ -113,10 +115,10 @@ def main(problems: list[str]) -> int:
         seconds[result.group] += result.seconds
     if results:
         print("The slowest were", ", ".join(f"{group} ({time:.0f} s)" for group, time in seconds.most_common(SLOWEST)))
-        print(f"{len(java)} Java tests and {len(python)} Python tests ran.")
+        print(f"Tests that ran: {len(java)} in Java, and {len(python)} in Python.")
     if not problems:
-        wanted = os.environ.get("JAVA_TESTS", "").replace(",", " ").split()
-        problems += [f"No test is named {name}." for name in wanted if not names_a_test(name, java)]
+        wanted = os.environ.get("NAMES", "").replace(",", " ").split()
+        problems += [f"No test is named {name}." for name in wanted if not names_a_test(name, results)]
     if not problems and all(result.skipped for result in results):
         problems.append("No test ran.")
 

@@ -1,8 +1,9 @@
 """Keeps a cluster running from one live test to the next, because a start costs more than most tests do.
 
 A test asks for it with `@pytest.mark.cluster(replicas=3, apps=["forwarding"])`. It then finds these replicas and apps
-running, and no switch, rule or setting of an earlier test. It may kill replicas, but it must not change the members
-or the partitions. With `scope="module"`, the cluster is reset only before the first test of a file.
+running, and no switch, rule or setting of an earlier test. It may kill replicas. But a reset undoes only what a backup
+contains, so it must not add, remove or drain a replica, add a partition, or hold an upgrade, and its tokens stay.
+With `scope="module"`, the cluster is reset only before the first test of a file.
 """
 
 from __future__ import annotations

@@ -12,7 +12,7 @@ import run_pages
 from harness import eventually, remains
 from shared_cluster import DEFAULT_APPS
 
-NEEDS_OWN_CLUSTER = re.compile(r"vantage (cluster|backup|token create)|from=p1:1")
+NEEDS_OWN_CLUSTER = re.compile(r"vantage (cluster|backup|token create|replica (?!list)|partition add)|from=p1:1")
 """Matches commands that change the cluster itself, or that show what has happened since its start."""
 
 

@@ -3,7 +3,6 @@ package io.vantage.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -788,9 +787,9 @@ class CommandLineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"restart r1", "start --replicas=1"})
+  @Tag("root")
   void shouldNotLeaveFilesOfRootInTheClusterOfAnotherUser(String words, @TempDir Path directory)
       throws IOException {
-    assumeTrue(System.getProperty("user.name").equals("root"));
     LocalReplica replica = new LocalCluster(directory).replica(1);
     Files.createDirectories(replica.directory());
     Files.createFile(replica.configFile());

@@ -22,7 +22,8 @@ import java.util.Optional;
 /**
  * Three replicas as processes, which tests use one after the other: to start them takes more than
  * most of what the tests do. Each test gets them as if they were new: all alive, with its own apps,
- * and without a trace of another network. For one thread.
+ * and without a trace of another network. A test must not add, remove or drain a replica, because a
+ * restore does not undo that. For one thread.
  */
 public final class SharedReplicas {
 
