@@ -6,12 +6,13 @@ from pathlib import Path
 HOME = Path(__file__).resolve().parents[2]
 TABLE = (HOME / "scripts/test-subjects.txt").read_text()
 PATTERNS = re.findall(r"^ +(\S+)", TABLE, re.MULTILINE)
+SLOW = re.compile(r"@Tag\(|extends\sFuzzTarget|pytest\.mark\.(slow|alone)")
 
 
 def test_should_give_every_slow_test_one_subject():
     files = [*HOME.glob("*/src/test/**/*.java"), *HOME.glob("*/*/test_*.py")]
     slow = [
-        file for file in files if re.search(r"@Tag\(|extends\sFuzzTarget|pytest\.mark\.(slow|alone)", file.read_text())
+        file for file in files if SLOW.search(file.read_text())
     ]
     places = [place for pattern in PATTERNS for place in HOME.glob(pattern)]
 

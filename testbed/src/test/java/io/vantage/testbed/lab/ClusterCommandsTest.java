@@ -5,7 +5,6 @@ import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.vantage.server.api.Key;
@@ -112,10 +111,13 @@ class ClusterCommandsTest {
   }
 
   @Test
+  @Tag("root")
   void shouldGoOnWithoutALeaderWhoseDiskIsFullOrGoneAndTakeItBack() throws Exception {
     LocalReplica small = new LocalCluster(directory.resolve("ann/.vantage/cluster")).replica(1);
     String disk = Files.createDirectories(small.data()).toString();
-    assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk), "may mount a disk");
+    assertThat(run("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", disk))
+        .as("a small disk is mounted")
+        .isTrue();
     try {
       assertThat(
               type("ann", "cluster", "start", "--partitions=1", "--apps=", TIMEOUT_OPTION).code())
