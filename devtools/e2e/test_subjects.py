@@ -11,9 +11,7 @@ SLOW = re.compile(r"@Tag\(|extends\sFuzzTarget|pytest\.mark\.(slow|alone)")
 
 def test_should_give_every_slow_test_one_subject():
     files = [*HOME.glob("*/src/test/**/*.java"), *HOME.glob("*/*/test_*.py")]
-    slow = [
-        file for file in files if SLOW.search(file.read_text())
-    ]
+    slow = [file for file in files if SLOW.search(file.read_text())]
     places = [place for pattern in PATTERNS for place in HOME.glob(pattern)]
 
     assert len(slow) > 50
