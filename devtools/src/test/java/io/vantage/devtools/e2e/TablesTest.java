@@ -3,6 +3,7 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.devtools.e2e.lan.EndOfSharedReplicas.KeepSharedReplicas;
 import io.vantage.devtools.e2e.lan.SharedReplicas;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.Key;
@@ -38,6 +39,7 @@ import org.openqa.selenium.Keys;
  * tree.
  */
 @Tag("browser")
+@KeepSharedReplicas
 class TablesTest {
   private static final Deque<AutoCloseable> STARTED = new ArrayDeque<>();
   private static ClusterProcesses cluster;

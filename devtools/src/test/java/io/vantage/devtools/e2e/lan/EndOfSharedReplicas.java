@@ -1,5 +1,7 @@
 package io.vantage.devtools.e2e.lan;
 
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -8,9 +10,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * need their addresses. JUnit finds it as a service.
  */
 public final class EndOfSharedReplicas implements BeforeAllCallback {
+  /** Marks a test of another package that uses the shared replicas too. */
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface KeepSharedReplicas {}
+
   @Override
   public void beforeAll(ExtensionContext context) {
-    if (!context.getRequiredTestClass().getPackage().equals(getClass().getPackage())) {
+    Class<?> test = context.getRequiredTestClass();
+    if (!test.getPackage().equals(getClass().getPackage())
+        && !test.isAnnotationPresent(KeepSharedReplicas.class)) {
       SharedReplicas.end();
     }
   }
