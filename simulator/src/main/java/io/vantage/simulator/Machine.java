@@ -1,5 +1,7 @@
 package io.vantage.simulator;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,15 +20,32 @@ public final class Machine {
   /** The resolution of the kernel's CPU accounting, which is also the period of CPU limits. */
   private static final long TICK_NANOS = 10_000_000;
 
+  /**
+   * A JVM collects garbage, loads classes and compiles them in bursts. In live experiments, these
+   * take about a tenth of a replica's CPU time. A burst is harmless on a free core, but stalls a
+   * process with a tenth of a core for ten times as long.
+   */
+  private static final double BURST_SHARE = 0.1;
+
+  private static final double MEAN_BURST_NANOS = 10e6;
+
+  /**
+   * A task costs only this share if more are waiting for its thread, because they share the wake-up
+   * and the system calls. So a real replica under a limit does the same work with less CPU time.
+   */
+  private static final double BACKLOG_COST = 0.6;
+
   final Simulation simulation;
   private final SplittableRandom random;
   private final String name;
   private final ToLongFunction<String> taskNanos;
   private final int cores;
   private final Queue<SimulatedThread> ready = new ArrayDeque<>();
+  private final List<String> flushing = new ArrayList<>();
   private int idleCores;
   private boolean killed;
   private boolean frozen;
+  private boolean hasBursts;
   private double contention;
   private double limit = Double.MAX_VALUE;
   private long period;
@@ -66,7 +85,8 @@ public final class Machine {
   }
 
   /**
-   * Sets the fraction of the CPU time that other processes use from now on.
+   * Lets a competing process with a higher priority use this share of the cores from now on. It
+   * occupies them at the beginning of each period of 10 ms, and tasks run only in the rest.
    *
    * @param share at least 0 and less than 1
    */
@@ -86,6 +106,11 @@ public final class Machine {
       throw new IllegalArgumentException("limit must be more than 0, not " + share);
     }
     limit = share;
+  }
+
+  /** Adds the bursts of work of a JVM's garbage collector and compiler to the tasks. */
+  public void enableBursts() {
+    hasBursts = true;
   }
 
   /** Returns the number of cores that the process may use. */
@@ -157,7 +182,7 @@ public final class Machine {
     clockRate = rate;
   }
 
-  /** Makes a thread pause for {@code flush} after each flush, until the duration has passed. */
+  /** Makes each flush take this long, until the duration has passed. */
   public void slowDisk(Duration flush, Duration duration) {
     flushNanos = flush.toNanos();
     diskIsSlowUntil = simulation.now() + duration.toNanos();
@@ -192,6 +217,7 @@ public final class Machine {
     Machine next = new Machine(simulation, name, cores, taskNanos);
     next.contention = contention;
     next.limit = limit;
+    next.hasBursts = hasBursts;
     next.sampledAt = simulation.now();
     next.clockOffsetMillis = clockOffsetMillis;
     next.clockRate = clockRate;
@@ -224,10 +250,34 @@ public final class Machine {
     return clockRate == 1 ? nanos : (long) (nanos / clockRate);
   }
 
-  void flushed(SimulatedThread thread) {
+  /**
+   * Blocks the caller for the time of a flush. A thread that holds a lock waits after its task
+   * instead, because the whole simulation would stop if another thread needed that lock.
+   */
+  void awaitDisk(SimulatedThread thread) {
     long now = simulation.now();
     long slowed = Math.min(thread.diskWaitNanos + flushNanos, diskIsSlowUntil - now);
-    thread.diskWaitNanos = Math.max(0, Math.max(slowed, diskHangsUntil - now));
+    long nanos = Math.max(0, Math.max(slowed, diskHangsUntil - now));
+    if (nanos == 0 || killed || holdsLock()) {
+      thread.diskWaitNanos = nanos;
+    } else {
+      thread.diskWaitNanos = 0;
+      dispatch();
+      flushing.add(thread.javaThread.getName());
+      simulation.sleep(Duration.ofNanos(nanos));
+      flushing.remove(thread.javaThread.getName());
+    }
+  }
+
+  /** Returns whether a thread with this name waits for the disk in the middle of a task. */
+  public boolean isFlushing(String thread) {
+    return flushing.contains(thread);
+  }
+
+  private static boolean holdsLock() {
+    long[] self = {Thread.currentThread().getId()};
+    ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(self, true, false)[0];
+    return info.getLockedMonitors().length > 0;
   }
 
   long wallNanos() {
@@ -284,11 +334,23 @@ public final class Machine {
     if (mean == 0) {
       return 0;
     }
-    double work = mean * (0.5 + random.nextDouble()) + owedNanos;
+    double work = mean * (0.5 + random.nextDouble()) * (thread.hasBacklog() ? BACKLOG_COST : 1);
+    if (hasBursts && random.nextDouble() < BURST_SHARE * work / MEAN_BURST_NANOS) {
+      work += MEAN_BURST_NANOS * random.nextExponential();
+    }
+    work += owedNanos;
     owedNanos = 0;
     usedNanos += work;
     usedInPeriod += work;
-    return (long) (work / (1 - contention));
+    return (long) (contention == 0 ? work : nanosBesideCompetitor(work));
+  }
+
+  private double nanosBesideCompetitor(double work) {
+    double occupied = contention * TICK_NANOS;
+    long phase = simulation.now() % TICK_NANOS;
+    double interruptions =
+        Math.floor((Math.max(0, phase - occupied) + work) / (TICK_NANOS - occupied));
+    return Math.max(0, occupied - phase) + work + interruptions * occupied;
   }
 
   private void runTask(SimulatedThread thread) {

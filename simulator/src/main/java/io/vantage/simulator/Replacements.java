@@ -442,8 +442,8 @@ public final class Replacements {
   }
 
   private static void flush(Object file) throws IOException {
+    simulationOrNull().here().awaitDisk(simulationOrNull().thread());
     simulationOrNull().disk().flush(file);
-    simulationOrNull().here().flushed(simulationOrNull().thread());
   }
 
   public static void FileDescriptor_sync(FileDescriptor file) throws IOException {

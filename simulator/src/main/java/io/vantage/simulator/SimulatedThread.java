@@ -43,6 +43,10 @@ final class SimulatedThread {
     return busy;
   }
 
+  boolean hasBacklog() {
+    return tasks.size() > 1;
+  }
+
   /** Requests a core if there is work. */
   void wake() {
     if (!busy && !tasks.isEmpty()) {

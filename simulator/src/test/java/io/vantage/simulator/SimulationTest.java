@@ -358,4 +358,21 @@ class SimulationTest {
     assertThat(limited[0]).isCloseTo(200, withinPercentage(10));
     assertThat(List.of(alone[1], contended[1], limited[1])).allMatch(busy -> busy > 0.95);
   }
+
+  @Test
+  void shouldHoldUpEvenAShortTaskWhileACompetingProcessHasTheCore() throws Exception {
+    try (Simulation simulation = new Simulation(1)) {
+      long ranAtNanos =
+          simulation.run(
+              () -> {
+                Machine machine = new Machine(simulation, "m", 1, thread -> 1_000);
+                machine.contention(0.8);
+                CompletableFuture<Long> ranAt = new CompletableFuture<>();
+                machine.execute("worker", () -> ranAt.complete(simulation.now()));
+                return ranAt.join();
+              });
+
+      assertThat(ranAtNanos).isBetween(8_000_000L, 8_002_000L);
+    }
+  }
 }

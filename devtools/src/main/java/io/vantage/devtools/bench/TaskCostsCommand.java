@@ -5,8 +5,7 @@ import com.google.common.collect.Multisets;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.concurrent.Async;
-import io.vantage.seer.elector.SeerSettings;
-import io.vantage.seer.placement.Load;
+import io.vantage.seer.measurement.MachineLoad;
 import io.vantage.server.Controller;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.Scratch;
@@ -75,7 +74,7 @@ public final class TaskCostsCommand extends LocalCommand {
    * thread.
    */
   private static Map<String, Long> measureCpuTime(Path scratch) throws Exception {
-    Map<String, ?> settings = Map.of("partitions", 1, "seer.strategy", SeerSettings.OFF);
+    Map<String, ?> settings = Map.of("partitions", 1, "seer.strategy", CalibrationLoad.STRATEGY);
     List<Controller> replicas = new ArrayList<>();
     ScheduledExecutorService clients =
         Executors.newScheduledThreadPool(REPLICAS, task -> new Thread(task, "http"));
@@ -86,7 +85,7 @@ public final class TaskCostsCommand extends LocalCommand {
                 SimulatedCluster.settings("r" + number, REPLICAS, settings, scratch),
                 new Controller.Environment(
                     new TcpTransport(),
-                    () -> new Load(0.1, 0.1, 0.1),
+                    new MachineLoad(),
                     Limits.defaults(),
                     Throwable::printStackTrace)));
       }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "Compares strategies for placing leaders, in simulation or live.",
       "Every strategy serves the same requests under the same disturbances. By default, the real code of the replicas runs on a simulated clock, so the same seed always gives the same result.",
       "Baselines are included. In 'native', the leaders are wherever Raft elects them. In 'nearest', each switch is served by its nearest replica. 'best-fixed' and 'oracle' choose the leaders in hindsight, for the whole run or between two disturbances.",
-      "A file can set more than the options, for example failures at given times. Options take precedence over it.",
+      "A file can set more than the options, for example failures at given times, or measured round trips to replay. Options take precedence over it.",
       "Each run is saved when it ends. So an interrupted command continues where it stopped, and more seeds or another strategy run only what is new."
     },
     footer = {"  vantage experiment --replicas 5 --scenario cpu"},
@@ -120,7 +120,8 @@ public final class ExperimentCommand extends LocalCommand {
       names = "--scenario",
       split = ",",
       paramLabel = "NAME",
-      description = "Disturbances: delay (default), cpu, limit, mixed, hot-spot, busy or quiet.")
+      description =
+          "Disturbances: delay (default), cpu, limit, hard-limit, mixed, hot-spot, busy or quiet.")
   void scenario(List<String> value) {
     values.put("scenario", value);
   }
@@ -166,6 +167,14 @@ public final class ExperimentCommand extends LocalCommand {
       description = "Measured time of each run (default: 30s).")
   void duration(String value) {
     values.put("duration", value);
+  }
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      description = "Time under load before the measured time (default: 5s).")
+  void warmUp(String value) {
+    values.put("warm-up", value);
   }
 
   @Option(

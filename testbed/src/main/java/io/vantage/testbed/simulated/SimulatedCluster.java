@@ -236,13 +236,18 @@ public final class SimulatedCluster {
     LoggingSetup.apply(level.name(), layout);
   }
 
-  /** Returns the replica that leads a partition and has applied all earlier entries. */
+  /**
+   * Returns the replica that leads a partition and has applied all earlier entries. A former leader
+   * may not know of its successor yet, so the latest term counts.
+   */
   public Optional<ReplicaId> leader(PartitionId partition) {
     return running.values().stream()
         .filter(replica -> replica.cluster() != null)
         .filter(replica -> replica.cluster().partitions().containsKey(partition))
         .filter(replica -> replica.cluster().partition(partition).isUpToDateLeader())
-        .map(SimulatedReplica::id)
-        .findFirst();
+        .max(
+            Comparator.comparingLong(
+                replica -> replica.cluster().partition(partition).leadership().term()))
+        .map(SimulatedReplica::id);
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.testbed.simulated;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings.Limits;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.Transport;
@@ -163,6 +164,11 @@ public final class SimulatedReplica {
 
   boolean isKilled() {
     return machine.isKilled();
+  }
+
+  /** Returns whether the Raft thread of a partition waits for the disk in the middle of a task. */
+  public boolean isFlushing(PartitionId partition) {
+    return machine.isFlushing("raft-server-" + partition);
   }
 
   /** Kills the process. Its files keep everything that it has written. */

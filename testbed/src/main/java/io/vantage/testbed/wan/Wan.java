@@ -116,12 +116,6 @@ public final class Wan {
     listeners.forEach(Runnable::run);
   }
 
-  /** Sets the delay that is added to the path between two endpoints, in both directions. */
-  public synchronized void delay(int a, int b, double millis) {
-    Disturbance before = disturbance(a, b);
-    disturb(a, b, new Disturbance(millis, before.cut(), before.megabitsPerSecond()));
-  }
-
   /**
    * Replaces the propagation delays, for example because a link has failed. They have the same form
    * as in the constructor.

@@ -127,23 +127,6 @@ class ExperimentCommandTest {
     assertThat(older).doesNotExist();
   }
 
-  /**
-   * Each message between replicas takes 5 ms longer on average, and a flow needs two to four in a
-   * row.
-   */
-  @Test
-  @Tag("slow")
-  void shouldAddRecordedJitterToTheDelays() throws IOException {
-    Files.writeString(inputs.resolve("pings"), "time=30.0 ms\ntime=50.0 ms\n");
-    Path file = Files.writeString(inputs.resolve("my.conf"), "jitter = pings");
-    String words = SHORT + "--replicas 2 --strategy native --out " + directory;
-
-    assertThat(
-            json(words + " " + file).at("/0/meanMs").asDouble()
-                - json(words).at("/0/meanMs").asDouble())
-        .isBetween(7.0, 20.0);
-  }
-
   @Test
   void shouldRefuseAFolderThatItCannotUseBeforeItRuns() throws IOException {
     Path mine = Files.writeString(directory.resolve("results.csv"), "mine");

@@ -12,6 +12,7 @@ import io.vantage.testbed.topology.SiteRanking;
 import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.TopologySpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public record Experiment(
     Scenario scenario,
     double intervalSeconds,
     List<Injection> events,
-    RecordedJitter jitter,
+    RecordedDelays recordedDelays,
     double seconds,
     double warmUpSeconds,
     boolean hasAllBaselines,
@@ -120,7 +121,8 @@ public record Experiment(
         IntStream.rangeClosed(1, replicas()).mapToObj(n -> new ReplicaId("r" + n)).toList();
     List<PartitionId> all =
         IntStream.rangeClosed(1, partitions).mapToObj(PartitionId::data).toList();
-    double[][] delaysMillis = sites.delaysTo(replicaSites);
+    double[][] delaysMillis =
+        recordedDelays.delaysTo(sites, replicaSites, RecordedDelays.BEFORE_START);
     for (int site = 0; site < sites.size(); site++) {
       double[] oneWay = delaysMillis[replicas() + site];
       Map<ReplicaId, Duration> roundTrips =
@@ -148,7 +150,7 @@ public record Experiment(
             scenario,
             intervalSeconds,
             events,
-            jitter,
+            recordedDelays,
             seconds,
             warmUpSeconds,
             new TreeMap<>(settings))
@@ -160,16 +162,26 @@ public record Experiment(
    * NaN if it has no prediction for this workload.
    */
   public double predictedQuietMillis() {
-    return load.kind() == RequestLoad.Kind.FLOWS && partitions >= replicas()
+    return load.kind() == RequestLoad.Kind.FLOWS
+            && recordedDelays.isEmpty()
+            && partitions >= replicas()
         ? new SiteRanking(sites, replicas()).millis(replicaSites) + load.processingMillis()
         : Double.NaN;
   }
 
   /** Returns the name of the disturbances, such as {@code delay} or {@code events}. */
   public String disturbances() {
-    return events.isEmpty()
-        ? scenario.toString()
-        : scenario == Scenario.QUIET ? "events" : scenario + " and events";
+    List<String> names = new ArrayList<>();
+    if (!recordedDelays.isEmpty()) {
+      names.add("recorded delays");
+    }
+    if (!events.isEmpty()) {
+      names.add("events");
+    }
+    if (names.isEmpty() || scenario != Scenario.QUIET) {
+      names.add(0, scenario.toString());
+    }
+    return String.join(" and ", names);
   }
 
   /** Returns a title such as {@code internet2, 3 replicas, delay}. */

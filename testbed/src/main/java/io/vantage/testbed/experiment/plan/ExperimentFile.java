@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class ExperimentFile {
   private static final String DEFAULTS = "io/vantage/testbed/experiment.conf";
   private static final String AUTO = "auto";
   private static final int MAX_REPLICAS = 25;
-  private static final double MAX_SECONDS = 3_600;
+  static final double MAX_SECONDS = 3_600;
   private static final int MAX_REQUESTS = 2_000_000;
   private static final long MAX_FILE_BYTES = 16 << 20;
 
@@ -113,7 +114,10 @@ public final class ExperimentFile {
     FileValue events = values.get("events");
     List<Scenario> scenarios =
         values.get("scenario").is(AUTO)
-            ? List.of(events.list().isEmpty() ? Scenario.DELAY : Scenario.QUIET)
+            ? List.of(
+                events.list().isEmpty() && values.get("round-trips").is("")
+                    ? Scenario.DELAY
+                    : Scenario.QUIET)
             : values.get("scenario").choices(each -> each.oneOf(List.of(Scenario.values())));
     List<Experiment> experiments = new ArrayList<>();
     for (FileValue topology : values.get("topology").list()) {
@@ -228,7 +232,7 @@ public final class ExperimentFile {
         scenario,
         values.get("interval").seconds(0.1, MAX_SECONDS),
         events,
-        jitter(),
+        recordedDelays(sites, replicaSites),
         seconds,
         warmUpSeconds,
         hasAllBaselines,
@@ -323,23 +327,31 @@ public final class ExperimentFile {
     return List.copyOf(names);
   }
 
-  private RecordedJitter jitter() {
-    FileValue file = values.get("jitter");
-    return file.is("")
-        ? RecordedJitter.NONE
-        : file.locate(
-            () -> {
-              try {
-                checkArgument(
-                    Files.size(file.path()) <= MAX_FILE_BYTES,
-                    "%s must be at most 16 MB",
-                    file.path());
-                return RecordedJitter.parse(
-                    file.text(), Files.readString(file.path(), StandardCharsets.ISO_8859_1));
-              } catch (IOException e) {
-                throw new IllegalArgumentException(file.path() + " cannot be read", e);
-              }
-            });
+  private RecordedDelays recordedDelays(Sites sites, int[] replicaSites) {
+    FileValue file = values.get("round-trips");
+    if (file.is("")) {
+      return RecordedDelays.NONE;
+    }
+    file.check(
+        values.get("at").list().size() > 1,
+        "needs a list of the replicas' sites, as in at = [s1, s2, s3]");
+    RecordedDelays delays =
+        file.locate(() -> RecordedDelays.parse(file.text(), readText(file.path()), sites));
+    file.check(
+        delays.rttMillis().keySet().stream()
+            .anyMatch(pair -> Arrays.stream(replicaSites).anyMatch(pair::hasElement)),
+        "has no row with the site of a replica, so it would change nothing");
+    return delays;
+  }
+
+  private static String readText(Path file) {
+    checkArgument(Files.isRegularFile(file), "there is no file %s", file);
+    try {
+      checkArgument(Files.size(file) <= MAX_FILE_BYTES, "%s must be at most 16 MB", file);
+      return Files.readString(file);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(file + " cannot be read as text in UTF-8", e);
+    }
   }
 
   private Map<String, Object> settings(int replicas) {

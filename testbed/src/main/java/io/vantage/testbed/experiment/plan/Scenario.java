@@ -18,6 +18,8 @@ public enum Scenario {
   DELAY(Kind.DELAY),
   CPU(Kind.CPU),
   LIMIT(Kind.CPU_LIMIT),
+  /** The limit is what {@link #CPU} leaves of the core. This scenario is not in the paper. */
+  HARD_LIMIT(Kind.CPU_LIMIT),
   MIXED(Kind.DELAY, Kind.CPU, Kind.CPU_LIMIT),
   /**
    * Most requests come from around a random site, which changes. This scenario is not in the paper.
@@ -72,12 +74,15 @@ public enum Scenario {
    * Returns the value of an injection. The paper gives ranges for 3, 5 and 7 replicas, and other
    * sizes use the nearest of these.
    */
-  private static double draw(Kind kind, int replicas, SplittableRandom random) {
+  private double draw(Kind kind, int replicas, SplittableRandom random) {
     // The paper's CPU disturbances are 5 % milder for 5 replicas, and 10 % milder for 7.
     double reduction = 0.05 * Math.max(0, Math.min(2, (replicas - 3) / 2));
     return switch (kind) {
       case CPU -> random.nextDouble(0.7, 0.9) - reduction;
-      case CPU_LIMIT -> random.nextDouble(0.1, 0.5) + reduction;
+      case CPU_LIMIT ->
+          this == HARD_LIMIT
+              ? 1 - draw(Kind.CPU, replicas, random)
+              : random.nextDouble(0.1, 0.5) + reduction;
       default -> random.nextDouble(5, 35);
     };
   }

@@ -154,9 +154,10 @@ public record Schedule(
     return (int) requests.stream().filter(request -> request.seconds < 0).count();
   }
 
-  /** Returns a number that is the same for all requests between two successive injections. */
+  /** Returns a number that is the same for all requests between two changes of the conditions. */
   public int period(int request) {
-    return (int)
-        injections.stream().filter(each -> each.seconds() <= requests.get(request).seconds).count();
+    double seconds = requests.get(request).seconds;
+    return (int) injections.stream().filter(each -> each.seconds() <= seconds).count()
+        + experiment.recordedDelays().seconds().headSet(seconds, true).size();
   }
 }

@@ -2,11 +2,9 @@ package io.vantage.testbed.experiment.report;
 
 import com.google.common.collect.Iterables;
 import io.vantage.testbed.experiment.plan.Experiment;
-import io.vantage.testbed.experiment.plan.RecordedJitter;
 import io.vantage.testbed.experiment.run.ExperimentResult;
 import io.vantage.testbed.experiment.run.ExperimentResult.Row;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -42,12 +40,6 @@ public final class ResultTable {
                     ? "seed " + seeds.get(0)
                     : "seeds " + seeds.get(0) + "-" + Iterables.getLast(seeds)));
     lines.add("replicas in " + rows.get(0).sites());
-    if (!experiment.jitter().equals(RecordedJitter.NONE)) {
-      lines.add(
-          number(
-              "links have recorded jitter of up to %.1f ms",
-              Collections.max(experiment.jitter().extraMillis())));
-    }
     lines.add(ROW.formatted("strategy", "mean ms", "±", "p50", "p99", "gain", "share", "moves"));
     rows.forEach(row -> lines.add(line(row)));
     for (Row row : rows) {

@@ -3,7 +3,6 @@ package io.vantage.testbed.experiment.run;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
 import io.vantage.network.NetworkCommand;
-import io.vantage.seer.elector.SeerSettings;
 import io.vantage.server.Controller;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
 import io.vantage.testbed.experiment.plan.Schedule;
@@ -23,6 +22,9 @@ import java.util.function.ToLongFunction;
  */
 public final class CalibrationLoad {
   public static final int REPLICAS = 3;
+
+  /** This strategy moves nothing, but takes all measurements, whose cost counts too. */
+  public static final String STRATEGY = "native";
 
   private final Schedule schedule;
 
@@ -52,8 +54,7 @@ public final class CalibrationLoad {
           tasks.add(TaskCosts.kind(thread));
           return TaskCosts.nanos(thread);
         };
-    SimulatedTestbed.runner(scratch, counting, cluster -> {})
-        .run(schedule, List.of(0), SeerSettings.OFF);
+    SimulatedTestbed.runner(scratch, counting, cluster -> {}).run(schedule, List.of(0), STRATEGY);
     return tasks;
   }
 

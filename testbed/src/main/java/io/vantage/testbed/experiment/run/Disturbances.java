@@ -2,6 +2,8 @@ package io.vantage.testbed.experiment.run;
 
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.Injection;
+import io.vantage.testbed.experiment.plan.RecordedDelays;
+import io.vantage.testbed.topology.Sites;
 import io.vantage.testbed.topology.TopologySpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,10 +20,13 @@ final class Disturbances {
   private final Testbed testbed;
   private final List<Injection> active = new ArrayList<>();
   private final Set<TopologySpec.SwitchLink> linksDown = new HashSet<>();
+  private Sites sites;
+  private double replayedSeconds = RecordedDelays.BEFORE_START;
 
   Disturbances(Experiment experiment, Testbed testbed) {
     this.experiment = experiment;
     this.testbed = testbed;
+    this.sites = experiment.sites();
   }
 
   void inject(Injection injection) {
@@ -57,16 +62,19 @@ final class Disturbances {
         updateLinks();
       }
       case LINK_FAILURE -> {
-        testbed
-            .wan()
-            .reroute(
-                experiment
-                    .sites()
-                    .withoutLinks(inForce(Injection.Kind.LINK_FAILURE).keySet())
-                    .delaysTo(experiment.replicaSites()));
+        sites = experiment.sites().withoutLinks(inForce(Injection.Kind.LINK_FAILURE).keySet());
+        replay(replayedSeconds);
         updateLinks();
       }
     }
+  }
+
+  /** Applies the recorded delays of a time. All other delays follow from the links that work. */
+  void replay(double seconds) {
+    replayedSeconds = seconds;
+    testbed
+        .wan()
+        .reroute(experiment.recordedDelays().delaysTo(sites, experiment.replicaSites(), seconds));
   }
 
   /** Returns the values of the injections of one kind that are in force, by their target. */

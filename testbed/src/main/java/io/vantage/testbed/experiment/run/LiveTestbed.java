@@ -40,8 +40,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,8 +54,10 @@ import java.util.stream.IntStream;
 
 /**
  * Runs the replicas as processes on this machine, with emulated switches and an emulated wide-area
- * network. Requests cost what they really cost. Contention for the CPU is emulated with a limit
- * that leaves the replica the same share.
+ * network. Requests cost what they really cost.
+ *
+ * <p>It never asks a replica that lacks CPU time for its status, because answering would take a
+ * good part of the time that is left.
  */
 public final class LiveTestbed implements Testbed {
   /**
@@ -71,19 +75,19 @@ public final class LiveTestbed implements Testbed {
   private static final int MOVE_TIMEOUT_MILLIS = 15_000;
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * Asking for the leaders more often would be a noticeable load for a replica with a CPU limit.
-   */
+  /** Asking for the leaders more often would be a noticeable load for the replicas. */
   private static final long POLL_NANOS = 400_000_000;
 
   private final Experiment experiment;
   private final Wan wan;
   private final ClusterProcesses cluster;
   private final EmulatedNetwork network;
-  private final List<ProcessLimit> limits;
+  private final Optional<CpuDisturbances> cpu;
+  private final Set<Integer> starved = ConcurrentHashMap.newKeySet();
   private final ExecutorService clients;
   private final Map<Integer, Long> terms = new HashMap<>();
   private final ScheduledExecutorService strategyThread = Async.thread("experiment-strategy");
+  private volatile int elector;
   private int polls;
   private long polledNanos = System.nanoTime();
 
@@ -94,11 +98,8 @@ public final class LiveTestbed implements Testbed {
             .anyMatch(
                 each ->
                     each.kind() == Injection.Kind.CPU || each.kind() == Injection.Kind.CPU_LIMIT);
-    limits =
-        IntStream.range(0, needsLimits ? experiment.replicas() : 0)
-            .mapToObj(replica -> new ProcessLimit("vantage-experiment-r" + (replica + 1)))
-            .toList();
-    limits.forEach(limit -> closer.register(limit::close));
+    cpu = needsLimits ? Optional.of(new CpuDisturbances(experiment.replicas())) : Optional.empty();
+    cpu.ifPresent(disturbances -> closer.register(disturbances::close));
     Scratch files = Scratch.onDisk("vantage-experiment");
     closer.register(files::close);
     WanEmulator emulator = new WanEmulator(experiment.sites(), experiment.replicaSites());
@@ -114,9 +115,18 @@ public final class LiveTestbed implements Testbed {
     closer.register(clients::shutdownNow);
     closer.register(strategyThread::shutdownNow);
     cluster.awaitNetwork(network.size());
-    for (int replica = 0; replica < limits.size(); replica++) {
-      setCpu(replica, 0, 1);
-      limit(replica);
+    rehearseTransfers();
+    IntStream.range(0, experiment.replicas()).forEach(this::limit);
+    cpu.ifPresent(disturbances -> closer.register(disturbances::lift));
+  }
+
+  /**
+   * Lets each replica win and lose a partition. Otherwise, the first move would have to load its
+   * code, which a cluster in service has done long ago.
+   */
+  private void rehearseTransfers() {
+    for (int turn = 0; turn <= experiment.replicas(); turn++) {
+      cluster.lead(PartitionId.data(1).name(), turn % experiment.replicas());
     }
   }
 
@@ -148,9 +158,20 @@ public final class LiveTestbed implements Testbed {
   }
 
   private void limit(int replica) {
-    if (!limits.isEmpty()) {
-      cluster.replicas().get(replica).process().ifPresent(limits.get(replica)::add);
+    if (cpu.isPresent()) {
+      cluster
+          .replicas()
+          .get(replica)
+          .process()
+          .ifPresent(process -> cpu.get().add(replica, process));
     }
+  }
+
+  /** Returns the replicas with all of their CPU time, or all replicas if there is none. */
+  private List<Integer> replicasToAsk() {
+    List<Integer> all = IntStream.range(0, experiment.replicas()).boxed().toList();
+    List<Integer> undisturbed = all.stream().filter(each -> !starved.contains(each)).toList();
+    return undisturbed.isEmpty() ? all : undisturbed;
   }
 
   @Override
@@ -184,7 +205,7 @@ public final class LiveTestbed implements Testbed {
   }
 
   private <A, R> Optional<R> askAny(Class<A> api, Function<A, R> request) {
-    for (int replica = 0; replica < experiment.replicas(); replica++) {
+    for (int replica : replicasToAsk()) {
       try {
         return Optional.of(request.apply(cluster.api(replica, api)));
       } catch (ApiException e) {
@@ -219,14 +240,16 @@ public final class LiveTestbed implements Testbed {
       return leaders;
     }
     polledNanos = System.nanoTime();
+    List<Integer> replicas = replicasToAsk();
     try {
       for (PartitionResponse each :
           cluster
-              .client(polls++ % experiment.replicas(), POLL_TIMEOUT)
+              .client(replicas.get(polls++ % replicas.size()), POLL_TIMEOUT)
               .of(PartitionApi.class)
               .listPartitions()) {
-        if (!each.id().isSystem()
-            && each.leader().isPresent()
+        if (each.id().isSystem()) {
+          each.leader().ifPresent(leader -> elector = numberIn(leader.name()));
+        } else if (each.leader().isPresent()
             && each.term() > terms.getOrDefault(numberIn(each.id().name()), 0L)) {
           terms.put(numberIn(each.id().name()), each.term());
           leaders.put(numberIn(each.id().name()), numberIn(each.leader().get().name()));
@@ -254,7 +277,12 @@ public final class LiveTestbed implements Testbed {
 
   @Override
   public void setCpu(int replica, double contention, double limit) {
-    limits.get(replica).set(Math.min(1 - contention, limit));
+    if (contention > 0 || limit < 1) {
+      starved.add(replica);
+    } else {
+      starved.remove(replica);
+    }
+    cpu.orElseThrow().set(replica, contention, limit);
   }
 
   @Override
@@ -318,8 +346,10 @@ public final class LiveTestbed implements Testbed {
 
   @Override
   public void sampleSeer(Consumer<SeerResponse> receiver) {
-    askAny(SeerApi.class, SeerApi::getSeer)
-        .filter(status -> status.elector().isPresent())
-        .ifPresent(receiver);
+    if (replicasToAsk().contains(elector)) {
+      askAny(SeerApi.class, SeerApi::getSeer)
+          .filter(status -> status.elector().isPresent())
+          .ifPresent(receiver);
+    }
   }
 }

@@ -67,6 +67,13 @@ final class ProcessLimit implements AutoCloseable {
     }
   }
 
+  /** Lets the group run before others whenever it has quota left. */
+  void prioritize() {
+    write(
+        groups.get(0).resolve(VERSION_2 ? "cpu.weight" : "cpu.shares"),
+        VERSION_2 ? 10_000 : 102_400);
+  }
+
   private static void write(Path file, Object value) {
     try {
       Files.writeString(file, value.toString());

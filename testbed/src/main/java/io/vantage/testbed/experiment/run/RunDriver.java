@@ -13,7 +13,7 @@ import io.vantage.server.cli.strategy.PythonStrategy;
 import io.vantage.server.cli.strategy.StrategyFailedException;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.Injection;
-import io.vantage.testbed.experiment.plan.RecordedJitter;
+import io.vantage.testbed.experiment.plan.RecordedDelays;
 import io.vantage.testbed.experiment.plan.RequestLoad;
 import io.vantage.testbed.experiment.plan.Schedule;
 import io.vantage.testbed.experiment.plan.StrategyFile;
@@ -23,12 +23,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +34,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.commons.math3.util.CombinatoricsUtils;
 
 /**
  * Plays a schedule on a testbed, and measures the response times. It uses only the JDK's clock and
@@ -177,6 +174,7 @@ final class RunDriver {
             -experiment.warmUpSeconds() - LEAD_IN_SECONDS, partition, firstLeaders.get(partition));
       }
       testbed.setStrategy(strategy);
+      disturbances.replay(RecordedDelays.BEFORE_START);
       start();
       recorder.assignments(now(), assignments);
       if (!strategy.equals(SeerSettings.OFF)) {
@@ -239,12 +237,7 @@ final class RunDriver {
         .asMap()
         .forEach((seconds, all) -> at(seconds, injector, () -> all.forEach(disturbances::inject)));
     hosts.ifPresent(traffic -> keepAnnouncing(traffic, ANNOUNCEMENT_SECONDS));
-    if (!experiment.jitter().equals(RecordedJitter.NONE)) {
-      SplittableRandom random = new SplittableRandom(schedule.seed());
-      CombinatoricsUtils.combinationsIterator(experiment.replicas(), 2)
-          .forEachRemaining(
-              pair -> replayJitter(experiment.jitter().replay(random), pair[0], pair[1], now()));
-    }
+    replayAfter(RecordedDelays.BEFORE_START);
   }
 
   /** Returns the seconds since the end of the warm-up. */
@@ -350,10 +343,17 @@ final class RunDriver {
         });
   }
 
-  private void replayJitter(Iterator<Double> millis, int a, int b, double seconds) {
-    testbed.wan().delay(a, b, millis.next());
-    double next = seconds + RecordedJitter.STEP.toMillis() / 1e3;
-    at(next, sender, () -> replayJitter(millis, a, b, next));
+  private void replayAfter(double seconds) {
+    Double next = experiment.recordedDelays().seconds().higher(seconds);
+    if (next != null) {
+      at(
+          next,
+          injector,
+          () -> {
+            disturbances.replay(next);
+            replayAfter(next);
+          });
+    }
   }
 
   // ---- results

@@ -11,6 +11,7 @@ import io.vantage.server.api.cluster.SeerApi.ReplicaMeasurements;
 import io.vantage.server.api.cluster.SeerApi.SeerResponse;
 import io.vantage.testbed.experiment.run.Run.LeaderPeriod;
 import io.vantage.testbed.topology.Sites;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,10 +132,14 @@ final class RunRecorder {
       String leader = "r" + (period.replica() + 1);
       String before = leaders.put(partition, leader);
       if (before != null) {
+        // Later electors report the same move, but only the one that made it knows its pause.
         Optional<PastMove> cause =
-            Optional.ofNullable(decisionsFor(partition, leader).floorEntry(period.seconds()))
-                .filter(each -> period.seconds() - each.getKey() < MAX_TRANSFER_SECONDS)
-                .map(Map.Entry::getValue);
+            decisionsFor(partition, leader)
+                .subMap(period.seconds() - MAX_TRANSFER_SECONDS, false, period.seconds(), true)
+                .descendingMap()
+                .values()
+                .stream()
+                .max(Comparator.comparing(move -> move.pauseMs().isPresent()));
         moves.put(
             period.seconds(),
             DataTable.row(

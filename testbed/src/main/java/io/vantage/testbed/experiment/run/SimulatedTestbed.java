@@ -65,6 +65,10 @@ public final class SimulatedTestbed implements Testbed {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  /** The CPU time of each step of an election, whose code runs too rarely to be compiled. */
+  private static final Duration LEADERSHIP_COST = Duration.ofMillis(8);
+
   private static final StateKey CLIENT_KEY =
       new StateKey("experiment", StateKey.ofMap("requests"), "latest");
 
@@ -101,6 +105,7 @@ public final class SimulatedTestbed implements Testbed {
             new SimulatedCluster.Config(
                 experiment.replicas(), settings, Limits.defaults(), 1, taskNanos),
             directory);
+    cluster.ids().forEach(id -> cluster.machine(id).enableBursts());
     this.wan = new Wan(experiment.sites().delaysTo(experiment.replicaSites()));
     this.switches = new SimulatedSwitches(simulation, HostTraffic.topology(experiment.sites()));
     forEachPath(
@@ -210,6 +215,7 @@ public final class SimulatedTestbed implements Testbed {
         id(number),
         replica -> {
           replica.onReady(ready);
+          replica.cluster().onLeadership(changed -> simulation.here().spend(LEADERSHIP_COST));
           answerRounds(replica.controller().seer().remote);
           if (!experiment.load().usesSwitches()) {
             chargeForClients(replica);

@@ -1,0 +1,160 @@
+package io.vantage.testbed.experiment.run;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.base.Joiner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.commons.lang3.StringUtils;
+
+/**
+ * Takes CPU time from live replicas, as the simulator does from simulated ones. A limit is the
+ * quota of a control group. Contention is a competing process with a higher priority, which is
+ * alone with the replica on one core. It needs root and {@code taskset}. Thread-safe.
+ */
+final class CpuDisturbances implements AutoCloseable {
+  private static final long PROCESS_TIMEOUT_SECONDS = 10;
+
+  private record Competitor(Process process, ProcessLimit share, int core) {}
+
+  private final List<ProcessLimit> limits;
+  private final Map<Integer, ProcessHandle> replicas = new HashMap<>();
+  private final Map<Integer, Competitor> competitors = new HashMap<>();
+
+  /** The cores without a competitor, on which all other replicas and the emulated network run. */
+  private final Deque<Integer> freeCores;
+
+  /**
+   * Prepares a limit of one core for each replica.
+   *
+   * @throws IllegalStateException if this user may not create control groups
+   */
+  CpuDisturbances(int replicas) throws IOException {
+    limits = IntStream.range(0, replicas).mapToObj(n -> new ProcessLimit(groupName(n))).toList();
+    limits.forEach(limit -> limit.set(1));
+    freeCores = new ArrayDeque<>(allowedCores());
+  }
+
+  private static String groupName(int replica) {
+    return "vantage-experiment-r" + (replica + 1);
+  }
+
+  private static List<Integer> allowedCores() throws IOException {
+    String status = Files.readString(Path.of("/proc/self/status"));
+    BigInteger mask =
+        new BigInteger(
+            StringUtils.substringBetween(status, "Cpus_allowed:", "\n").strip().replace(",", ""),
+            16);
+    return IntStream.range(0, mask.bitLength()).filter(mask::testBit).boxed().toList();
+  }
+
+  /** Subjects the new process of a replica to the disturbances that are in force. */
+  synchronized void add(int replica, ProcessHandle process) {
+    replicas.put(replica, process);
+    limits.get(replica).add(process);
+    if (!competitors.isEmpty()) {
+      assignCores();
+    }
+  }
+
+  /**
+   * Sets the CPU time of a replica, as {@link Testbed#setCpu} describes it.
+   *
+   * @throws IllegalStateException if the machine has too few cores for another competitor
+   */
+  synchronized void set(int replica, double contention, double limit) {
+    limits.get(replica).set(limit);
+    stopCompetitor(replica);
+    if (contention > 0) {
+      startCompetitor(replica, contention);
+    }
+  }
+
+  private void startCompetitor(int replica, double contention) {
+    checkState(
+        freeCores.size() > 1,
+        "a live run needs a core for each replica with a competing process, and one more. Use a CPU limit instead, or leave out --live");
+    ProcessLimit share = new ProcessLimit(groupName(replica) + "-competitor");
+    share.set(contention);
+    share.prioritize();
+    int core = freeCores.removeLast();
+    // The loop ends by itself if this process is killed.
+    String loop = "while kill -0 %s\ndo :\ndone".formatted(ProcessHandle.current().pid());
+    Process process = start("taskset", "-c", Integer.toString(core), "sh", "-c", loop);
+    competitors.put(replica, new Competitor(process, share, core));
+    assignCores();
+    share.add(process.toHandle());
+  }
+
+  private void stopCompetitor(int replica) {
+    Competitor competitor = competitors.remove(replica);
+    if (competitor != null) {
+      await(competitor.process.destroyForcibly());
+      competitor.share.close();
+      freeCores.addLast(competitor.core);
+      assignCores();
+    }
+  }
+
+  private void assignCores() {
+    replicas.forEach(
+        (replica, process) ->
+            pin(
+                process,
+                competitors.containsKey(replica)
+                    ? List.of(competitors.get(replica).core)
+                    : freeCores));
+    pin(ProcessHandle.current(), freeCores);
+  }
+
+  /** The command fails if one of the threads ends meanwhile, so it gets a second attempt. */
+  private static void pin(ProcessHandle process, Collection<Integer> cores) {
+    String[] command = {
+      "taskset", "-apc", Joiner.on(',').join(cores), Long.toString(process.pid())
+    };
+    if (await(start(command)) != 0) {
+      checkState(
+          await(start(command)) == 0 || !process.isAlive(),
+          "'%s' has failed",
+          String.join(" ", command));
+    }
+  }
+
+  private static Process start(String... command) {
+    try {
+      return new ProcessBuilder(command)
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "a competing process needs taskset, from the package util-linux", e);
+    }
+  }
+
+  private static int await(Process process) {
+    return process.onExit().orTimeout(PROCESS_TIMEOUT_SECONDS, TimeUnit.SECONDS).join().exitValue();
+  }
+
+  /** Ends all disturbances, so that the replicas can stop quickly. */
+  synchronized void lift() {
+    IntStream.range(0, limits.size()).forEach(replica -> set(replica, 0, 1));
+  }
+
+  /** Deletes the control groups. Call it after {@link #lift}, when the replicas have ended. */
+  @Override
+  public void close() {
+    limits.forEach(ProcessLimit::close);
+  }
+}
