@@ -108,8 +108,7 @@ class FarProposalTest {
   void shouldNotHaveNewEntriesWaitForAnswersOfFarFollowers() {
     AtomicInteger sent = new AtomicInteger();
     AtomicInteger answered = new AtomicInteger();
-    AtomicInteger heartbeat = new AtomicInteger();
-    AtomicInteger mostBehindHeartbeat = new AtomicInteger();
+    AtomicInteger mostInFlight = new AtomicInteger();
     try (LocalCluster cluster = cluster()) {
       ReplicaId leader = cluster.leader(P1);
       ReplicaId follower = cluster.follower(P1);
@@ -123,12 +122,10 @@ class FarProposalTest {
               answered.incrementAndGet();
               return true;
             }
-            int number = sent.incrementAndGet();
             AppendRequest request = WIRE.decode(payload);
-            if (request.entries().isEmpty()) {
-              heartbeat.set(number);
-            } else if (answered.get() < heartbeat.get()) {
-              mostBehindHeartbeat.accumulateAndGet(number - heartbeat.get(), Math::max);
+            int inFlight = sent.incrementAndGet() - answered.get();
+            if (!request.entries().isEmpty()) {
+              mostInFlight.accumulateAndGet(inFlight, Math::max);
             }
             return true;
           });
@@ -141,7 +138,7 @@ class FarProposalTest {
       propose(log, "last").join();
       assertThat(cluster.agreed(P1)).hasSize(401);
     }
-    assertThat(mostBehindHeartbeat.get()).isGreaterThan(2);
+    assertThat(mostInFlight.get()).isGreaterThan(3);
   }
 
   @Test

@@ -47,30 +47,19 @@ final class AppendWindow {
 
     private long lastFailureNanos = System.nanoTime();
 
-    /** The last successful append, if it was a heartbeat, and the time it was sent. */
-    private AppendRequest lastConfirmedHeartbeat;
+    /** The term and the time of the last append that was sent. */
+    private long sentTerm;
 
-    private long confirmedNanos;
+    private long lastSentNanos;
 
-    /** Returns whether this heartbeat would only repeat one that has just been confirmed. */
-    private boolean isDuplicate(AppendRequest heartbeat, long sinceNanos) {
-      return lastConfirmedHeartbeat != null
-          && confirmedNanos - sinceNanos > 0
-          && lastConfirmedHeartbeat.term() == heartbeat.term()
-          && lastConfirmedHeartbeat.prevLogIndex() == heartbeat.prevLogIndex()
-          && lastConfirmedHeartbeat.commitIndex() == heartbeat.commitIndex();
-    }
-
-    private void onResponse(AppendRequest request, long sentNanos, AppendResponse response) {
+    private void onResponse(long sentNanos, AppendResponse response) {
       long now = System.nanoTime();
       if (response == null || response.status() != Status.OK || !response.succeeded()) {
         healthy = false;
         lastFailureNanos = now;
-        lastConfirmedHeartbeat = null;
         return;
       }
-      lastConfirmedHeartbeat = request.entries().isEmpty() ? request : null;
-      confirmedNanos = sentNanos;
+
       healthy |= sentNanos - lastFailureNanos > 0;
     }
   }
@@ -85,9 +74,9 @@ final class AppendWindow {
    *
    * @return the response for the engine. The future never completes if the append is a heartbeat
    *     that is skipped. That happens while another heartbeat is in flight, because the engine
-   *     would send a new one with every response. It also happens if the heartbeat repeats the last
-   *     one, because the engine sends each heartbeat twice when responses take less than a
-   *     millisecond
+   *     would send a new one with every response. It also happens within half a heartbeat interval
+   *     of any other append, because the follower needs no sign of life then, and {@link
+   *     CommitNotices} announces the commits
    */
   CompletableFuture<AppendResponse> send(
       MemberId to, AppendRequest request, Supplier<CompletableFuture<AppendResponse>> sending) {
@@ -101,7 +90,10 @@ final class AppendWindow {
     boolean heartbeat = request.entries().isEmpty();
     ComposableFuture<AppendResponse> result = new ComposableFuture<>();
     long sentNanos = System.nanoTime();
-    if (heartbeat && follower.isDuplicate(request, sentNanos - halfHeartbeatNanos)) {
+    if (heartbeat
+        && follower.healthy
+        && follower.sentTerm == request.term()
+        && sentNanos - follower.lastSentNanos < halfHeartbeatNanos) {
       state.completeAppend();
       return result;
     }
@@ -113,13 +105,15 @@ final class AppendWindow {
       follower.heartbeatInFlight |= heartbeat;
       follower.uncounted++;
     }
+    follower.sentTerm = request.term();
+    follower.lastSentNanos = sentNanos;
     var unused =
         sending
             .get()
             .whenCompleteAsync(
                 (response, error) -> {
                   boolean knownFailure = error != null && sentNanos - follower.lastFailureNanos < 0;
-                  follower.onResponse(request, sentNanos, response);
+                  follower.onResponse(sentNanos, response);
                   if (uncounted) {
                     follower.uncounted--;
                     follower.heartbeatInFlight &= !heartbeat;

@@ -213,9 +213,14 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     if (!outgoing.entries().isEmpty()) {
       replica.flushSoon();
     }
-    notices.sent(to, outgoing);
     return window
-        .send(to, outgoing, () -> super.append(to, outgoing))
+        .send(
+            to,
+            outgoing,
+            () -> {
+              notices.sent(to, outgoing);
+              return super.append(to, outgoing);
+            })
         .thenApply(
             response -> {
               replica.rejoin.onAppendResponse(EngineMembers.replicaOf(to), outgoing, response);
