@@ -1,5 +1,6 @@
 package io.vantage.cluster;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +104,12 @@ public interface Cluster extends AutoCloseable {
    * Returns which running replicas cannot reach each other. A cut shows after about three seconds.
    */
   Connectivity connectivity();
+
+  /**
+   * Returns how long this replica's disk has lately needed to flush a log. A short stall does not
+   * count, and the time keeps growing while the disk hangs.
+   */
+  Duration flushTime();
 
   /** Returns the {@link FeatureLevel} that all partitions have reached on this replica. */
   default FeatureLevel level() {

@@ -117,6 +117,16 @@ public interface PartitionLog {
   CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit);
 
   /**
+   * Tries to replace a leader without its help, although it may still be running. This replica
+   * becomes the leader, unless another follower has a newer log and must take its place. It is as
+   * safe as any election, and needs a majority besides the old leader. The listeners of {@link
+   * #onLeadership} learn the result.
+   *
+   * @param from the leadership to end. Nothing happens if it is not the current one
+   */
+  void takeOver(Leadership from);
+
+  /**
    * Sets which replicas should take over if the leader's process ends, best first. If all replicas
    * have the same list, they elect the first one that is able to lead. This is a hint and may be
    * ignored.

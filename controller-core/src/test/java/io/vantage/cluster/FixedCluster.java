@@ -1,5 +1,6 @@
 package io.vantage.cluster;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -56,5 +57,10 @@ public interface FixedCluster extends Cluster {
   @Override
   default Connectivity connectivity() {
     return Connectivity.COMPLETE;
+  }
+
+  @Override
+  default Duration flushTime() {
+    return Duration.ZERO;
   }
 }

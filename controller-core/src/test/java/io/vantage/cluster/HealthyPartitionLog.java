@@ -39,4 +39,9 @@ public interface HealthyPartitionLog extends PartitionLog {
   default List<ReplicaId> preferredSuccessors() {
     return List.of();
   }
+
+  @Override
+  default void takeOver(Leadership from) {
+    throw new UnsupportedOperationException();
+  }
 }

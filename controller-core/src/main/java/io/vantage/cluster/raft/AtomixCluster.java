@@ -24,6 +24,7 @@ import io.vantage.cluster.raft.atomix.ReplicatedService;
 import io.vantage.cluster.raft.atomix.storage.DiskGuard;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.concurrent.Async;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public final class AtomixCluster implements Cluster {
   private final ClusterSettings settings;
   private final Transport transport;
   private final ReplicaDirectory directory;
+  private final DiskGuard disk;
   final ReplicaMessaging messaging;
   private final OpenPartitions openPartitions;
   final SortedMap<PartitionId, AtomixPartition> partitions;
@@ -100,7 +102,7 @@ public final class AtomixCluster implements Cluster {
     messaging = new ReplicaMessaging(settings);
     levels = new FeatureLevelUpdater(this);
     connectivity = new ConnectivityMonitor(this, messaging);
-    DiskGuard disk = new DiskGuard(diskFailed);
+    disk = new DiskGuard(diskFailed);
     var unused =
         diskWatch.scheduleWithFixedDelay(
             disk::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -209,6 +211,11 @@ public final class AtomixCluster implements Cluster {
   @Override
   public Connectivity connectivity() {
     return connectivity.current;
+  }
+
+  @Override
+  public Duration flushTime() {
+    return disk.flushes.current();
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.cluster.raft.atomix.Reconfiguration;
 import io.vantage.cluster.raft.atomix.ReplicaResources;
 import io.vantage.cluster.raft.atomix.ReplicatedService;
+import io.vantage.cluster.raft.atomix.Takeover;
 import io.vantage.cluster.raft.atomix.storage.EngineThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   final RaftReplica replica;
   private final LeadershipTransfer transfers;
   private final FailoverElection failover;
+  private final Takeover takeover;
   final Reconfiguration reconfiguration;
   final ProposalQueue proposals;
   private final AppliedWaiters waiters;
@@ -76,6 +78,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     Duration maxPause = shared.settings().timing().election();
     reconfiguration = new Reconfiguration(replica, target -> transfer(target, maxPause));
     failover = new FailoverElection(replica);
+    takeover = new Takeover(replica);
     proposals = new ProposalQueue(replica, thread, incarnation);
     waiters = new AppliedWaiters(replica, thread);
   }
@@ -231,6 +234,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   @Override
   public CompletableFuture<TransferOutcome> transfer(ReplicaId target, Duration limit) {
     return transfers.transfer(target, limit);
+  }
+
+  @Override
+  public void takeOver(Leadership from) {
+    takeover.start(from);
   }
 
   @Override

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leadership moves to a chosen replica without failing a request. */
@@ -79,6 +80,42 @@ public abstract class TransferContract extends Contract {
         assertThat(load.problemsIn(applied)).isEmpty();
       }
       assertThat(moved).isEqualTo(30);
+    }
+  }
+
+  /** The first successor is the last to get the leader's entries, so its log is always behind. */
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 2", "5, 1", "5, 3"})
+  void shouldTakeOverFromABusyLeaderLongBeforeTheElectionTimeout(int size, int successors) {
+    TestCluster withLongTimeout =
+        engine.newCluster(
+            size,
+            directory,
+            network,
+            settings -> settings.withTiming(ClusterSettings.Timing.of(2_000, 80)));
+    try (TestCluster cluster = withLongTimeout.start()) {
+      ReplicaId leader = cluster.leader(P1);
+      List<ReplicaId> others = cluster.ids().stream().filter(id -> !id.equals(leader)).toList();
+      network.delay(leader, others.get(0), Duration.ofMillis(50));
+      Load load = new Load("a", () -> cluster.log(leader, P1), 0, true).start(8);
+      Awaitility.await()
+          .atMost(SOON)
+          .until(
+              () ->
+                  load.completed() > 200
+                      && others.stream()
+                          .allMatch(id -> cluster.log(id, P1).leadership().isLedBy(leader)));
+
+      others
+          .subList(0, successors)
+          .forEach(id -> cluster.log(id, P1).takeOver(cluster.log(id, P1).leadership()));
+
+      Awaitility.await()
+          .atMost(Duration.ofMillis(500))
+          .until(() -> others.stream().anyMatch(id -> cluster.log(id, P1).isUpToDateLeader()));
+      settle(List.of(load));
+      assertThat(load.failed()).isEmpty();
+      assertThat(load.problemsIn(cluster.agreed(P1))).isEmpty();
     }
   }
 

@@ -46,6 +46,8 @@ record Fault(
     LOW_BANDWIDTH,
     /** A replica requests a leader transfer. */
     TRANSFER,
+    /** One or two replicas try to replace a leader without its help. */
+    TAKEOVER,
     /** The disk of a replica does not finish its flushes for a while. */
     HANGING_DISK,
     /** A process freezes, as in a long garbage collection. */

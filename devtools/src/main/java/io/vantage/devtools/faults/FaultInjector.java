@@ -1,6 +1,7 @@
 package io.vantage.devtools.faults;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.devtools.faults.Fault.Kind;
 import io.vantage.devtools.faults.Links.Block;
@@ -111,6 +112,12 @@ final class FaultInjector {
             on -> world.links.bandwidth(one, on ? bytesPerSecond : Double.POSITIVE_INFINITY));
       }
       case TRANSFER -> transfer(other, one, partition(fault));
+      case TAKEOVER -> {
+        takeOver(one, partition(fault));
+        if (fault.millis() % 2 == 0) {
+          takeOver(other, partition(fault));
+        }
+      }
       case HANGING_DISK ->
           during(fault, "of " + one, on -> cluster.machine(one).hangDisk(remaining(fault, on)));
       case FREEZE -> during(fault, one.name(), on -> cluster.machine(one).freeze(on));
@@ -295,6 +302,18 @@ final class FaultInjector {
                   Kind.TRANSFER, "of " + partition + " to " + to + ", asked for by " + requester);
               replica.execute(
                   0, () -> replica.cluster().partition(partition).transfer(to, TRANSFER_TIMEOUT));
+            });
+  }
+
+  private void takeOver(ReplicaId successor, PartitionId partition) {
+    cluster
+        .replica(successor)
+        .filter(SimulatedReplica::isReady)
+        .ifPresent(
+            replica -> {
+              history.add(Kind.TAKEOVER, "of " + partition + " by " + successor);
+              PartitionLog log = replica.cluster().partition(partition);
+              replica.execute(0, () -> log.takeOver(log.leadership()));
             });
   }
 }

@@ -37,6 +37,9 @@ final class RaftChecker {
   void observe(SimulatedReplica replica, boolean mayLoseState, long nowNanos) {
     AtomixCluster cluster = (AtomixCluster) replica.cluster();
     for (PartitionId id : cluster.partitions().keySet()) {
+      if (replica.isFlushing(id)) {
+        continue; // Its new entries are neither durable nor acknowledged yet.
+      }
       partition(id.name()).observe(replica.id(), cluster.raft(id), mayLoseState);
       progress.observe(replica.id(), cluster.raft(id), nowNanos);
     }
@@ -64,6 +67,8 @@ final class RaftChecker {
       }
     } else if (subject.startsWith("elect/") && !isResponse) {
       history.reached(RareSituation.TRANSFER, to);
+    } else if (subject.startsWith("fence/") && isResponse) {
+      history.reached(RareSituation.FENCED, from);
     }
   }
 }

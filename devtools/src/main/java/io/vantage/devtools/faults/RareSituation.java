@@ -20,6 +20,8 @@ enum RareSituation {
   STALE_LEADER,
   /** A leader asks its successor to stand for election. */
   TRANSFER,
+  /** A follower has answered a successor that wants it to leave its leader's term. */
+  FENCED,
   /** A replica has stored entries that are not committed yet. */
   APPENDED,
   /** A replica has replaced entries that a former leader did not commit. */

@@ -22,6 +22,9 @@ import java.util.function.Supplier;
  * entries that it does not have. After a restart, it reads what is really on the disk. Thread-safe.
  */
 public final class DiskGuard {
+  /** Times the flushes of all logs. */
+  public final FlushTimer flushes = new FlushTimer();
+
   private final Consumer<Throwable> onFailure;
   private final Map<Path, Optional<Object>> openFiles = new ConcurrentHashMap<>();
   private final AtomicBoolean failed = new AtomicBoolean();

@@ -106,7 +106,7 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   @Override
   public void flush() {
-    disk.watch(super::flush);
+    disk.watch(() -> disk.flushes.time(super::flush));
   }
 
   @Override
