@@ -1,5 +1,6 @@
 """Runs one experiment on real processes and in simulation."""
 
+import csv
 import json
 import subprocess
 import tempfile
@@ -38,6 +39,26 @@ def test_should_get_similar_results_live_and_in_simulation(tmp_path: Path) -> No
     assert max(live["vantage"]["p50Ms"], simulated["vantage"]["p50Ms"]) < nearest / 2
     assert [row["unanswered"] for row in live.values()] == [0, 0]
     assert replica_folders() <= before
+
+
+@pytest.mark.alone
+def test_should_leave_real_replicas_that_lack_cpu_time(tmp_path: Path) -> None:
+    (tmp_path / "my.conf").write_text("""
+        topology = "ring,3", rate = 15, warm-up = 8s, duration = 12s, seeds = 1, strategies = [vantage]
+        baselines = nearest, leaders = [r1, r2, r3]
+        settings { cluster.election-timeout = 2s, assignment.policy = hash }
+        events = [
+          { at = 0s, replica = r1, cpu-limit = 5% }, { at = 5s, replica = r1, cpu-limit = 100% }
+          { at = 7s, replica = r2, cpu = 90% }
+        ]""")
+
+    subprocess.run([HOME / "vantage", "experiment", "--live", "my.conf"], cwd=tmp_path, check=True)
+
+    with open(tmp_path / "results/moves.csv") as file:
+        moves = [move for move in csv.DictReader(file) if move["strategy"] == "vantage" and move["kind"] == "leader"]
+    leaders = {"p1": "r1", "p2": "r2", "p3": "r3"} | {m["subject"]: m["to"] for m in moves if float(m["time_s"]) < 5}
+    assert "r1" not in leaders.values(), moves
+    assert not [*Path("/sys/fs/cgroup").glob("**/vantage-experiment-*")]
 
 
 @pytest.mark.alone

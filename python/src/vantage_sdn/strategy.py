@@ -35,6 +35,10 @@ class Replica:
     """Its CPU time in cores, for example 0.5 under a limit of half a core."""
     memory: float
     """The share of its memory that is in use."""
+    flush_ms: float
+    """The time that its disk needs to flush a log."""
+    sick: bool
+    """Whether a majority waits much longer for it than for each other. Your strategy must then move its leaders."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -146,7 +150,8 @@ def _rate(replica: Json, kind: str, key: str) -> float:
 def _replica(name: str, seen: dict[str, Json]) -> Replica:
     own = seen[name]
     rtts = {other: 0.0 if other == name else _rtt(own["replicaRttMs"].get(other)) for other in seen}
-    return Replica(name, own["silent"], rtts, own["cpu"], own["ownCpu"], own["cores"], own["memory"])
+    load = own["cpu"], own["ownCpu"], own["cores"], own["memory"]
+    return Replica(name, own["silent"], rtts, *load, own["flushMs"], own["sick"])
 
 
 def _partition(state: Json, seen: dict[str, Json]) -> Partition:

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -73,15 +74,22 @@ final class OutgoingTransfers {
    *
    * @param knowsAllTransfers whether this replica knows all transfers that SEER has requested,
    *     which is the case if it is the elector or SEER is off
+   * @param sick the replicas from which others take over
    */
-  void leadershipChanged(Leadership current, boolean knowsAllTransfers) {
+  void leadershipChanged(Leadership current, boolean knowsAllTransfers, Set<ReplicaId> sick) {
     PartitionId partition = current.partition();
     if (partition.isSystem() || current.leader().isEmpty()) {
       return;
     }
     Optional<Transfer> transfer = Optional.ofNullable(inFlight.get(partition));
-    if (recordLeader(current, transfer, knowsAllTransfers ? BY_OTHERS : UNKNOWN)
-        && transfer.isEmpty()) {
+    String reason =
+        leaders
+            .getOrDefault(partition, current)
+            .leader()
+            .filter(sick::contains)
+            .map(former -> former + " was sick, so another replica took over")
+            .orElse(knowsAllTransfers ? BY_OTHERS : UNKNOWN);
+    if (recordLeader(current, transfer, reason) && transfer.isEmpty()) {
       placement.moved(partition, current.leader().get(), Seer.nowMillis(), Double.NaN);
     }
   }

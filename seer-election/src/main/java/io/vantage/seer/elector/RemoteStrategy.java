@@ -12,6 +12,7 @@ import io.vantage.seer.placement.Observation;
 import io.vantage.seer.placement.Reassignment;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
+import io.vantage.seer.placement.Waits;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +85,7 @@ public final class RemoteStrategy implements Strategy {
                     id,
                     Double.NEGATIVE_INFINITY,
                     new Load(0, 0, 0),
+                    Waits.NONE,
                     Map.of(),
                     Map.of(),
                     Map.of(),

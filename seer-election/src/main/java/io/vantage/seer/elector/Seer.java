@@ -24,6 +24,7 @@ import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Placement;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
+import io.vantage.seer.placement.VantageStrategy;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -47,8 +48,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only one replica decides, which is called the elector. It is the leader of the system
  * partition, once that leader has caught up with the log. The elector's transfer requests carry its
- * Raft term, so that the requests of a former elector are refused. SEER never moves the leader of
- * the system partition itself.
+ * Raft term, so that the requests of a former elector are refused. SEER moves the leader of the
+ * system partition only if it is sick (see {@link Takeovers}).
  *
  * <p>Every replica receives all telemetry, so that it can become the elector. Until then, it
  * processes the telemetry only if the strategy {@linkplain Strategy#learns learns} from a long
@@ -80,6 +81,7 @@ public final class Seer implements AutoCloseable {
   private final Function<String, Strategy> strategies;
   private final SwitchMover switchMover;
   private final TransferRequestHandler transferHandler;
+  private final Takeovers takeovers;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
   private final TelemetryInbox inbox;
@@ -120,6 +122,7 @@ public final class Seer implements AutoCloseable {
                 ? remote.restart(cluster.ids())
                 : strategies.apply(name);
     this.transferHandler = new TransferRequestHandler(cluster);
+    this.takeovers = new Takeovers(cluster, view);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
@@ -143,6 +146,7 @@ public final class Seer implements AutoCloseable {
         cluster.messaging(), (from, state) -> electorStateSync.received(state));
     cluster.onLeadership(
         leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
+    cluster.onLeadership(takeovers::leadershipChanged);
     switchMover.start();
     long period = settings.period().toMillis();
     thread.scheduleWithFixedDelay(
@@ -153,7 +157,10 @@ public final class Seer implements AutoCloseable {
   private void leadershipChanged(Leadership leadership) {
     // The elector requests all of SEER's transfers itself, and there are none while SEER is off.
     boolean knowsAllTransfers = isOff() || electorTerm().isPresent();
-    outgoingTransfers.leadershipChanged(leadership, knowsAllTransfers);
+    outgoingTransfers.leadershipChanged(
+        leadership,
+        knowsAllTransfers,
+        allowsTakeover(leadership.partition()) ? takeovers.sick() : Set.of());
   }
 
   private boolean isOff() {
@@ -167,6 +174,14 @@ public final class Seer implements AutoCloseable {
     return !isOff() && !strategy.equals("native");
   }
 
+  /**
+   * Every strategy needs a healthy elector. But other strategies than the default one must deal
+   * with sick leaders themselves, so that an experiment shows what they achieve.
+   */
+  private boolean allowsTakeover(PartitionId partition) {
+    return partition.isSystem() ? movesLeaders() : strategy.equals(VantageStrategy.NAME);
+  }
+
   // ---- telemetry
 
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
@@ -174,6 +189,7 @@ public final class Seer implements AutoCloseable {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
     inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
     history.add(telemetry.reports());
+    takeovers.received(from, telemetry, this::allowsTakeover);
     return Rpc.acknowledge();
   }
 
@@ -272,6 +288,7 @@ public final class Seer implements AutoCloseable {
   private void onReplicasChanged() {
     replicas = cluster.ids();
     inbox.setReplicas(Set.copyOf(replicas));
+    takeovers.setReplicas(replicas);
     placement.retain(replicas);
     if (!isOff()) {
       placement.use(strategies.apply(strategy));
@@ -301,7 +318,7 @@ public final class Seer implements AutoCloseable {
             new Situation.Partition(leadership.leader(), switches.get(log.id()), targets));
       }
     }
-    return new Situation(nowMillis(), mayLead, partitions);
+    return new Situation(nowMillis(), mayLead, takeovers.sick(), partitions);
   }
 
   // ---- status
@@ -353,6 +370,7 @@ public final class Seer implements AutoCloseable {
         now,
         isOff() ? List.of() : placement.observations(),
         cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
+        takeovers.sick(),
         deciding ? placement.explain(outgoingTransfers::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),
         settings.vantageStrategy(),

@@ -36,5 +36,5 @@ public record SeerSettings(
           Duration.ofMillis(100),
           Duration.ofSeconds(1),
           new PlacementSettings(30, 500, 2_000),
-          new VantageSettings(0.5, 0.01, List.of(), 2, Double.POSITIVE_INFINITY));
+          new VantageSettings(0.5, 0.01, List.of(), 1, Double.POSITIVE_INFINITY));
 }

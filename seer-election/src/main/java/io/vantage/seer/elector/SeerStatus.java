@@ -8,6 +8,7 @@ import io.vantage.seer.placement.TrackRecord;
 import io.vantage.seer.placement.VantageSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -20,6 +21,7 @@ import java.util.SortedMap;
  * @param nowMillis the current time, on the clock of all times in this record
  * @param observations the latest observation of every replica that has reported
  * @param silent the replicas without a recent observation
+ * @param sick the replicas that keep a majority waiting
  * @param partitions the latest decisions and their reasons
  * @param trackRecord the response time that SEER's transfers have saved. It is empty if SEER is off
  *     and has made no transfers.
@@ -33,6 +35,7 @@ public record SeerStatus(
     double nowMillis,
     List<Observation> observations,
     List<ReplicaId> silent,
+    Set<ReplicaId> sick,
     SortedMap<PartitionId, Explanation> partitions,
     Optional<TrackRecord> trackRecord,
     VantageSettings vantageStrategy,

@@ -41,7 +41,9 @@ public final class Strategies {
     addPaperStrategy("seer-en", random -> new ElasticNet());
     addPaperStrategy(
         "seer-ann", random -> new NeuralNetwork(NeuralNetwork.Settings.paper(), random));
-    ALL.put("vantage", (replicas, settings, seed) -> new VantageStrategy(replicas, settings));
+    ALL.put(
+        VantageStrategy.NAME,
+        (replicas, settings, seed) -> new VantageStrategy(replicas, settings));
   }
 
   private interface Factory {

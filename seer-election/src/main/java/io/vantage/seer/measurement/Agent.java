@@ -34,11 +34,8 @@ public final class Agent {
   public static final Rpc<Telemetry, Rpc.Empty> TELEMETRY =
       Rpc.of("seer/telemetry", Telemetry.class);
 
-  /** The interval of telemetry while there are no requests. */
+  /** The interval of telemetry while there are no requests, and all replicas answer in time. */
   private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
-
-  /** The interval of telemetry on a replica that has no CPU time to spare. */
-  private static final Duration STARVED_INTERVAL = Duration.ofMillis(300);
 
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
@@ -64,6 +61,8 @@ public final class Agent {
   private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private Optional<Leadership> elector = Optional.empty();
   private long sentNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
+
+  private long activeNanos = sentNanos;
 
   private static final class Peer {
     /** Send times of the unanswered telemetry messages, oldest first. */
@@ -125,10 +124,12 @@ public final class Agent {
       elector = Optional.empty();
       return;
     }
-    Duration interval =
-        traffic.isQuiet()
-            ? IDLE_INTERVAL
-            : measurements.load().isStarved() ? STARVED_INTERVAL : Duration.ZERO;
+    recordWaiting(now);
+    if (!traffic.isQuiet() || measurements.isAnyReplicaFaltering()) {
+      activeNanos = now;
+    }
+    // Slow down only after a while, because the commits also end when their leader falls sick.
+    Duration interval = now - activeNanos < IDLE_INTERVAL.toNanos() ? Duration.ZERO : IDLE_INTERVAL;
     // Round the interval down to whole ticks, because the other replicas would conclude from a
     // longer interval that this replica has failed.
     long ticks = Math.max(1, interval.dividedBy(period));
@@ -141,7 +142,7 @@ public final class Agent {
     others.forEach(id -> peers.computeIfAbsent(id, added -> new Peer()));
     peers.keySet().retainAll(others);
     measurements.retain(others);
-    recordWaiting(now);
+    measurements.flushTime(cluster.flushTime().toNanos() / 1e6);
     resendSwitchesToNewElector();
     Telemetry telemetry = measurements.take(now / 1e6);
     TELEMETRY.call(cluster.messaging(), cluster.local(), telemetry, DEADLINE);
@@ -153,17 +154,17 @@ public final class Agent {
         });
   }
 
-  /** Records how long the oldest unanswered message to each replica has been waiting. */
+  /** Records how long the unanswered messages to each replica have been waiting. */
   private void recordWaiting(long nowNanos) {
+    // Cap the values for a dead replica, because larger ones would be dropped as invalid.
     peers.forEach(
-        (id, peer) -> {
-          if (!peer.unanswered.isEmpty()) {
-            // Cap the value for a dead replica, because a larger one would be dropped as invalid.
-            double waited =
-                Math.min(Observation.MAX_MILLIS, (nowNanos - peer.unanswered.getFirst()) / 1e6);
-            measurements.replicaWaiting(id, nowNanos / 1e6, waited);
-          }
-        });
+        (id, peer) ->
+            measurements.replicaWaiting(
+                id,
+                nowNanos / 1e6,
+                peer.unanswered.stream()
+                    .map(sent -> Math.min(Observation.MAX_MILLIS, (nowNanos - sent) / 1e6))
+                    .toList()));
   }
 
   private void send(ReplicaId id, Peer peer, Telemetry telemetry) {

@@ -37,6 +37,10 @@ record ControlGroup(Path proc, Path groups) {
       return ControlGroup.usedNanos(accounting);
     }
 
+    boolean hasChanged() {
+      return ControlGroup.cores(group) != cores;
+    }
+
     /**
      * Returns a text that is the same for all processes under this limit, even in different
      * containers.
@@ -160,9 +164,10 @@ record ControlGroup(Path proc, Path groups) {
   }
 
   /** Returns the text of a file, or an empty string if it cannot be read. */
-  private static String text(Path file) {
+  static String text(Path file) {
     try {
-      return Files.readString(file).strip();
+      // Many files exist only in one version of control groups, and an exception is slow.
+      return file.toFile().exists() ? Files.readString(file).strip() : "";
     } catch (IOException e) {
       return "";
     }

@@ -6,11 +6,14 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -24,18 +27,30 @@ import java.util.stream.Collectors;
  */
 public final class MachineLoad implements Load.Probe {
   /**
-   * Limits, cores and memory are read only this often, because they change rarely and take a dozen
+   * Control groups and memory are read only this often, because they change rarely and take a dozen
    * files to read.
    */
   private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /**
-   * A limit that has just been lowered would look like an idle replica, so it is read more often.
-   */
-  private static final long REFRESH_IF_LIMITED_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
   /** The resolution of the CPU time of a process. */
   private static final double TICK_NANOS = 10e6;
+
+  private static final Pattern ALLOWED_CORES = Pattern.compile("Cpus_allowed_list:\\s*(\\S+)");
+
+  /** The counters of one core in {@code /proc/stat}. */
+  private record Ticks(long busy, long total) {
+    /**
+     * The columns are the name, user, nice, system, idle, iowait, irq, softirq and steal. Guest
+     * time is part of user time.
+     */
+    static Ticks parse(String[] words) {
+      long total = 0;
+      for (int i = 1; i < Math.min(9, words.length); i++) {
+        total += Long.parseLong(words[i]);
+      }
+      return new Ticks(total - Long.parseLong(words[4]) - Long.parseLong(words[5]), total);
+    }
+  }
 
   private final Path proc;
   private final ControlGroup group;
@@ -49,8 +64,7 @@ public final class MachineLoad implements Load.Probe {
   private long lastNanos;
   private long lastProcessNanos;
   private Map<Path, Double> lastUsedNanos = Map.of();
-  private long lastBusy;
-  private long lastTotal;
+  private final Map<Integer, Ticks> lastTicksByCore = new HashMap<>();
   private double cpu;
   private double ownCpu;
 
@@ -77,10 +91,12 @@ public final class MachineLoad implements Load.Probe {
   public Load sample() {
     long now = nanoTime.getAsLong();
     long process = processNanos.getAsLong();
-    if (cores.isEmpty()
-        || now - refreshedNanos
-            >= (cpuLimits.isEmpty() ? REFRESH_NANOS : REFRESH_IF_LIMITED_NANOS)) {
-      cores = cores();
+    BitSet currentCores = cores();
+    // A replica whose limit or cores have just changed would look idle.
+    if (!currentCores.equals(cores)
+        || now - refreshedNanos >= REFRESH_NANOS
+        || cpuLimits.stream().anyMatch(ControlGroup.CpuLimit::hasChanged)) {
+      cores = currentCores;
       cpuLimits = group.cpuLimits();
       memory = memory();
       cpuPool = cpuPool();
@@ -158,29 +174,23 @@ public final class MachineLoad implements Load.Probe {
         continue;
       }
       String[] words = line.split(" +");
-      if (cores.get(Integer.parseInt(words[0].substring(3)))) {
-        // The columns are user, nice, system, idle, iowait, irq, softirq and steal. Guest time is
-        // part of user time.
-        for (int i = 1; i < Math.min(9, words.length); i++) {
-          long ticks = Long.parseLong(words[i]);
-          total += ticks;
-          busy += i == 4 || i == 5 ? 0 : ticks;
-        }
+      int core = Integer.parseInt(words[0].substring(3));
+      Ticks current = Ticks.parse(words);
+      Ticks before = lastTicksByCore.put(core, current);
+      if (cores.get(core) && before != null) {
+        busy += current.busy - before.busy;
+        total += current.total - before.total;
       }
     }
-    double share = total > lastTotal ? (double) (busy - lastBusy) / (total - lastTotal) : 0;
-    lastBusy = busy;
-    lastTotal = total;
-    return Math.max(0, share);
+    return total > 0 ? Math.max(0, (double) busy / total) : 0;
   }
 
   /** Returns the cores that this process may run on. */
   private BitSet cores() {
     BitSet allowed = new BitSet();
+    Matcher line = ALLOWED_CORES.matcher(ControlGroup.text(proc.resolve("self/status")));
     String ranges =
-        ControlGroup.table(proc.resolve("self/status"))
-            .getOrDefault(
-                "Cpus_allowed_list", "0-" + (Runtime.getRuntime().availableProcessors() - 1));
+        line.find() ? line.group(1) : "0-" + (Runtime.getRuntime().availableProcessors() - 1);
     for (String range : ranges.split(",")) {
       String[] ends = range.split("-");
       allowed.set(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]) + 1);

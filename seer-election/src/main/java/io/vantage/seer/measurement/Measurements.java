@@ -1,11 +1,13 @@
 package io.vantage.seer.measurement;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Observation;
+import io.vantage.seer.placement.Waits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -24,10 +26,6 @@ final class Measurements {
   /** The load is averaged over this time. The latest sample is always included. */
   private static final double LOAD_WINDOW_MILLIS = 500;
 
-  /** Within this time, the echoes to a switch show a change of its path. */
-  private static final double ECHO_LAG_MILLIS = 1_000;
-
-  private static final double MIN_COMMON_RISE_MILLIS = 2;
   private static final int MAX_LOADS = 256;
   private static final int MAX_REPORTS = 128;
 
@@ -39,6 +37,7 @@ final class Measurements {
   final SwitchReportSelector switches = new SwitchReportSelector();
 
   private boolean isStarved;
+  private double flushMillis;
 
   private record LoadSample(double atMillis, Load load) {}
 
@@ -62,11 +61,21 @@ final class Measurements {
   }
 
   /**
-   * Records how long the oldest ping to a replica has been unanswered, so that a longer round-trip
-   * time is noticed before the answer arrives. The answer itself goes to {@link #replicaRtt}.
+   * Records how long the unanswered pings to a replica have been waiting, oldest first, so that a
+   * delay is noticed before the answers arrive. The answers themselves go to {@link #replicaRtt}.
    */
-  void replicaWaiting(ReplicaId peer, double nowMillis, double waitingMillis) {
+  void replicaWaiting(ReplicaId peer, double nowMillis, List<Double> waitingMillis) {
     rtt(replicaRtts, peer, nowMillis).waiting(nowMillis, waitingMillis);
+  }
+
+  /** Records how long this replica's disk needs for a flush. */
+  void flushTime(double millis) {
+    flushMillis = millis;
+  }
+
+  /** Returns whether a replica has begun to answer late, so that more pings should follow soon. */
+  boolean isAnyReplicaFaltering() {
+    return Iterables.any(replicaRtts.values(), PathRtt::isFaltering);
   }
 
   /** Records the round-trip time of an echo request to a switch. */
@@ -115,9 +124,9 @@ final class Measurements {
   Telemetry take(double nowMillis) {
     Load load = load();
     Map<DatapathId, Double> switchRttMillis = values(switchRtts, nowMillis);
-    addCommonRise(switchRttMillis, nowMillis);
     return new Telemetry(
         load,
+        waits(),
         values(replicaRtts, nowMillis),
         requests.commands.perSecond(nowMillis),
         requests.commits.perSecond(nowMillis, isLedHere),
@@ -128,33 +137,18 @@ final class Measurements {
             .toList());
   }
 
+  private Waits waits() {
+    double jitter =
+        replicaRtts.values().stream()
+            .mapToDouble(PathRtt::jitterMillis)
+            .filter(Double::isFinite)
+            .min()
+            .orElse(0);
+    return new Waits(Maps.transformValues(replicaRtts, PathRtt::lateMillis), jitter, flushMillis);
+  }
+
   private <K> PathRtt rtt(Map<K, PathRtt> paths, K key, double nowMillis) {
     return paths.computeIfAbsent(key, id -> new PathRtt(nowMillis));
-  }
-
-  /**
-   * If the paths to all other replicas have just become slower, the cause is probably this
-   * replica's own connection. So the paths to the switches are slower too, although their rarer
-   * echoes do not show it yet.
-   */
-  private void addCommonRise(Map<DatapathId, Double> switchRttMillis, double nowMillis) {
-    double since = nowMillis - ECHO_LAG_MILLIS;
-    if (replicaRtts.size() > 1 && commonRiseSince(since) > MIN_COMMON_RISE_MILLIS) {
-      switchRttMillis.replaceAll(
-          (dpid, millis) -> {
-            PathRtt path = switchRtts.get(dpid);
-            double unrefuted =
-                commonRiseSince(Math.max(since, path.lastAtLevel(MIN_COMMON_RISE_MILLIS)));
-            return millis + Math.max(0, unrefuted - path.riseSince(since - ECHO_LAG_MILLIS));
-          });
-    }
-  }
-
-  private double commonRiseSince(double atMillis) {
-    return replicaRtts.values().stream()
-        .mapToDouble(path -> path.riseSince(atMillis))
-        .min()
-        .orElse(0);
   }
 
   private static <K> Map<K, Double> values(Map<K, PathRtt> paths, double nowMillis) {

@@ -1,8 +1,11 @@
 package io.vantage.seer.measurement;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
+import io.vantage.seer.placement.Waits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -40,8 +43,12 @@ final class PathRtt {
    */
   private static final double OVERDUE_MILLIS = 2_000;
 
-  /** How long a replica that lacks CPU time blames its own queues for a higher level. */
-  private static final double UNLOADED_VALID_MILLIS = 60_000;
+  /**
+   * A replica is late if most of this many responses are, so one pause of its JVM does not count.
+   */
+  private static final int LATE_SAMPLES = 5;
+
+  private static final int JITTER_SAMPLES = 30;
 
   private static final double EXPIRY_MILLIS = 60_000;
 
@@ -54,7 +61,7 @@ final class PathRtt {
   private int samplesAtLevel;
   private double meanSpike;
   private double level = Double.NaN;
-  private double levelConfirmedAt;
+  private List<Double> unansweredMillis = List.of();
   private double overdueMillis;
   private double updatedAt;
 
@@ -65,7 +72,7 @@ final class PathRtt {
   /**
    * Records the round-trip time of a response.
    *
-   * @param isStarved whether this replica lacks CPU time, so that responses wait in its own queues
+   * @param isStarved whether this replica lacks CPU time, so that spikes come from its own queues
    */
   void sample(double nowMillis, double rttMillis, boolean isStarved) {
     updatedAt = nowMillis;
@@ -74,16 +81,11 @@ final class PathRtt {
       overdueMillis = 0;
     }
     samplesAtLevel = isStep(rttMillis) ? 2 : Math.min(LEVEL_SAMPLES, samplesAtLevel + 1);
-    double shortest =
+    level =
         samples.stream()
             .limit(samplesAtLevel - 1L)
             .mapToDouble(Sample::rttMillis)
             .reduce(rttMillis, Math::min);
-    boolean mayBeOwnQueues = isStarved && shortest > (1 + AGREEMENT) * level;
-    if (!mayBeOwnQueues || nowMillis - levelConfirmedAt > UNLOADED_VALID_MILLIS) {
-      level = shortest;
-      levelConfirmedAt = nowMillis;
-    }
     samples.addFirst(new Sample(nowMillis, rttMillis, level, isStarved ? 0 : rttMillis - level));
     while (samples.size() > LEVEL_SAMPLES
         && nowMillis - samples.getLast().atMillis > WINDOW_MILLIS) {
@@ -109,30 +111,50 @@ final class PathRtt {
             < AGREEMENT * (rttMillis - level - MIN_STEP_MILLIS);
   }
 
-  /** Returns by how much the level has risen since the given time, or 0 if it has not. */
-  double riseSince(double atMillis) {
-    return samples.stream()
-        .filter(sample -> sample.atMillis <= atMillis)
-        .findFirst()
-        .map(then -> Math.max(0, level - then.level))
-        .orElse(0.0);
-  }
-
-  /** Returns the time of the latest sample that was at most this far above the level. */
-  double lastAtLevel(double toleranceMillis) {
-    return samples.stream()
-        .filter(sample -> sample.rttMillis - sample.level <= toleranceMillis)
-        .mapToDouble(Sample::atMillis)
-        .findFirst()
-        .orElse(Double.NEGATIVE_INFINITY);
-  }
-
-  /** Records how long a response has been outstanding. */
-  void waiting(double nowMillis, double waitingMillis) {
+  /** Records how long each unanswered request has been waiting, oldest first. */
+  void waiting(double nowMillis, List<Double> waitingMillis) {
     updatedAt = nowMillis;
-    if (waitingMillis > OVERDUE_MILLIS + (samples.isEmpty() ? 0 : level)) {
-      overdueMillis = waitingMillis;
+    unansweredMillis = waitingMillis;
+    if (!waitingMillis.isEmpty()
+        && waitingMillis.get(0) > OVERDUE_MILLIS + (samples.isEmpty() ? 0 : level)) {
+      overdueMillis = waitingMillis.get(0);
     }
+  }
+
+  /** Returns the median time by which the latest responses have exceeded the level. */
+  double lateMillis() {
+    double[] excesses = latestExcesses();
+    Arrays.sort(excesses);
+    return excesses[LATE_SAMPLES / 2];
+  }
+
+  /** Returns whether the latest response is late, but not for so long that the peer seems dead. */
+  boolean isFaltering() {
+    return overdueMillis == 0 && latestExcesses()[0] > Waits.NORMAL_MILLIS;
+  }
+
+  /** Those of missing responses come first. A rise of the level excuses earlier samples. */
+  private double[] latestExcesses() {
+    double[] excesses = new double[LATE_SAMPLES];
+    int count = 0;
+    for (double millis : Iterables.limit(unansweredMillis, LATE_SAMPLES)) {
+      if (millis > level) {
+        excesses[count++] = millis - level;
+      }
+    }
+    for (Sample sample : Iterables.limit(samples, LATE_SAMPLES - count)) {
+      excesses[count++] = sample.rttMillis - Math.max(level, sample.level);
+    }
+    return excesses;
+  }
+
+  /** Returns the mean time by which the responses of some seconds have exceeded the level. */
+  double jitterMillis() {
+    double sum = 0;
+    for (Sample sample : Iterables.limit(samples, JITTER_SAMPLES)) {
+      sum += sample.rttMillis - sample.level;
+    }
+    return sum / Math.min(samples.size(), JITTER_SAMPLES);
   }
 
   /** Returns the estimate, or NaN until there is a sample or a response is overdue. */

@@ -5,11 +5,12 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Waits;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The message that a replica sends to all others every period. It has the replica's load,
+ * The message that a replica sends to all others every period. It has the replica's load, waits,
  * round-trip times, request rates, and a sample of commit delays. It contains ages instead of
  * times, because clocks differ. Any message may be lost.
  *
@@ -17,6 +18,7 @@ import java.util.Map;
  */
 public record Telemetry(
     Load load,
+    Waits waits,
     Map<ReplicaId, Double> replicaRtts,
     Map<PartitionId, Double> commandRates,
     Map<PartitionId, Double> commitRates,

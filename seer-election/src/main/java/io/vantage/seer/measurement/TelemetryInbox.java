@@ -97,6 +97,7 @@ public final class TelemetryInbox {
         from,
         nowMillis,
         telemetry.load(),
+        telemetry.waits(),
         Maps.filterKeys(telemetry.replicaRtts(), replicas::contains),
         Maps.transformValues(known, timed -> timed.reading.rttMillis()),
         Maps.filterKeys(telemetry.commandRates(), partitions::contains),

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -16,11 +17,6 @@ import java.util.stream.IntStream;
  * identified by their index in the list of replicas. Unknown values are NaN.
  */
 public final class ClusterMetrics {
-  /**
-   * Both replicas of a pair measure the path between them. If their measurements are further apart
-   * in time than this, the older one is ignored.
-   */
-  private static final double OUTDATED_MILLIS = 1_000;
 
   /**
    * Within this time, a new switch connects to all replicas, and they measure its round-trip time.
@@ -42,15 +38,13 @@ public final class ClusterMetrics {
    */
   private static final double MAX_INDIRECT_RTT_MILLIS = 1_000;
 
-  /** CPU load above which a replica has little time to spare. */
-  private static final double BUSY_LOAD = 0.85;
-
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
 
   private final double[][] rtts;
 
   private final Map<DatapathId, Double> switchFirstSeenAt = new HashMap<>();
+  private Set<ReplicaId> sick = Set.of();
   private double newestAt = Double.NEGATIVE_INFINITY;
 
   public ClusterMetrics(List<ReplicaId> replicas) {
@@ -135,23 +129,17 @@ public final class ClusterMetrics {
 
   /**
    * Combines the measurements from the two ends of a path. The result is the shorter one, because a
-   * slow path is slow for both ends. It uses only one end if the other is outdated or lacks CPU
-   * time.
+   * slow path is slow for both ends. Replica {@code a} has just reported, but {@code b} may be
+   * silent.
    */
   private double combineBothEnds(int a, int b) {
     double forward = measured(a, b);
     double backward = measured(b, a);
-    double ageDifference =
-        newest[a] == null || newest[b] == null ? 0 : newest[a].atMillis() - newest[b].atMillis();
-    if (Math.abs(ageDifference) > OUTDATED_MILLIS) {
-      return ageDifference > 0 ? forward : backward;
+    if (isSilent(b)) {
+      return forward;
     }
     if (Double.isNaN(forward) || Double.isNaN(backward)) {
       return Double.isNaN(forward) ? backward : forward;
-    }
-    boolean starved = newest[a].load().isStarved();
-    if (starved != newest[b].load().isStarved()) {
-      return starved ? backward : forward;
     }
     return Math.min(forward, backward);
   }
@@ -196,24 +184,33 @@ public final class ClusterMetrics {
     return shortest;
   }
 
-  /** Returns the share of the CPU in use, or 0 if it is unknown. */
-  double cpu(int replica) {
-    return load(replica).cpu();
-  }
-
   /** Returns the latest load of a replica, which is idle if it is unknown. */
   Load load(int replica) {
     return newest[replica] == null ? new Load(0, 0, 0) : newest[replica].load();
   }
 
-  /** Returns whether a replica has little CPU time to spare. */
-  boolean isBusy(int replica) {
-    return cpu(replica) > BUSY_LOAD;
+  /** Returns the time of a flush on a replica with a slow disk, and otherwise 0. */
+  double slowFlushMillis(int replica) {
+    Waits waits = newest[replica] == null ? Waits.NONE : newest[replica].waits();
+    return waits.hasSlowDisk() ? waits.flushMillis() : 0;
   }
 
-  /** Returns whether no replica has much CPU time to spare, as on one overloaded machine. */
-  boolean areAllBusy() {
-    return IntStream.range(0, newest.length).allMatch(i -> isSilent(i) || isBusy(i));
+  /** Returns the jitter of the steadiest path, which comes from a cause that all replicas share. */
+  double commonJitterMillis() {
+    return IntStream.range(0, size())
+        .filter(i -> !isSilent(i))
+        .mapToDouble(i -> newest[i].waits().jitterMillis())
+        .min()
+        .orElse(0);
+  }
+
+  /** Returns whether a replica is one of the {@linkplain Situation#sick sick} ones. */
+  boolean isSick(int replica) {
+    return sick.contains(replicas.get(replica));
+  }
+
+  void setSick(Set<ReplicaId> current) {
+    sick = current;
   }
 
   /**

@@ -27,14 +27,12 @@ final class CpuModel {
    */
   private static final double OVERLOAD_MILLIS = 500;
 
-  /** A leader is overloaded above this share of its CPU time. */
-  private static final double OVERLOAD = 0.92;
-
   /**
-   * Another replica would be overloaded above this share. It is lower than {@link #OVERLOAD},
-   * because an overloaded leader cannot show how much CPU time it really needs.
+   * Another replica must keep this share of its CPU time free, because a busy leader cannot show
+   * how much it really needs. To relieve such a leader, it must be that share of a whole core, so
+   * that no leader moves between replicas that all have small limits.
    */
-  private static final double CANDIDATE_OVERLOAD = 0.85;
+  private static final double HEADROOM = 0.15;
 
   /**
    * Loads are capped at this value, because the formula has no limit. A lower cap would hide that
@@ -60,13 +58,12 @@ final class CpuModel {
   private static final double LAG_MILLIS = 500;
 
   private static final double MEAN_MEMORY_MILLIS = 3_000;
-  private static final double LOAD_NOISE = 0.05;
 
   /**
    * A strategy repeats a decision until its transfer is complete. After a pause this long, it is a
    * new one.
    */
-  private static final double MOVING_MILLIS = 1_000;
+  static final double MOVING_MILLIS = 1_000;
 
   /** A replica's load is that of a follower once it has led nothing for this long. */
   private static final double SETTLING_MILLIS = 1_500;
@@ -95,12 +92,6 @@ final class CpuModel {
    */
   private final double[] movedCores;
 
-  /**
-   * The cores that each replica uses on average. A burst of its own requests is no reason for a
-   * move.
-   */
-  private final double[] meanCores;
-
   /** When each replica last led a partition with requests. */
   private final double[] ledAt;
 
@@ -119,7 +110,6 @@ final class CpuModel {
   CpuModel(ClusterMetrics metrics) {
     this.metrics = metrics;
     this.movedCores = new double[metrics.size()];
-    this.meanCores = new double[metrics.size()];
     this.ledAt = new double[metrics.size()];
     Arrays.fill(ledAt, Double.NEGATIVE_INFINITY);
   }
@@ -132,7 +122,6 @@ final class CpuModel {
     recentRate *= meanDecay;
     nowMillis = situation.nowMillis();
     Arrays.setAll(movedCores, i -> decay * movedCores[i]);
-    Arrays.setAll(meanCores, i -> nextMeanCores(i, meanDecay));
     movedAt.values().removeIf(at -> nowMillis - at > MOVING_MILLIS);
 
     Map<PartitionId, Integer> leaders =
@@ -157,25 +146,16 @@ final class CpuModel {
         });
   }
 
-  /** Smooths the noise of a replica's own load, but follows a larger change at once. */
-  private double nextMeanCores(int replica, double decay) {
-    double current = metrics.load(replica).usedCores() + movedCores[replica];
-    double noise = LOAD_NOISE * metrics.load(replica).cores();
-    return current
-        + Doubles.constrainToRange(decay * (meanCores[replica] - current), -noise, noise);
-  }
-
-  /** Leaves out busy replicas, because they may need more CPU time than they get. */
   private OptionalDouble leastUsedCores(IntPredicate among) {
     return IntStream.range(0, metrics.size())
-        .filter(i -> !metrics.isSilent(i) && !metrics.isBusy(i) && among.test(i))
+        .filter(i -> !metrics.isSilent(i) && among.test(i))
         .mapToDouble(i -> metrics.load(i).usedCores())
         .min();
   }
 
   /** Returns whether a replica needs nearly all of its CPU time for its own work. */
   boolean isOverloaded(int replica) {
-    return metrics.load(replica).ownCpu() > OVERLOAD;
+    return metrics.load(replica).isOverloaded();
   }
 
   /** Returns the work of a partition, or empty if its leader is unknown. */
@@ -202,17 +182,20 @@ final class CpuModel {
     int at = stays ? part.leader : replica;
     Load load = metrics.load(at);
     double added = (movedCores[at] + (stays ? 0 : part.cores)) / load.cores();
-    if (load.ownCpu() + added > (stays ? OVERLOAD : CANDIDATE_OVERLOAD)) {
+    double headroom =
+        HEADROOM / (metrics.load(part.leader).isStarved() ? Math.min(1, load.cores()) : 1);
+    if (load.ownCpu() + added > (stays ? Load.FULL : 1 - headroom)) {
       return OVERLOAD_MILLIS;
     }
-    double ownShare = (meanCores[at] + (stays ? 0 : part.cores)) / load.cores();
-    double busy = Doubles.constrainToRange(load.cpu() - load.ownCpu() + ownShare, 0, MAX_LOAD);
+    double busy = Doubles.constrainToRange(load.cpu() + added, 0, MAX_LOAD);
     double requestMillis = 1_000 * recentCores / recentRate;
     // Under a limit of less than one core, the queue drains more slowly.
-    return Doubles.constrainToRange(requestMillis, MIN_REQUEST_MILLIS, MAX_REQUEST_MILLIS)
-        / Math.min(1, load.cores())
-        * busy
-        / (2 * (1 - busy));
+    double wait =
+        Doubles.constrainToRange(requestMillis, MIN_REQUEST_MILLIS, MAX_REQUEST_MILLIS)
+            / Math.min(1, load.cores())
+            * busy
+            / (2 * (1 - busy));
+    return Math.min(wait, OVERLOAD_MILLIS);
   }
 
   /**
@@ -224,8 +207,6 @@ final class CpuModel {
     if (movedAt.put(what, nowMillis) == null) {
       movedCores[moved.leader] -= moved.cores;
       movedCores[to] += moved.cores;
-      meanCores[moved.leader] -= moved.cores;
-      meanCores[to] += moved.cores;
     }
   }
 }

@@ -13,7 +13,7 @@ package io.vantage.seer.placement;
  */
 public record Load(double cpu, double ownCpu, double memory, double cores, long cpuPool) {
   /** A replica with a higher load lacks CPU time. */
-  private static final double STARVED_CPU = 0.9;
+  static final double FULL = 0.9;
 
   public Load {
     cpu = Math.min(cpu, 1);
@@ -28,12 +28,22 @@ public record Load(double cpu, double ownCpu, double memory, double cores, long 
 
   /** Returns whether the replica has no CPU time to spare. */
   public boolean isStarved() {
-    return cpu > STARVED_CPU;
+    return cpu > FULL;
+  }
+
+  /** Returns whether the replica needs all of its CPU time for its own work. */
+  public boolean isOverloaded() {
+    return ownCpu > FULL;
   }
 
   /** Returns the CPU time that the replica uses itself, in cores. */
-  double usedCores() {
+  public double usedCores() {
     return ownCpu * cores;
+  }
+
+  /** Returns the CPU time that the replica could use in addition, in cores. */
+  public double spareCores() {
+    return (1 - cpu) * cores;
   }
 
   /** Returns whether two replicas compete for the same CPU time. */

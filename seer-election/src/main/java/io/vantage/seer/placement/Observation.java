@@ -26,6 +26,7 @@ public record Observation(
     ReplicaId replica,
     double atMillis,
     Load load,
+    Waits waits,
     Map<ReplicaId, Double> replicaRtts,
     Map<DatapathId, Double> switchRtts,
     Map<PartitionId, Double> commandRates,

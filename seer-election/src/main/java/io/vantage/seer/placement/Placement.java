@@ -39,7 +39,7 @@ public final class Placement {
   private Strategy strategy;
   private TransferRateLimiter rateLimiter;
   private Savings savings;
-  private Situation lastSituation = new Situation(0, List.of(), new TreeMap<>());
+  private Situation lastSituation = new Situation(0, List.of(), Set.of(), new TreeMap<>());
 
   public Placement(Strategy strategy, PlacementSettings settings) {
     this.strategy = strategy;
@@ -167,9 +167,13 @@ public final class Placement {
                 partitionState.leader(),
                 partitionState.switches(),
                 partitionState.targets().stream()
-                    .filter(to -> !isSilent(to, now) && !rateLimiter.isBackingOff(id, to, now))
+                    .filter(
+                        to ->
+                            !situation.sick().contains(to)
+                                && !isSilent(to, now)
+                                && !rateLimiter.isBackingOff(id, to, now))
                     .toList()));
-    return new Situation(now, situation.replicas(), partitions);
+    return new Situation(now, situation.replicas(), situation.sick(), partitions);
   }
 
   /** Returns why a decision must not be carried out, or an empty string if it may. */
@@ -200,6 +204,9 @@ public final class Placement {
     }
     if (isSilent(target, now)) {
       return target + " would be better but has sent no recent measurements";
+    }
+    if (situation.sick().contains(target)) {
+      return target + " is sick";
     }
     if (!rateLimiter.allows(partition, now) || rateLimiter.isBackingOff(partition, target, now)) {
       return ("%s would be better, but the limit of %d transfers a minute is reached, the leader's"
@@ -268,13 +275,16 @@ public final class Placement {
   }
 
   /**
-   * Adds a note to a candidate that may not lead because it is silent or drained. The strategy does
-   * not know these conditions.
+   * Adds a note to a candidate that may not lead because it is silent, sick or drained. The
+   * strategy does not know these conditions.
    */
   private Candidate withEligibilityNote(Candidate candidate) {
     ReplicaId replica = candidate.replica();
     if (isSilent(replica, lastSituation.nowMillis())) {
       return new Candidate(replica, Double.NaN, Map.of(), "has sent no recent measurements");
+    }
+    if (lastSituation.sick().contains(replica)) {
+      return new Candidate(replica, candidate.score(), candidate.parts(), "sick: it may not lead");
     }
     return lastSituation.replicas().contains(replica)
         ? candidate

@@ -1,5 +1,6 @@
 package io.vantage.seer.placement;
 
+import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import java.util.HashMap;
@@ -10,14 +11,10 @@ import java.util.Set;
  * Spreads leaders over sites (groups of replicas that can fail together), so that the loss of one
  * site affects as few partitions as possible. The bonus for a transfer grows linearly with the
  * difference between the numbers of leaders at the two sites, so transfers cannot go round in
- * circles. This class does nothing if no sites are configured.
+ * circles. Without configured sites, each replica is a site, and only partitions with switches
+ * count.
  */
 final class SiteSpread {
-  /**
-   * For this long after a decision, the target of a transfer is counted as the leader, even if the
-   * transfer has not finished.
-   */
-  private static final double MOVE_IN_PROGRESS_MILLIS = 5_000;
 
   private final VantageSettings settings;
   private final Map<PartitionId, ReplicaId> leaders = new HashMap<>();
@@ -31,25 +28,28 @@ final class SiteSpread {
 
   /** Records the current leaders. */
   void observe(Situation situation) {
-    moves
-        .values()
-        .removeIf(move -> situation.nowMillis() - move.atMillis > MOVE_IN_PROGRESS_MILLIS);
+    moves.values().removeIf(move -> situation.nowMillis() - move.atMillis > CpuModel.MOVING_MILLIS);
     leaders.clear();
-    leaders.putAll(situation.leaders());
+    leaders.putAll(
+        Maps.filterKeys(
+            situation.leaders(),
+            id ->
+                !settings.sites().isEmpty()
+                    || !situation.partitions().get(id).switches().isEmpty()));
     moves.forEach((id, move) -> leaders.replace(id, move.to));
   }
 
   /** Records a decided transfer. */
   void moving(PartitionId partition, ReplicaId to, double nowMillis) {
     moves.put(partition, new Move(to, nowMillis));
-    leaders.put(partition, to);
+    leaders.replace(partition, to);
   }
 
   /**
    * Returns the bonus for transferring leadership to another replica, in milliseconds per request.
    */
-  double transferBonus(ReplicaId leader, ReplicaId other) {
-    if (settings.sites().isEmpty() || site(leader).equals(site(other))) {
+  double transferBonus(PartitionId partition, ReplicaId leader, ReplicaId other) {
+    if (!leaders.containsKey(partition) || site(leader).equals(site(other))) {
       return 0;
     }
     long difference = leaderCount(site(leader)) - leaderCount(site(other));

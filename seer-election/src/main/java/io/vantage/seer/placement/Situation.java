@@ -15,10 +15,14 @@ import java.util.function.BiFunction;
  *
  * @param nowMillis the current time, on the clock of the measurements
  * @param replicas the replicas that may lead
+ * @param sick the replicas for which a majority waits much longer than for each other
  * @param partitions the partitions whose leadership may be transferred
  */
 public record Situation(
-    double nowMillis, List<ReplicaId> replicas, SortedMap<PartitionId, Partition> partitions) {
+    double nowMillis,
+    List<ReplicaId> replicas,
+    Set<ReplicaId> sick,
+    SortedMap<PartitionId, Partition> partitions) {
   /** Returns the leaders that are known. */
   SortedMap<PartitionId, ReplicaId> leaders() {
     SortedMap<PartitionId, ReplicaId> leaders = new TreeMap<>();
@@ -51,8 +55,8 @@ public record Situation(
    * @param leader the leader, or empty while it is unknown
    * @param switches the switches whose master is the leader
    * @param targets the replicas to which leadership may be transferred. There are none while a
-   *     user's choice of leader is in force. {@link Placement} leaves out replicas that have not
-   *     reported lately or have just failed to take over.
+   *     user's choice of leader is in force. {@link Placement} leaves out replicas that are sick,
+   *     have not reported lately or have just failed to take over.
    */
   public record Partition(
       Optional<ReplicaId> leader, Set<DatapathId> switches, List<ReplicaId> targets) {}

@@ -26,10 +26,8 @@ final class SwitchBalancer {
   /** Switches with fewer packet-ins a second stay where they are. */
   private static final double MIN_RATE = 0.2;
 
-  /** A move must save this much per request, and {@link #MIN_GAIN_SHARE} of the response time. */
+  /** A move must save this much per request. */
   private static final double MIN_GAIN_MILLIS = 3;
-
-  private static final double MIN_GAIN_SHARE = 0.25;
 
   /** How long a gain must have lasted. */
   private static final double LASTING_MILLIS = 20_000;
@@ -145,10 +143,7 @@ final class SwitchBalancer {
                   current,
                   current - responseMillis.applyAsDouble(leader));
             })
-        .filter(
-            each ->
-                each.gainMillis
-                    > Math.max(MIN_GAIN_MILLIS, MIN_GAIN_SHARE * current)) // false for NaN
+        .filter(each -> each.gainMillis > MIN_GAIN_MILLIS) // false for NaN
         .max(Comparator.comparingDouble(Option::gainMillis));
   }
 }

@@ -45,13 +45,12 @@ final class TailBound {
    * @param strict whether the leader must be clearly within the bound. This keeps leadership from
    *     oscillating between two replicas near the bound.
    */
-  double excess(
-      PartitionId partition, Demand demand, int leader, boolean strict, double nowMillis) {
+  double excess(PartitionId partition, Demand demand, int leader, boolean strict) {
     if (settings.tailMillis() == Double.POSITIVE_INFINITY) {
       return 0;
     }
     double bound = settings.tailMillis() * (strict ? STRICT_BOUND_FACTOR : 1);
-    double over = tailLatency(partition, demand, leader, strict, nowMillis) - bound;
+    double over = tailLatency(partition, demand, leader, strict) - bound;
     return over > 0 ? PENALTY_MILLIS + WEIGHT * over : 0;
   }
 
@@ -65,12 +64,11 @@ final class TailBound {
     return excess > 0 && other > 0 && noise ? 0 : reduction;
   }
 
-  private double tailLatency(
-      PartitionId partition, Demand demand, int leader, boolean strict, double nowMillis) {
+  private double tailLatency(PartitionId partition, Demand demand, int leader, boolean strict) {
     List<Path> paths = new ArrayList<>();
     for (int source = 0; source < metrics.size(); source++) {
       double rate = metrics.commandRate(source, partition);
-      double millis = model.commitMillis(partition, source, leader, nowMillis);
+      double millis = model.commitMillis(partition, source, leader);
       if (!Double.isNaN(millis)) {
         paths.add(new Path(millis, rate));
       }

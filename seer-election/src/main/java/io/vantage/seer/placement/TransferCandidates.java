@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param leaderResponseMillis the expected response time under the current leader
  * @param demand the requests that would benefit, and the switches that would get another master
- * @param others the replicas that may lead and have a prediction
+ * @param others the replicas that may lead and have a prediction, and the sick ones
  */
 record TransferCandidates(
     ReplicaId leader, double leaderResponseMillis, Demand demand, Map<ReplicaId, Benefit> others) {
@@ -25,6 +25,9 @@ record TransferCandidates(
    */
   record Benefit(
       double meanGainMillis, double doubtMillis, double siteBonusMillis, double tailBonusMillis) {
+    /** A sick replica is worse than any other. */
+    static final Benefit SICK = new Benefit(Double.NEGATIVE_INFINITY, 0, 0, 0);
+
     /**
      * Returns the part of the benefit that comes from the user's settings for sites and tail
      * latency, and not from a lower mean response time.

@@ -15,14 +15,15 @@ import java.util.function.Predicate;
  * answered soonest. {@link DelayModel} predicts the delays of all candidates from their measured
  * paths and loads, so that even a replica that never led can be judged at once. A leader is
  * transferred when the difference has lasted long enough ({@link TransferDecider}). If no single
- * leader suits a partition, {@link SwitchBalancer} moves switches.
+ * leader suits a partition, {@link SwitchBalancer} moves switches. A sick leader is not asked for a
+ * transfer, because another replica takes over from it.
  */
 public final class VantageStrategy implements Strategy {
 
-  /** Smaller gains are ignored between replicas on one busy machine, because they are noise. */
-  private static final double MIN_GAIN_IF_BUSY_MILLIS = 10;
+  public static final String NAME = "vantage";
 
-  private static final double LOOPBACK_RTT_MILLIS = 1;
+  /** Gains below this multiple of the jitter that all paths have are noise. */
+  private static final double JITTER_FACTOR = 2;
 
   private final ClusterMetrics metrics;
   private final CpuModel cpu;
@@ -55,7 +56,7 @@ public final class VantageStrategy implements Strategy {
     if (source.equals(report.leader())) {
       int leader = metrics.indexOf(report.leader());
       if (leader != ClusterMetrics.NO_REPLICA) {
-        model.learn(report.partition(), leader, report.atMillis(), report.delayMillis());
+        model.learn(report.partition(), leader, report.delayMillis());
       }
     }
   }
@@ -63,6 +64,7 @@ public final class VantageStrategy implements Strategy {
   @Override
   public List<Decision> decide(Situation situation) {
     lastDecisionMillis = situation.nowMillis();
+    metrics.setSick(situation.sick());
     demands.keySet().retainAll(situation.partitions().keySet());
     situation
         .partitions()
@@ -98,8 +100,8 @@ public final class VantageStrategy implements Strategy {
       return new Decision.Stay(partition, "no leader is known");
     }
 
-    if (metrics.isSilent(leader)) {
-      return new Decision.Stay(partition, "its leader is silent, and a move needs the leader");
+    if (metrics.isSick(leader)) {
+      return new Decision.Stay(partition, "its leader is sick, so another replica takes over");
     }
     DelayModel.Response present = response(partition, leader, ClusterMetrics.NO_REPLICA);
     if (!present.isKnown()) {
@@ -124,10 +126,10 @@ public final class VantageStrategy implements Strategy {
       Situation.Partition partitionState,
       DelayModel.Response present) {
     Demand demand = demands.get(partition);
-    double excess = tail.excess(partition, demand, leader, false, lastDecisionMillis);
+    double excess = tail.excess(partition, demand, leader, false);
     // The strict check requires a replica to be clearly within the bound on the tail latency. Apply
     // it to other replicas only if the current leader passes it.
-    boolean strict = tail.excess(partition, demand, leader, true, lastDecisionMillis) == 0;
+    boolean strict = tail.excess(partition, demand, leader, true) == 0;
     ReplicaId from = metrics.replicas().get(leader);
     Map<ReplicaId, TransferCandidates.Benefit> others = new HashMap<>();
     for (ReplicaId id : partitionState.targets()) {
@@ -135,48 +137,31 @@ public final class VantageStrategy implements Strategy {
       DelayModel.Response other = response(partition, index, ClusterMetrics.NO_REPLICA);
       if (index != leader && other.isKnown()) {
         double tailBenefit =
-            tail.penaltyReduction(
-                excess, tail.excess(partition, demand, index, strict, lastDecisionMillis));
-        // A stalled follower slows its leader down, but would not be a faster leader itself.
-        double maxGain = metrics.isSilent(index) ? 0 : Double.POSITIVE_INFINITY;
-        double gain = present.millis() - other.millis();
-        double doubt =
-            Math.max(
-                present.doubt(other),
-                mayShareNoisyMachine(leader, index) ? MIN_GAIN_IF_BUSY_MILLIS : 0);
+            tail.penaltyReduction(excess, tail.excess(partition, demand, index, strict));
         others.put(
             id,
             new TransferCandidates.Benefit(
-                Math.min(maxGain, gain),
-                doubt,
-                Math.min(maxGain, spread.transferBonus(from, id)),
-                Math.min(maxGain, tailBenefit)));
+                present.millis() - other.millis(),
+                present.doubt(other) + JITTER_FACTOR * metrics.commonJitterMillis(),
+                spread.transferBonus(partition, from, id),
+                tailBenefit));
       }
     }
+    metrics.replicas().stream()
+        .filter(id -> metrics.isSick(metrics.indexOf(id)))
+        .forEach(id -> others.put(id, TransferCandidates.Benefit.SICK));
     return new TransferCandidates(from, present.millis(), demand, others);
-  }
-
-  /**
-   * Virtual machines cannot see that they share a host. So busy replicas count as sharing one if
-   * their round trips are as short as the noise.
-   */
-  private boolean mayShareNoisyMachine(int leader, int other) {
-    boolean sharesCpu = metrics.load(leader).sharesCpuWith(metrics.load(other));
-    // On a laptop, the spikes of a busy moment stay in the round trips for some seconds.
-    return metrics.areAllBusy()
-        ? sharesCpu || metrics.majorityRtt(leader) <= MIN_GAIN_IF_BUSY_MILLIS
-        : sharesCpu && metrics.majorityRtt(other) < LOOPBACK_RTT_MILLIS;
   }
 
   private DelayModel.Response response(PartitionId partition, int leader, int gone) {
     return metrics.isKnown(leader)
-        ? model.response(partition, demands.get(partition), leader, gone, lastDecisionMillis)
+        ? model.response(partition, demands.get(partition), leader, gone)
         : DelayModel.Response.UNKNOWN;
   }
 
   @Override
   public void moved(PartitionId partition, ReplicaId to, double nowMillis, double pauseMillis) {
-    decider.moved(partition, to, pauseMillis);
+    decider.moved(partition, to);
   }
 
   @Override
@@ -193,6 +178,6 @@ public final class VantageStrategy implements Strategy {
     int to = metrics.indexOf(leader);
     return from == ClusterMetrics.NO_REPLICA || to == ClusterMetrics.NO_REPLICA
         ? Double.NaN
-        : model.commitMillis(partition, from, to, lastDecisionMillis);
+        : model.commitMillis(partition, from, to);
   }
 }

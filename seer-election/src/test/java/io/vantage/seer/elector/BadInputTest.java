@@ -18,6 +18,7 @@ import io.vantage.seer.measurement.Telemetry;
 import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Waits;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +120,7 @@ class BadInputTest {
         .encode(
             new Telemetry(
                 new Load(value(random), value(random), value(random)),
+                new Waits(Map.of(ids.get(0), value(random)), value(random), value(random)),
                 Map.of(ids.get(0), value(random), new ReplicaId("nobody"), value(random)),
                 Map.of(P1, value(random), new PartitionId("p99"), value(random)),
                 Map.of(P1, value(random)),

@@ -10,6 +10,7 @@ import io.vantage.seer.measurement.Telemetry;
 import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,14 @@ class WireTest {
         Agent.TELEMETRY
             .requestFormat()
             .encode(
-                new Telemetry(new Load(1, 1, 1), Map.of(R2, 1.0), rates, rates, switches, reports));
+                new Telemetry(
+                    new Load(1, 1, 1),
+                    Waits.NONE,
+                    Map.of(R2, 1.0),
+                    rates,
+                    rates,
+                    switches,
+                    reports));
 
     assertThat(message).hasSizeLessThan(12_000);
   }

@@ -28,9 +28,8 @@ class AgentTest {
       new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
   private final RequestCounters traffic = new RequestCounters();
   private final List<Telemetry> received = new CopyOnWriteArrayList<>();
-  private double cpu = 0.1;
   private final Agent agent =
-      new Agent(cluster, traffic, () -> new Load(cpu, 0.1, 0.1), () -> false);
+      new Agent(cluster, traffic, () -> new Load(0.1, 0.1, 0.1), () -> false);
 
   @BeforeEach
   void listen() {
@@ -62,16 +61,14 @@ class AgentTest {
   }
 
   @Test
-  void shouldReportLessOftenWhileStarved() throws InterruptedException {
+  void shouldReportLessOftenWithoutRequests() throws InterruptedException {
     agent.start(Duration.ofMillis(100), task -> task);
-    serve(3_000);
-    assertThat(received).hasSizeGreaterThan(25);
+    Thread.sleep(3_000);
+    assertThat(received).hasSizeBetween(5, 7);
 
-    cpu = 1;
-    serve(2_000);
     received.clear();
     serve(3_000);
-    assertThat(received).hasSizeBetween(7, 10);
+    assertThat(received).hasSizeGreaterThan(25);
   }
 
   @Test

@@ -77,6 +77,30 @@ class MachineLoadTest {
   }
 
   @Test
+  void shouldNoticeALowerLimitInTheNextSample() {
+    groupOfVersion2();
+    MachineLoad load = load();
+
+    group("pod/cpu.max", "10000 100000");
+    now += SECOND / 10;
+
+    assertThat(load.sample().cores()).isEqualTo(0.1);
+  }
+
+  @Test
+  void shouldMeasureOtherCoresInTheNextSample() {
+    proc("self/status", "Cpus_allowed_list:\t0");
+    stat(100, 100);
+    MachineLoad load = load();
+
+    proc("self/status", "Cpus_allowed_list:\t1");
+    stat(108, 102);
+    now += SECOND / 10;
+
+    assertThat(load.sample().cpu()).isCloseTo(0.8, within(1e-9));
+  }
+
+  @Test
   void shouldReportTheShareOfALimitAboveItsGroupUnderVersion1() {
     proc("self/status", "Cpus_allowed_list:\t0-3");
     proc("self/cgroup", "4:cpu,cpuacct:/a/b\n5:memory:/a/b\n0::/");

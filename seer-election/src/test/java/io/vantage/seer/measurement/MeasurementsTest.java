@@ -7,6 +7,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.Load;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -28,27 +29,40 @@ class MeasurementsTest {
   }
 
   @Test
-  void shouldNotTakeItsOwnQueuesForDistance() {
+  void shouldTellItsOwnQueuesFromDistanceWhileItLacksCpuTime() {
     settleAt(20);
-    assertThat(rtt()).isCloseTo(20, within(1.0));
     measurements.load(now, new Load(0.99, 0, 0));
-    settleAt(60);
-    assertThat(rtt()).as("starved").isCloseTo(20, within(1.0));
-    settleAt(10);
-    assertThat(rtt()).as("shorter").isCloseTo(10, within(1.0));
-    settleAt(60);
-    assertThat(rtt()).as("still starved").isCloseTo(10, within(1.0));
-    for (int i = 0; i < 12; i++) {
-      settleAt(60);
-      rtt();
+    for (int i = 0; i < 60; i++) {
+      ping(20 + 40 * (i % 3));
     }
-    assertThat(rtt()).as("for more than a minute").isCloseTo(60, within(1.0));
-    settleAt(30);
-    assertThat(rtt()).isCloseTo(30, within(1.0));
+    assertThat(rtt()).isCloseTo(20, within(1.0));
 
-    measurements.load(now + 1_000, new Load(0.5, 0, 0));
-    settleAt(60);
-    assertThat(rtt()).as("relieved").isCloseTo(60, within(1.0));
+    settleAt(120);
+    assertThat(rtt()).isCloseTo(120, within(1.0));
+  }
+
+  @Test
+  void shouldCallAReplicaLateAtTheThirdResponseThatIsLateOrMissing() {
+    settleAt(20);
+    ping(150);
+    ping(50);
+    assertThat(lateMillis()).isLessThan(1);
+
+    measurements.replicaWaiting(PEER, now, List.of(100.0));
+    assertThat(lateMillis()).isCloseTo(30, within(1.0));
+  }
+
+  @Test
+  void shouldNotTakeAChangeOfTheDistanceForLateness() {
+    settleAt(20);
+    for (double rtt : new double[] {90, 90, 90, 90, 90, 20, 20}) {
+      ping(rtt);
+      assertThat(lateMillis()).isLessThan(1);
+    }
+  }
+
+  private double lateMillis() {
+    return measurements.take(now).waits().lateMillis().get(PEER);
   }
 
   @Test
@@ -61,20 +75,6 @@ class MeasurementsTest {
     settleAt(20);
     settleAt(20);
     assertThat(rtt()).isCloseTo(20, within(1.0));
-  }
-
-  @Test
-  void shouldApplyARiseOfAllPathsToTheSwitchesButOnlyOnce() {
-    measurements.switchRtt(SWITCH, now, 5);
-    settleFourPeers();
-    for (int i = 0; i < 8; i++) {
-      answer(1 + i % 4, 20 + 10 * (i % 4) + 30);
-    }
-    assertThat(measurements.take(now).switches().get(0).rttMillis()).isCloseTo(35, within(1.0));
-
-    measurements.switchRtt(SWITCH, now, 35);
-    measurements.switchRtt(SWITCH, now, 35);
-    assertThat(measurements.take(now).switches().get(0).rttMillis()).isCloseTo(35, within(1.0));
   }
 
   @Test
@@ -141,9 +141,9 @@ class MeasurementsTest {
   void shouldSeeThatAnAnswerIsOverdueBeforeItComes() {
     settleAt(20);
 
-    measurements.replicaWaiting(PEER, now, 1_900);
+    measurements.replicaWaiting(PEER, now, List.of(1_900.0));
     assertThat(rtt()).isCloseTo(20, within(1.0));
-    measurements.replicaWaiting(PEER, now, 2_100);
+    measurements.replicaWaiting(PEER, now, List.of(2_100.0));
     assertThat(rtt()).isEqualTo(2_100);
     ping(850);
     assertThat(rtt()).isEqualTo(850);
@@ -154,7 +154,7 @@ class MeasurementsTest {
 
   @Test
   void shouldReportAPeerThatHasNeverAnswered() {
-    measurements.replicaWaiting(PEER, 0, 3_000);
+    measurements.replicaWaiting(PEER, 0, List.of(3_000.0));
 
     assertThat(rtt()).isEqualTo(3_000);
   }

@@ -9,6 +9,7 @@ import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.measurement.TelemetryInbox.TelemetryMessage;
 import io.vantage.seer.placement.CommitReport;
 import io.vantage.seer.placement.Load;
+import io.vantage.seer.placement.Waits;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +50,7 @@ class TelemetryInboxTest {
     Telemetry telemetry =
         new Telemetry(
             new Load(0, 0, 0),
+            Waits.NONE,
             Map.of(STRANGER, 1.0),
             Map.of(NOWHERE, 1.0, P1, 2.0),
             Map.of(),
@@ -90,13 +92,14 @@ class TelemetryInboxTest {
     inbox.add(
         new TelemetryMessage(
             new ReplicaId(from),
-            new Telemetry(new Load(0, 0, 0), Map.of(), Map.of(), Map.of(), List.of(), List.of()),
+            new Telemetry(
+                new Load(0, 0, 0), Waits.NONE, Map.of(), Map.of(), Map.of(), List.of(), List.of()),
             atMillis),
         all);
   }
 
   private static Telemetry telemetryWith(SwitchReading... switches) {
     return new Telemetry(
-        new Load(0, 0, 0), Map.of(), Map.of(), Map.of(), List.of(switches), List.of());
+        new Load(0, 0, 0), Waits.NONE, Map.of(), Map.of(), Map.of(), List.of(switches), List.of());
   }
 }

@@ -106,7 +106,7 @@ class PlacementTest {
     TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of()));
 
-    assertThat(placement.decide(new Situation(0, cluster.replicas, led)))
+    assertThat(placement.decide(new Situation(0, cluster.replicas, Set.of(), led)))
         .singleElement()
         .isInstanceOf(Decision.Stay.class)
         .matches(decision -> decision.reason().startsWith("moved here manually"));
@@ -118,7 +118,7 @@ class PlacementTest {
     TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of()));
 
-    assertThat(placement.decide(new Situation(0, List.of(), led)))
+    assertThat(placement.decide(new Situation(0, List.of(), Set.of(), led)))
         .containsExactly(new Decision.Stay(P1, "all replicas are drained"));
   }
 
@@ -130,7 +130,7 @@ class PlacementTest {
     TreeMap<PartitionId, Situation.Partition> led = new TreeMap<>();
     led.put(P1, new Situation.Partition(Optional.of(replica(1)), Set.of(), mayLead));
 
-    assertThat(placement.decide(new Situation(0, mayLead, led)))
+    assertThat(placement.decide(new Situation(0, mayLead, Set.of(), led)))
         .containsExactly(new Decision.Stay(P1, "r2 is drained"));
   }
 
@@ -141,7 +141,8 @@ class PlacementTest {
 
     assertThat(placement.decide(cluster.situation(0, Optional.empty())))
         .allMatch(Decision.Stay.class::isInstance);
-    assertThat(placement.decide(new Situation(0, cluster.replicas, new TreeMap<>()))).isEmpty();
+    assertThat(placement.decide(new Situation(0, cluster.replicas, Set.of(), new TreeMap<>())))
+        .isEmpty();
     assertThat(placement.decide(cluster.ledBy(2, 0))).allMatch(Decision.Stay.class::isInstance);
   }
 
@@ -283,7 +284,7 @@ class PlacementTest {
 
     observeAll(2_000);
     List<ReplicaId> mayLead = List.of(replica(2), replica(3));
-    placement.decide(new Situation(2_000, mayLead, cluster.ledBy(2, 2_000).partitions()));
+    placement.decide(new Situation(2_000, mayLead, Set.of(), cluster.ledBy(2, 2_000).partitions()));
 
     assertThat(placement.trackRecord(0).savedMillis()).isEqualTo(before);
   }
@@ -403,7 +404,7 @@ class PlacementTest {
     leaders.forEach(
         (id, leader) ->
             led.put(id, new Situation.Partition(Optional.of(leader), Set.of(), cluster.replicas)));
-    return new Situation(now, cluster.replicas, led);
+    return new Situation(now, cluster.replicas, Set.of(), led);
   }
 
   /** Wants what it is told to. */

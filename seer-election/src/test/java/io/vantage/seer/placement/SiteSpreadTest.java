@@ -104,7 +104,8 @@ class SiteSpreadTest {
                   id,
                   new Situation.Partition(
                       Optional.of(leader), switches.getOrDefault(id, Set.of()), cluster.replicas)));
-      for (Decision decision : placement.decide(new Situation(now, cluster.replicas, led))) {
+      for (Decision decision :
+          placement.decide(new Situation(now, cluster.replicas, Set.of(), led))) {
         Placement.targetOf(decision)
             .ifPresent(
                 to -> {

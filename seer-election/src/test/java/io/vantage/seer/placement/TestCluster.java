@@ -5,6 +5,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public final class TestCluster {
 
   /** The CPU time that all replicas share, or 0 if each has its own. */
   public long cpuPool;
+
+  public double jitterMillis;
+  public final Set<ReplicaId> sick = new HashSet<>();
 
   public TestCluster(int size) {
     replicas = IntStream.rangeClosed(1, size).mapToObj(TestCluster::replica).toList();
@@ -69,6 +73,7 @@ public final class TestCluster {
         id,
         atMillis,
         new Load(cpu.getOrDefault(id, 0.1), ownCpu.getOrDefault(id, 0.1), 0.3, 1, cpuPool),
+        new Waits(Map.of(), jitterMillis, 0),
         rtts.get(id),
         switchRtts.get(id),
         commandRates.get(id),
@@ -96,6 +101,6 @@ public final class TestCluster {
   public Situation situation(double nowMillis, Optional<ReplicaId> leader, DatapathId... switches) {
     TreeMap<PartitionId, Situation.Partition> partitions = new TreeMap<>();
     partitions.put(P1, new Situation.Partition(leader, Set.of(switches), replicas));
-    return new Situation(nowMillis, replicas, partitions);
+    return new Situation(nowMillis, replicas, Set.copyOf(sick), partitions);
   }
 }

@@ -22,7 +22,6 @@ class TransferDeciderTest {
   private final TransferDecider decider = new TransferDecider(DefaultSettings.VANTAGE);
   private final List<Integer> moves = new ArrayList<>();
   private double perSecond = 100;
-  private double pauseMillis = 20;
   private int leader = 1;
   private double now;
 
@@ -96,15 +95,24 @@ class TransferDeciderTest {
   }
 
   @Test
-  void shouldWaitLongerIfTransfersAreSlow() {
-    pauseMillis = 2_000;
-    run(10_000, 60, 30);
+  void shouldWaitLongerBetweenDistantReplicasBecauseTransfersAreSlow() {
+    run(10_000, 430, 400);
+    assertThat(moves).isEmpty();
 
-    run(10_000, 30, 60);
+    run(10_000, 430, 400);
     assertThat(moves).containsExactly(2);
+  }
 
-    run(10_000, 30, 60);
-    assertThat(moves).containsExactly(2, 1);
+  @Test
+  void shouldLeaveAnOverloadedReplicaAtOnceHoweverOftenOneWasOverloaded() {
+    for (int i = 0; i < 10; i++) {
+      run(2_000, 20, 520);
+      run(500, 20, 19);
+    }
+
+    run(400, 520, 20);
+
+    assertThat(moves).containsExactly(2);
   }
 
   @Test
@@ -120,7 +128,7 @@ class TransferDeciderTest {
   void shouldLeaveAReplicaThatTurnsBadJustAfterItsReturn() {
     run(3_600_000, 30, 80);
     leader = 2;
-    decider.moved(P1, replica(2), Double.NaN);
+    decider.moved(P1, replica(2));
     run(500, 30, 80);
 
     run(2_000, 130, 80);
@@ -153,7 +161,7 @@ class TransferDeciderTest {
       if (decider.decide(P1, candidates, now) instanceof Decision.Move move) {
         leader = Integer.parseInt(move.to().name().substring(1));
         moves.add(leader);
-        decider.moved(P1, move.to(), pauseMillis);
+        decider.moved(P1, move.to());
       }
     }
   }

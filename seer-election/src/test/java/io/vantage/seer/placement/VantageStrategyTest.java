@@ -38,7 +38,6 @@ class VantageStrategyTest {
   private final Placement placement = new Placement(strategy, LIMITS);
   private int leader = 1;
   private int silent;
-  private int starved;
   private double now;
 
   @Test
@@ -145,7 +144,7 @@ class VantageStrategyTest {
     moves.clear();
     int stalled = leader == 1 ? 2 : 1;
 
-    silent = stalled;
+    cluster.sick.add(replica(stalled));
     run(900);
 
     assertThat(moves).doesNotContain(stalled);
@@ -224,71 +223,6 @@ class VantageStrategyTest {
   }
 
   @Test
-  void shouldLeaveALeaderThatServesSlowlyForNoVisibleReason() {
-    run(5_000);
-    service[1] = 30;
-    run(20_000);
-
-    assertThat(leader).isNotEqualTo(2);
-  }
-
-  @Test
-  void shouldNotLookForABetterLeaderWhereAllAreSlow() {
-    cluster.rtts(10);
-    Arrays.fill(service, 50);
-    run(600_000);
-    for (int i = 0; i < 12; i++) {
-      now += 800_000; // in which nothing happens: three hours in all
-      run(60_000);
-    }
-
-    assertThat(moves).as("each of the others is tried once").hasSizeLessThanOrEqualTo(2);
-  }
-
-  @Test
-  void shouldExcuseOneStallAMinute() {
-    run(5_000);
-    moves.clear();
-    for (int minute = 0; minute < 5; minute++) {
-      stall(1_000);
-      run(61_000);
-    }
-    assertThat(moves).isEmpty();
-  }
-
-  /** The leader answers nobody for a while; then all notice how late its answers were. */
-  private void stall(double millis) {
-    int stalled = leader;
-    silent = stalled;
-    run(0.7 * millis);
-    double[] before = new double[4];
-    for (int other = 1; other <= 3; other++) {
-      if (other != stalled) {
-        before[other] = cluster.rtts.get(replica(stalled)).get(replica(other));
-        cluster.rtt(stalled, other, millis);
-      }
-    }
-    run(0.3 * millis);
-    silent = 0;
-    run(300);
-    for (int other = 1; other <= 3; other++) {
-      if (other != stalled) {
-        cluster.rtt(stalled, other, before[other]);
-      }
-    }
-  }
-
-  @Test
-  void shouldNotBlameTheLeaderForWhatAnotherReplicaAddsToItsOwnRequests() {
-    run(5_000);
-    moves.clear();
-    starved = 3;
-    run(60_000);
-
-    assertThat(moves).isEmpty();
-  }
-
-  @Test
   void shouldNotCountTheRequestsOfADeadReplica() {
     cluster.rtt(1, 2, 20).rtt(1, 3, 30).rtt(2, 3, 2);
     cluster.commandRates.get(replica(1)).put(P1, 1_000.0);
@@ -302,23 +236,6 @@ class VantageStrategyTest {
     run(60_000);
 
     assertThat(moves).as("to where all requests are").containsExactly(1);
-  }
-
-  @Test
-  void shouldGiveALeaderThatWasSlowAnotherChanceButNotOften() {
-    run(5_000);
-    service[1] = 30;
-    run(3_000_000);
-    assertThat(moves).as("while it stays slow, one visit in ten minutes").hasSizeBetween(2, 11);
-
-    service[1] = 2;
-    boolean back = false;
-    for (int i = 0; i < 20 && !back; i++) {
-      boolean before = leader == 2;
-      run(100_000);
-      back = before && leader == 2;
-    }
-    assertThat(back).isTrue();
   }
 
   @Test
@@ -393,10 +310,10 @@ class VantageStrategyTest {
           new Situation.Partition(Optional.of(replica(1)), Set.of(), List.of(replica(3))));
     }
     Set<PartitionId> moved = new HashSet<>();
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < 5; round++) {
       cluster.observations(round * 100).forEach(strategy::observe);
       for (Decision decision :
-          strategy.decide(new Situation(round * 100, cluster.replicas, partitions))) {
+          strategy.decide(new Situation(round * 100, cluster.replicas, Set.of(), partitions))) {
         if (decision instanceof Decision.Move) {
           moved.add(decision.partition());
         }
@@ -407,7 +324,7 @@ class VantageStrategyTest {
 
   @Test
   void shouldStayPutWhereAllAreOverloaded() {
-    cluster.rtts(5);
+    cluster.rtts(5).jitterMillis = 2;
     for (int i = 1; i <= 3; i++) {
       cluster.cpu.put(replica(i), 0.99);
     }
@@ -445,8 +362,8 @@ class VantageStrategyTest {
   }
 
   @Test
-  void shouldIgnoreTheSpikesOfAReplicaOnTheSameMachine() {
-    cluster.rtts(0.3).rtt(1, 2, 5).rtt(1, 3, 5).cpuPool = 7;
+  void shouldIgnoreDifferencesWithinTheJitterOfAllPaths() {
+    cluster.rtts(0.3).rtt(1, 2, 5).rtt(1, 3, 5).jitterMillis = 5;
 
     run(20_000);
 
@@ -476,21 +393,6 @@ class VantageStrategyTest {
   }
 
   @Test
-  void shouldMoveLessWhenTransfersAreDear() {
-    run(10_000);
-    for (int i = 0; i < 60; i++) {
-      strategy.moved(P1, replica(2), now, 5_000);
-    }
-    moves.clear();
-    for (int i = 0; i < 60; i++) {
-      cluster.rtt(1, 2, i % 2 == 0 ? 40 : 10).rtt(2, 3, i % 2 == 0 ? 40 : 10);
-      run(1_500);
-    }
-
-    assertThat(moves).hasSizeLessThanOrEqualTo(2);
-  }
-
-  @Test
   void shouldSurviveMissingAndImpossibleMeasurements() {
     for (int i = 0; i < 600; i++) {
       cluster.rtt(1, 2, absurd(10)).rtt(2, 3, absurd(10)).rtt(1, 3, absurd(20));
@@ -512,7 +414,7 @@ class VantageStrategyTest {
     assertThat(candidates).hasSize(3);
     assertThat(candidates.get(0).replica()).isEqualTo(replica(leader));
     assertThat(candidates.get(0).parts())
-        .containsOnlyKeys("switches", "sources", "majority", "load", "unexplained");
+        .containsOnlyKeys("switches", "sources", "majority", "load");
     double score = candidates.get(0).score();
     double sum = candidates.get(0).parts().values().stream().mapToDouble(v -> v).sum();
     assertThat(score).isCloseTo(sum, within(1e-6));
@@ -572,8 +474,7 @@ class VantageStrategyTest {
             .mapToDouble(id -> cluster.rtts.get(replica(leader)).get(id))
             .toArray();
     double path = source == leader ? 0 : cluster.rtts.get(replica(source)).get(replica(leader));
-    double own = source == starved ? 200 : 0;
-    return own + path + Arrays.stream(others).min().orElseThrow() + service[leader - 1];
+    return path + Arrays.stream(others).min().orElseThrow() + service[leader - 1];
   }
 
   /** Its queue grows without limit, which is worse than the longer paths of the others. */

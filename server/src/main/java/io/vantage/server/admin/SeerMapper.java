@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Converts SEER's status to the responses of the API, and rounds its measurements. */
@@ -45,7 +46,7 @@ public final class SeerMapper {
         status.electorTerm(),
         status.replica(),
         status.observations().stream()
-            .map(each -> measurements(each, status.silent(), status.nowMillis()))
+            .map(each -> measurements(each, status.silent(), status.sick(), status.nowMillis()))
             .toList(),
         status.partitions().values().stream()
             .map(each -> explanation(each, status.nowMillis()))
@@ -91,7 +92,13 @@ public final class SeerMapper {
     return new RoundResponse(
         round.timeMillis(),
         round.observations().stream()
-            .map(each -> measurements(each, round.silent(), round.situation().nowMillis()))
+            .map(
+                each ->
+                    measurements(
+                        each,
+                        round.silent(),
+                        round.situation().sick(),
+                        round.situation().nowMillis()))
             .toList(),
         partitions,
         round.commits().stream()
@@ -173,15 +180,17 @@ public final class SeerMapper {
   }
 
   private static ReplicaMeasurements measurements(
-      Observation observation, List<ReplicaId> silent, double nowMillis) {
+      Observation observation, List<ReplicaId> silent, Set<ReplicaId> sick, double nowMillis) {
     return new ReplicaMeasurements(
         silent.contains(observation.replica()),
+        sick.contains(observation.replica()),
         observation.replica(),
         rounded(nowMillis - observation.atMillis()),
         rounded(observation.load().cpu()),
         rounded(observation.load().ownCpu()),
         rounded(observation.load().cores()),
         rounded(observation.load().memory()),
+        rounded(observation.waits().flushMillis()),
         byName(
             Maps.transformEntries(
                 observation.replicaRtts(),

@@ -10,6 +10,7 @@ import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Observation;
 import io.vantage.seer.placement.TrackRecord;
 import io.vantage.seer.placement.VantageSettings;
+import io.vantage.seer.placement.Waits;
 import io.vantage.server.api.Json;
 import java.io.IOException;
 import java.util.List;
@@ -48,7 +49,8 @@ class SeerMapperTest {
   private static JsonNode status(int minutes) throws IOException {
     Map<ReplicaId, Double> rtts = Map.of(R2, 1.5, R3, 10_000.0);
     Observation observation =
-        new Observation(R1, 0, new Load(0, 0, 0), rtts, Map.of(), Map.of(), Map.of(), Map.of());
+        new Observation(
+            R1, 0, new Load(0, 0, 0), Waits.NONE, rtts, Map.of(), Map.of(), Map.of(), Map.of());
     TrackRecord record =
         new TrackRecord(
             0, 2, 0, 100, 10, new TrackRecord.Minutes(minutes, 2_000, 20, 200), Map.of());
@@ -61,6 +63,7 @@ class SeerMapperTest {
             0,
             List.of(observation),
             List.of(),
+            Set.of(),
             new TreeMap<>(),
             Optional.of(record),
             new VantageSettings(1, 0, List.of(Set.of(R2, R1), Set.of(R3)), 2, 50),

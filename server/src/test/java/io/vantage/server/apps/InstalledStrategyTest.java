@@ -18,6 +18,7 @@ import io.vantage.seer.placement.Observation;
 import io.vantage.seer.placement.Situation;
 import io.vantage.seer.placement.Strategy;
 import io.vantage.seer.placement.StrategyApp;
+import io.vantage.seer.placement.Waits;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ class InstalledStrategyTest {
       new Situation(
           0,
           MEMBERS,
+          Set.of(),
           new TreeMap<>(Map.of(P1, new Situation.Partition(Optional.of(R1), Set.of(), MEMBERS))));
 
   private final TestNetwork network = TestNetwork.withPartitions(1);
@@ -141,7 +143,8 @@ class InstalledStrategyTest {
               return List.of();
             }));
     Observation seen =
-        new Observation(R2, 0, new Load(0, 0, 0), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        new Observation(
+            R2, 0, new Load(0, 0, 0), Waits.NONE, Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
     strategy.observe(seen);
     for (int i = 0; i < 100; i++) {
       assertThat(strategy.decide(SITUATION).get(0).reason()).contains("is late");

@@ -85,6 +85,8 @@ public interface SeerApi {
   @Description("Measurements of a replica.")
   record ReplicaMeasurements(
       @Description("Whether the replica has stopped reporting.") boolean silent,
+      @Description("Whether a majority waits much longer for the replica than for each other.")
+          boolean sick,
       ReplicaId id,
       @JsonInclude Optional<Double> ageMs,
       @JsonInclude @Description("CPU load, 0 to 1.") Optional<Double> cpu,
@@ -93,6 +95,8 @@ public interface SeerApi {
       @JsonInclude @Description("The CPU time that the replica may use, in cores.")
           Optional<Double> cores,
       @JsonInclude @Description("Memory use, 0 to 1.") Optional<Double> memory,
+      @JsonInclude @Description("The time that its disk needs to flush a log.")
+          Optional<Double> flushMs,
       @Description("Round-trip time to each other replica, or null if that is unreachable.")
           Map<String, Optional<Double>> replicaRttMs,
       Map<String, Optional<Double>> switchRttMs,

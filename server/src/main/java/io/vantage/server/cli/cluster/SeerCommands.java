@@ -45,8 +45,7 @@ public final class SeerCommands implements Runnable {
         switches     path of packets from the switches
         sources      path of commands from other replicas
         majority     path to the follower that completes the majority
-        load         wait for busy processors
-        unexplained  further delay, as measured while the replica led\
+        load         wait for busy processors\
       """;
 
   @Mixin private ReadOptions api;
@@ -224,13 +223,17 @@ public final class SeerCommands implements Runnable {
 
   private static Columns<ReplicaMeasurements> measurementColumns() {
     return new Columns<ReplicaMeasurements>()
-        .add("REPLICA", replica -> replica.id() + (replica.silent() ? " (silent)" : ""))
+        .add(
+            "REPLICA",
+            replica ->
+                replica.id() + (replica.silent() ? " (silent)" : replica.sick() ? " (sick)" : ""))
         .add(
             "CPU %",
             unlessSilent(replica -> Columns.decimal(replica.cpu().map(share -> 100 * share), 0)))
         .add(
             "MEMORY %",
             unlessSilent(replica -> Columns.decimal(replica.memory().map(share -> 100 * share), 0)))
+        .add("DISK MS", unlessSilent(replica -> Columns.decimal(replica.flushMs(), 1)))
         .add("RTT MS", unlessSilent(replica -> namedNumbers(replica.replicaRttMs(), "=", " ")))
         .add("COMMANDS/S", unlessSilent(replica -> sum(replica.commandsPerSecond())))
         .add("COMMITS/S", unlessSilent(replica -> sum(replica.commitsPerSecond())))

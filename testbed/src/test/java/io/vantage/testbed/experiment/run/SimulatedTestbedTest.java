@@ -2,6 +2,8 @@ package io.vantage.testbed.experiment.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Range;
 import io.vantage.server.local.Scratch;
 import io.vantage.testbed.experiment.plan.Experiment;
 import io.vantage.testbed.experiment.plan.ExperimentFile;
@@ -10,6 +12,7 @@ import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.topology.Sites;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks SEER and the measurements with the real replicas and simulated switches. */
 @Tag("slow")
@@ -48,8 +52,12 @@ class SimulatedTestbedTest {
   }
 
   private double meanAfter(double seconds, Run run) {
+    return meanBetween(seconds, Double.POSITIVE_INFINITY, run);
+  }
+
+  private double meanBetween(double from, double to, Run run) {
     return IntStream.range(0, schedule.requests().size())
-        .filter(i -> schedule.requests().get(i).seconds() > seconds)
+        .filter(i -> Range.open(from, to).contains(schedule.requests().get(i).seconds()))
         .mapToDouble(i -> run.delaysMillis()[i])
         .average()
         .orElseThrow();
@@ -167,7 +175,7 @@ class SimulatedTestbedTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"loss = 3%, 4", "disk = 50ms, 14", "isolated = true, 2"})
+  @CsvSource({"loss = 3%, 4", "disk = 50ms, 1", "isolated = true, 2"})
   void shouldLeaveAReplicaThatIsDisturbed(String disturbance, int seconds) throws Exception {
     Run run =
         run(
@@ -188,6 +196,140 @@ class SimulatedTestbedTest {
     Run run = run("vantage", CITIES + "rate = 50, events = [{ at = 0s, replica = r1, cpu = 55% }]");
 
     assertThat(run.moves()).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void shouldReplayRecordedRoundTrips() throws Exception {
+    Files.writeString(
+        directory.resolve("rtt.csv"), "time_s,from,to,rtt_ms\n0,s1,s2,10\n3,s2,s1,50\n");
+    Run run =
+        run(
+            "off",
+            "topology = \"ring,3\", at = [s1, s2], partitions = 1, round-trips = rtt.csv, workload = clients, cost = 0, duration = 6s");
+
+    // A commit takes one round trip, and half of the clients need another one to the leader.
+    assertThat(meanBetween(0, 2.9, run)).isBetween(14.0, 18.0);
+    assertThat(meanAfter(3, run)).isBetween(70.0, 85.0);
+  }
+
+  @Test
+  @Tag("python")
+  void shouldEvictASlowReplicaAndBalanceByCountWithTheExampleStrategies() throws Exception {
+    Path examples = Path.of(System.getProperty("vantage.home"), "python", "examples");
+    String file =
+        CITIES
+            + "duration = 4s, events = [{ at = 0s, replica = r1, disk = 50ms }], strategies = [\"%s\", \"%s\"]"
+                .formatted(
+                    examples.resolve("evict_slow_replica.py"),
+                    examples.resolve("balance_by_count.py"));
+
+    assertThat(meanAfter(2, run("evict_slow_replica.py", file))).isLessThan(40);
+    Run balanced = run("balance_by_count.py", file);
+    assertThat(balanced.movedSwitches()).isPositive();
+    assertThat(meanAfter(2, balanced)).isGreaterThan(40);
+  }
+
+  /** The replica leads everything, and may be the elector too. */
+  @ParameterizedTest
+  @ValueSource(strings = {"cpu-limit = 3%", "cpu = 97%", "disk = 60ms", "loss = 30%"})
+  void shouldTakeOverFromASickReplicaWithinASecond(String disturbance) throws Exception {
+    for (String replica : List.of("r1", "r2", "r3")) {
+      Run run =
+          run(
+              "vantage",
+              "topology = \"ring,6\", warm-up = 1s, duration = 2s, settings.seer.spread-cost = 0ms, leaders = [%1$s, %1$s, %1$s], events = [{ at = 0s, replica = %1$s, %2$s }]"
+                  .formatted(replica, disturbance));
+
+      assertThat(
+              run.leaderPeriods().stream()
+                  .filter(period -> period.seconds() > 0 && period.seconds() < 1))
+          .as(replica)
+          .hasSize(3);
+      assertThat(meanAfter(1, run)).as(replica).isLessThan(15);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "native"})
+  void shouldLeaveASickLeaderInPlaceWithoutSeer(String strategy) throws Exception {
+    assertThat(
+            run(
+                    strategy,
+                    CITIES + "duration = 4s, events = [{ at = 0s, replica = r1, disk = 60ms }]")
+                .moves())
+        .isZero();
+  }
+
+  /** Random losses look unequal until the replicas have measured them for three seconds. */
+  @ParameterizedTest
+  @CsvSource({"cpu-limit = 12%, 0", "disk = 40ms, 0", "loss = 5%, 3"})
+  void shouldMoveNothingIfAllReplicasSufferAlike(String disturbance, int seconds) throws Exception {
+    String events =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(n -> "{ at = 0s, replica = r%d, %s }, ".formatted(n, disturbance))
+            .collect(Collectors.joining());
+    Run run = run("vantage", CITIES + "duration = 15s, events = [" + events + "]");
+
+    assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < seconds);
+  }
+
+  @Test
+  void shouldSpreadTheLeadersAgainWhenAReplicaHasRecovered() throws Exception {
+    Run run =
+        run(
+            "vantage",
+            """
+        topology = "fattree,4", duration = 15s
+        events = [{ at = 0s, replica = r1, cpu-limit = 5% }, { at = 5s, replica = r1, cpu-limit = 100% }]
+        """);
+
+    assertThat(run.moves()).isEqualTo(2);
+    assertThat(Iterables.getLast(run.leaderPeriods()).replica()).isZero();
+  }
+
+  @Test
+  void shouldNotChaseADelayThatWandersEverySecond() throws Exception {
+    String file = CITIES + "scenario = delay, interval = 1s, rate = 15, duration = 60s";
+    double staying = meanAfter(0, run("off", file));
+    Run run = run("vantage", file);
+
+    assertThat(run.leaderPeriods().stream().filter(period -> period.seconds() > 30))
+        .hasSizeLessThan(8);
+    assertThat(meanAfter(0, run)).isLessThan(1.02 * staying);
+  }
+
+  @Test
+  void shouldNotChaseASicknessThatWandersButStillFleeOneThatLasts() throws Exception {
+    String events =
+        IntStream.range(0, 18)
+            .mapToObj(
+                i ->
+                    "{ at = %dms, replica = r%d, disk = 60ms }, { at = %dms, replica = r%2$d, disk = 0ms }, "
+                        .formatted(700 * i, 1 + i % 3, 700 * i + 600))
+            .collect(Collectors.joining());
+    Run run =
+        run(
+            "vantage",
+            "topology = \"ring,5\", duration = 18s, events = ["
+                + events
+                + "{ at = 13s, replica = r3, disk = 60ms }]");
+
+    assertThat(run.leaderPeriods())
+        .filteredOn(period -> period.seconds() > 5 && period.seconds() < 13)
+        .hasSizeLessThanOrEqualTo(3);
+    assertThat(meanAfter(16, run)).isLessThan(10);
+  }
+
+  @Test
+  void shouldLeaveTheSlowestDiskEvenIfNoMajorityIsHealthy() throws Exception {
+    Run run =
+        run(
+            "vantage",
+            CITIES
+                + "duration = 4s, events = [{ at = 0s, replica = r1, disk = 150ms }, { at = 0s, replica = r2, disk = 40ms }]");
+
+    assertThat(run.leaderPeriods())
+        .anyMatch(period -> period.partition() == 0 && period.replica() != 0);
   }
 
   @Test
