@@ -20,6 +20,7 @@ from pathlib import Path
 
 import on_emulated_switches as emulated
 import on_openvswitch as real
+import sickness
 from programs import (
     CHECKOUT,
     BenchmarkError,
@@ -69,6 +70,12 @@ BENCHMARKS = {
         Benchmark(real.burst, functools.partial(Vantage, apps="reactive"), [TestController()]),
         Benchmark(real.repair),
         Benchmark(real.seer, VantageOverWan, [VantageOverWan("without SEER", CHECKOUT, "off")]),
+        Benchmark(
+            real.seer_changes,
+            functools.partial(VantageOverWan, apps="forwarding"),
+            [VantageOverWan("without SEER", CHECKOUT, "off", "forwarding")],
+        ),
+        Benchmark(sickness.takeover, sickness.VulnerableVantage),
         Benchmark(real.latency, variants=[(False,), (True,)]),
         Benchmark(emulated.hosts),
         Benchmark(emulated.overload),

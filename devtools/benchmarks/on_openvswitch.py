@@ -189,11 +189,7 @@ def seer(vantage: VantageOverWan, _: float) -> Figures:
     with network(topology("abilene"), vantage) as emulation:
         emulation.net.pingAll(timeout="3")
         emulation.net.staticArp()
-        for number in (1, 2, 3):
-            vantage.command("leader", "transfer", f"p{number}", f"r{number}")
-            # Otherwise, SEER would respect this choice for ten minutes.
-            vantage.call(f"/api/v1/configuration/seer.manual.p{number}", "PUT", b'{"value": ""}')
-        vantage.command("seer", "strategy", vantage.strategy)
+        vantage.start_strategy()
         for what, delay in (("no disturbance", 0), ("r2 is delayed", 50)):
             time.sleep(12)  # The rules of the earlier pings expire.
             vantage.command("wan", "delay", "r2", delay)
@@ -201,6 +197,35 @@ def seer(vantage: VantageOverWan, _: float) -> Figures:
             millis = [float(it) for it in re.findall(r"time=(\S+)", "".join(replies))]
             yield f"{what}: mean first ping, ms", statistics.mean(millis)
             yield f"{what}: first pings lost", len(replies) - len(millis)
+
+
+def seer_changes(vantage: VantageOverWan, _: float) -> Figures:
+    """the same with the default app, for a new rule and the first ping of a new host"""
+    with network(topology("abilene"), vantage) as emulation:
+        net = emulation.net
+        net.pingAll(timeout="3")
+        vantage.start_strategy()
+        numbers = itertools.count(20)
+
+        def add_rule(switch: Any) -> float:
+            body = json.dumps([{"table": 1, "match": MATCHES[next(numbers)], "actions": "drop"}]).encode()
+            began = time.monotonic()
+            vantage.call(f"/api/v1/switches/{switch.name}/flows?wait=ADDED", "POST", body, replica=2)
+            return 1000 * (time.monotonic() - began)
+
+        def ping_as_new_host(host: Any) -> float:
+            number = next(numbers)
+            host.cmd(f"ip link set {host.intf()} address 02:00:00:00:09:{number:02x}")
+            host.setIP(f"10.0.9.{number}")
+            if not (reply := re.search(r"time=(\S+)", host.cmd(f"ping -c 1 -W 3 {net.hosts[0].IP()}"))):
+                raise BenchmarkError("the first ping of a new host was lost")
+            return float(reply[1])
+
+        for what, delay in (("warm-up", 0), ("no disturbance", 0), ("r2 is delayed", 50)):
+            vantage.command("wan", "delay", "r2", delay)
+            time.sleep(3)
+            yield f"{what}: new rule, ms", statistics.mean(map(add_rule, 3 * net.switches))
+            yield f"{what}: first ping of a new host, ms", statistics.mean(map(ping_as_new_host, 3 * net.hosts[1:]))
 
 
 def longest_gap(source: Any, target: Any, change: Callable[[], object]) -> float:

@@ -132,10 +132,15 @@ class Vantage(Program):
             }
             file = self.directory / f"{member['id']}.conf"
             file.write_text(json.dumps({"vantage": settings}))
-            self.spawn(self.checkout / "vantage", "replica", "run", "--config", file)
+            self.spawn(
+                self.checkout / "vantage", "replica", "run", "--config", file, env=self.environment(member["id"])
+            )
         for host in self.hosts:
             until(f"the replica at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:8181/health", timeout=5), 300)
         self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
+
+    def environment(self, replica: str) -> dict[str, str]:
+        return dict(os.environ)
 
     def call(self, path: str, method: str = "GET", body: bytes | None = None, replica: int = 0) -> str:
         headers = {"Content-Type": "application/json", "Authorization": f"Bearer {self.token}"}
@@ -166,8 +171,8 @@ class Vantage(Program):
 class VantageOverWan(Vantage):
     """Three replicas in cities of Abilene, behind the emulated wide-area network."""
 
-    def __init__(self, name: str, checkout: Path, strategy: str = "vantage") -> None:
-        super().__init__(name, checkout, apps="reactive")
+    def __init__(self, name: str, checkout: Path, strategy: str = "vantage", apps: str = "reactive") -> None:
+        super().__init__(name, checkout, apps=apps)
         self.strategy = strategy
 
     def command(self, *arguments: object) -> None:
@@ -179,6 +184,14 @@ class VantageOverWan(Vantage):
         self.command("cluster", "start", "--over-wan", "--apps", self.apps, "--dir", self.directory / "cluster")
         self.command("seer", "strategy", "off")
         self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
+
+    def start_strategy(self) -> None:
+        """Puts each leader at the replica that is nearest to its switches, and lets the strategy go on from there."""
+        for number in (1, 2, 3):
+            self.command("leader", "transfer", f"p{number}", f"r{number}")
+            # Otherwise, SEER would respect this choice for ten minutes.
+            self.call(f"/api/v1/configuration/seer.manual.p{number}", "PUT", b'{"value": ""}')
+        self.command("seer", "strategy", self.strategy)
 
     def kill(self) -> None:
         with contextlib.suppress(subprocess.SubprocessError):

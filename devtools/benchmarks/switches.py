@@ -286,6 +286,9 @@ class Network:
             for end, port in (switch, 1), switch.neighbours[1]:
                 end.set_port(port, words[1] == "up")
         counters = {"messages": sum(self.received), "packet_outs": self.received[PACKET_OUT]}
+        counters |= collections.Counter(
+            f"switches_of_{each.address[0]}" for each in self.by_descriptor.values() if each.role == MASTER
+        )
         print(json.dumps({**counters, "lost_connections": self.lost_connections}), flush=True)
 
     def run(self) -> None:
