@@ -156,6 +156,12 @@ def test_should_say_where_a_trace_gives_up(ovs):
         assert reason in Client().request("GET", f"switches/{50:016x}/trace", packet="in_port=1,ip")["incomplete"]
 
 
-def test_should_raise_an_alarm_for_a_switch_that_speaks_only_openflow_15(ovs):
-    ovs.add(60, "OpenFlow15", controlled=True)
-    eventually(lambda: "protocols=OpenFlow13" in str(Client().request("GET", "alarms")), "the alarm has a command")
+def test_should_raise_an_alarm_while_a_switch_speaks_only_openflow_15(ovs):
+    def has_alarm() -> bool:
+        return "protocols=OpenFlow13" in str(Client().request("GET", "alarms"))
+
+    name = ovs.add(60, "OpenFlow15", controlled=True)
+    eventually(has_alarm, "the alarm has a command")
+
+    ovs.run("ovs-vsctl", "set", "bridge", name, "protocols=OpenFlow13")
+    eventually(lambda: not has_alarm(), "the alarm has ended")

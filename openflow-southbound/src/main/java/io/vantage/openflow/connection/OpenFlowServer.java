@@ -2,6 +2,7 @@ package io.vantage.openflow.connection;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Ordering;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -239,6 +240,7 @@ public final class OpenFlowServer implements AutoCloseable {
    * to fix them.
    */
   public List<String> versionAlarms() {
-    return versionAlarms.asMap().keySet().stream().sorted().toList();
+    // A stream would fail, because the size of a cache includes entries that have expired.
+    return Ordering.natural().immutableSortedCopy(versionAlarms.asMap().keySet());
   }
 }
