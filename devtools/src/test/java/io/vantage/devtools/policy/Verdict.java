@@ -96,6 +96,8 @@ record Verdict(
       case BROADCAST, MULTICAST ->
           Model.STATIONS.stream()
               .filter(other -> !other.equals(header.from()))
+              // The access list applies again at each receiver, as if the frame were for it.
+              .filter(other -> acls.stream().allMatch(acl -> acl.allows(header.rewrittenTo(other))))
               .flatMap(other -> missed(List.of(other)).stream())
               .findFirst();
       case SERVICE -> {
