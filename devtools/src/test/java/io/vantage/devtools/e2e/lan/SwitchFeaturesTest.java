@@ -104,6 +104,8 @@ class SwitchFeaturesTest {
     lab.api(MeterApi.class).putMeter(dpid, 3, Optional.empty(), meter);
     vantage(4, "flow add %d --match udp,udp_dst=7 --actions group:7 --wait ADDED");
     vantage(4, "flow add %d --match udp,udp_dst=3 --meter 3 --actions output:1 --wait ADDED");
+    // The datapath has cached the flow of the pings, which also matches these packets.
+    root("ovs-appctl revalidator/purge");
 
     lab.shell(
         "h4",
