@@ -152,9 +152,13 @@ final class CpuDisturbances implements AutoCloseable {
     IntStream.range(0, limits.size()).forEach(replica -> set(replica, 0, 1));
   }
 
-  /** Deletes the control groups. Call it after {@link #lift}, when the replicas have ended. */
+  /** Deletes the control groups. Call it after {@link #lift}, when the replicas have stopped. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    // A group cannot be deleted before the kernel has ended the last thread of its replica.
+    for (ProcessHandle replica : replicas.values()) {
+      replica.onExit().completeOnTimeout(replica, PROCESS_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    }
     limits.forEach(ProcessLimit::close);
   }
 }
