@@ -7,8 +7,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -23,10 +21,10 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
   /**
-   * The approximate time to wake up the timer, the event loop and the receiver. It is subtracted
-   * from the delay.
+   * The approximate time to wake up the event loop and the receiver. It is subtracted from the
+   * delay.
    */
-  private static final long WAKE_UP_NANOS = 200_000;
+  private static final long WAKE_UP_NANOS = 150_000;
 
   /** A buffered chunk of data. An empty chunk marks the end of the connection. */
   private record Chunk(long dueNanos, ByteBuf bytes) {}
@@ -34,7 +32,6 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
   final Channel from;
   private final Channel to;
   private final Supplier<Wan.Conditions> conditions;
-  private final ScheduledExecutorService timer;
   private final ArrayDeque<Chunk> buffer = new ArrayDeque<>();
 
   /** The other direction of the same connection. */
@@ -49,17 +46,11 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
    * Creates a delay line.
    *
    * @param conditions returns the current conditions of the path
-   * @param timer wakes up the event loop, because it is more precise than the loop's own timer
    */
-  DelayLine(
-      Channel from,
-      Channel to,
-      Supplier<Wan.Conditions> conditions,
-      ScheduledExecutorService timer) {
+  DelayLine(Channel from, Channel to, Supplier<Wan.Conditions> conditions) {
     this.from = from;
     this.to = to;
     this.conditions = conditions;
-    this.timer = timer;
   }
 
   /**
@@ -138,11 +129,7 @@ final class DelayLine extends ChannelInboundHandlerAdapter {
       }
     } else if (!waiting) {
       waiting = true;
-      try {
-        timer.schedule(() -> from.eventLoop().execute(this::due), nanos, TimeUnit.NANOSECONDS);
-      } catch (RejectedExecutionException e) {
-        release();
-      }
+      from.eventLoop().schedule(this::due, nanos, TimeUnit.NANOSECONDS);
     }
   }
 

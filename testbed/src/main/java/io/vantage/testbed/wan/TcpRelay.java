@@ -9,9 +9,9 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +42,7 @@ public final class TcpRelay implements AutoCloseable {
 
   private final Wan wan;
   private final EventLoopGroup loops =
-      new NioEventLoopGroup(THREADS, new DefaultThreadFactory("wan", true));
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("wan-timer", true));
+      new EpollEventLoopGroup(THREADS, new DefaultThreadFactory("wan", true));
   private final Set<DelayLine> lines = ConcurrentHashMap.newKeySet();
   private final Map<InetSocketAddress, Target> targets = new LinkedHashMap<>();
 
@@ -102,7 +98,7 @@ public final class TcpRelay implements AutoCloseable {
   private ChannelFuture bind(Route route) {
     return new ServerBootstrap()
         .group(loops)
-        .channel(NioServerSocketChannel.class)
+        .channel(EpollServerSocketChannel.class)
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.SO_BACKLOG, BACKLOG)
         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -123,7 +119,7 @@ public final class TcpRelay implements AutoCloseable {
   private static Bootstrap connector(EventLoop loop) {
     return new Bootstrap()
         .group(loop)
-        .channel(NioSocketChannel.class)
+        .channel(EpollSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
@@ -147,10 +143,8 @@ public final class TcpRelay implements AutoCloseable {
   }
 
   private void join(Route route, Channel client, Channel server) {
-    DelayLine forward =
-        new DelayLine(client, server, () -> wan.conditions(route.from, route.to), timer);
-    DelayLine backward =
-        new DelayLine(server, client, () -> wan.conditions(route.to, route.from), timer);
+    DelayLine forward = new DelayLine(client, server, () -> wan.conditions(route.from, route.to));
+    DelayLine backward = new DelayLine(server, client, () -> wan.conditions(route.to, route.from));
     forward.opposite = backward;
     backward.opposite = forward;
     for (DelayLine line : List.of(forward, backward)) {
@@ -239,7 +233,6 @@ public final class TcpRelay implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
     loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
   }
 }
