@@ -4,6 +4,7 @@ import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.seer.placement.Load;
 import io.vantage.seer.placement.Waits;
 import java.util.HashMap;
 import java.util.List;
@@ -106,11 +107,13 @@ public final class SicknessDetector {
 
   /**
    * An observer may be punctual only because it does not lead. So it needs spare CPU time for all
-   * work of the other replica, unless that one waits for its disk.
+   * work of the other replica, unless that one has clearly less CPU time, or waits for its disk.
    */
   private boolean couldDoBetter(ReplicaId observer, ReplicaId other) {
-    return !latest(observer).load().isStarved()
-        && (hasRoomFor(observer, other) || latest(other).waits().hasSlowDisk());
+    Load own = latest(observer).load();
+    return own.hasMoreCpuThan(latest(other).load())
+        || (!own.isStarved()
+            && (hasRoomFor(observer, other) || latest(other).waits().hasSlowDisk()));
   }
 
   /** Returns whether an accuser has the spare CPU time for all work of the accused replica. */

@@ -46,6 +46,12 @@ public record Load(double cpu, double ownCpu, double memory, double cores, long 
     return (1 - cpu) * cores;
   }
 
+  /** Returns whether the replica gets or could get at least half as much again as another one. */
+  public boolean hasMoreCpuThan(Load other) {
+    return !sharesCpuWith(other)
+        && usedCores() + spareCores() > 1.5 * (other.usedCores() + other.spareCores());
+  }
+
   /** Returns whether two replicas compete for the same CPU time. */
   boolean sharesCpuWith(Load other) {
     return cpuPool != 0 && cpuPool == other.cpuPool;

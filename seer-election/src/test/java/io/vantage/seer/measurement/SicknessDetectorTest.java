@@ -99,6 +99,18 @@ class SicknessDetectorTest {
     assertThat(report(0, 1, 2)).isEmpty();
   }
 
+  @Test
+  void shouldLetBusyReplicasAccuseOneThatGetsFarLessTimeOnOtherCores() {
+    Arrays.fill(loads, new Load(0.95, 0.3, 0, 1, /* cpuPool= */ 1));
+    delayFirst(200);
+
+    loads[0] = new Load(1, 0.15, 0, 1, /* cpuPool= */ 1);
+    assertThat(report(0, 1, 2)).isEmpty();
+
+    loads[0] = new Load(1, 0.15, 0, 1, /* cpuPool= */ 2);
+    assertThat(report(0, 1, 2)).containsExactly(replica(1));
+  }
+
   private void delayFirst(double millis) {
     for (int other = 1; other < 3; other++) {
       lateMillis[0][other] = millis;
