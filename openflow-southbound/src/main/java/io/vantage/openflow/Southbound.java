@@ -128,8 +128,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
             settings.echoInterval(),
             environment.random(),
             reachability,
-            new IndirectEcho(cluster, reachability, this::channel),
-            sessions::size);
+            new IndirectEcho(cluster, reachability, this::channel));
     this.mastership = new Mastership(cluster, view, settings.assignment(), reachability);
     ProbeRequests probes =
         new ProbeRequests(mastership.masters(), id -> session(id).map(it -> it.discovery));
@@ -333,6 +332,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
           LOG.info("Switch {} disconnected: {}", channel.dpid(), reason);
           sessions.remove(channel.dpid(), session);
           session.end();
+          rtt.forget(channel);
           timers.run(() -> connections.connectionLost(channel.dpid()));
           reachability.gone(channel.dpid());
         });

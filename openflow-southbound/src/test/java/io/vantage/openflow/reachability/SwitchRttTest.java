@@ -10,6 +10,7 @@ import io.vantage.openflow.fake.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,29 @@ class SwitchRttTest {
     scenario.time().advance(Duration.ofSeconds(4));
 
     assertThat(samples.measured).hasSizeBetween(320, 480);
+  }
+
+  @Test
+  void shouldAskTheSwitchesOfOtherMastersRarelyButNoticeACommonDelayQuickly() {
+    Scenario three = new Scenario(3, 1);
+    List<SimulatedChannel> toFollower = new ArrayList<>();
+    for (long id = 1; id <= 40; id++) {
+      SimulatedSwitch sw = three.newSwitch(id, OpenFlowVersion.OF_1_3, 1);
+      sw.connect(three.replica(1));
+      toFollower.add(sw.connect(three.replica(2)));
+      three.until(() -> three.masters(sw).equals(List.of(1)));
+    }
+    three.time().advance(Duration.ofSeconds(5));
+    Reachability follower = three.replica(2).reachability();
+    follower.listen(samples::measured, samples.gone::add);
+
+    three.time().advance(Duration.ofSeconds(10));
+    assertThat(samples.measured).hasSizeBetween(160, 240);
+
+    toFollower.forEach(channel -> channel.beAway(Duration.ofMillis(20)));
+    samples.measured.clear();
+    three.time().advance(Duration.ofMillis(INTERVAL_MILLIS));
+    assertThat(Set.copyOf(samples.measured)).hasSize(40);
   }
 
   @Test
