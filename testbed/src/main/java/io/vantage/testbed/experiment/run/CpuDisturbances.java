@@ -3,11 +3,13 @@ package io.vantage.testbed.experiment.run;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.base.Joiner;
+import com.google.common.base.Stopwatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -21,19 +23,36 @@ import org.apache.commons.lang3.StringUtils;
 /**
  * Takes CPU time from live replicas, as the simulator does from simulated ones. A limit is the
  * quota of a control group. Contention is a competing process with a higher priority, which is
- * alone with the replica on one core. It needs root and {@code taskset}. Thread-safe.
+ * shares one core with the replica. It needs root and {@code taskset}. Thread-safe.
+ *
+ * <p>If only one core is left for the other replicas, the emulated network would saturate it, and
+ * all replicas would be disturbed. This process then moves to a competitor's core, and its CPU time
+ * counts as part of the contention.
  */
 final class CpuDisturbances implements AutoCloseable {
   private static final long PROCESS_TIMEOUT_SECONDS = 10;
 
-  private record Competitor(Process process, ProcessLimit share, int core) {}
+  /** The weights in percent, by which this process runs first, and a disturbed replica last. */
+  private static final int COMPETITOR_WEIGHT = 15;
+
+  private static final int VICTIM_WEIGHT = 1;
+
+  /** A control group needs some quota. */
+  private static final double MIN_CONTENTION = 0.01;
+
+  private record Competitor(Process process, ProcessLimit share, int core, boolean hasNetwork) {}
 
   private final List<ProcessLimit> limits;
   private final Map<Integer, ProcessHandle> replicas = new HashMap<>();
   private final Map<Integer, Competitor> competitors = new HashMap<>();
 
-  /** The cores without a competitor, on which all other replicas and the emulated network run. */
+  /** The cores without a competitor. */
   private final Deque<Integer> freeCores;
+
+  /** The time and the CPU time of this process since the last replica was added. */
+  private final Stopwatch age = Stopwatch.createUnstarted();
+
+  private Duration cpuTimeAtStart = Duration.ZERO;
 
   /**
    * Prepares a limit of one core for each replica.
@@ -63,6 +82,8 @@ final class CpuDisturbances implements AutoCloseable {
   synchronized void add(int replica, ProcessHandle process) {
     replicas.put(replica, process);
     limits.get(replica).add(process);
+    age.reset().start();
+    cpuTimeAtStart = ownCpuTime();
     if (!competitors.isEmpty()) {
       assignCores();
     }
@@ -86,13 +107,15 @@ final class CpuDisturbances implements AutoCloseable {
         freeCores.size() > 1,
         "a live run needs a core for each replica with a competing process, and one more. Use a CPU limit instead, or leave out --live");
     ProcessLimit share = new ProcessLimit(groupName(replica) + "-competitor");
-    share.set(contention);
-    share.prioritize();
     int core = freeCores.removeLast();
+    boolean joinsCore = freeCores.size() == 1;
+    share.set(Math.max(MIN_CONTENTION, contention - (joinsCore ? ownCores() : 0)));
+    share.setWeight(COMPETITOR_WEIGHT);
+    limits.get(replica).setWeight(VICTIM_WEIGHT);
     // The loop ends by itself if this process is killed.
     String loop = "while kill -0 %s\ndo :\ndone".formatted(ProcessHandle.current().pid());
     Process process = start("taskset", "-c", Integer.toString(core), "sh", "-c", loop);
-    competitors.put(replica, new Competitor(process, share, core));
+    competitors.put(replica, new Competitor(process, share, core, joinsCore));
     assignCores();
     share.add(process.toHandle());
   }
@@ -102,6 +125,7 @@ final class CpuDisturbances implements AutoCloseable {
     if (competitor != null) {
       await(competitor.process.destroyForcibly());
       competitor.share.close();
+      limits.get(replica).setWeight(100);
       freeCores.addLast(competitor.core);
       assignCores();
     }
@@ -115,7 +139,18 @@ final class CpuDisturbances implements AutoCloseable {
                 competitors.containsKey(replica)
                     ? List.of(competitors.get(replica).core)
                     : freeCores));
-    pin(ProcessHandle.current(), freeCores);
+    List<Integer> shared =
+        competitors.values().stream().filter(Competitor::hasNetwork).map(Competitor::core).toList();
+    pin(ProcessHandle.current(), shared.isEmpty() ? freeCores : shared);
+  }
+
+  /** Returns how many cores this process has used on average since the replicas were added. */
+  private double ownCores() {
+    return (double) ownCpuTime().minus(cpuTimeAtStart).toNanos() / age.elapsed().toNanos();
+  }
+
+  private static Duration ownCpuTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
   }
 
   /** The command fails if one of the threads ends meanwhile, so it gets a second attempt. */

@@ -67,11 +67,11 @@ final class ProcessLimit implements AutoCloseable {
     }
   }
 
-  /** Lets the group run before others whenever it has quota left. */
-  void prioritize() {
+  /** Sets the group's weight for the scheduler, in percent of that of an ordinary process. */
+  void setWeight(int percent) {
     write(
         groups.get(0).resolve(VERSION_2 ? "cpu.weight" : "cpu.shares"),
-        VERSION_2 ? 10_000 : 102_400);
+        VERSION_2 ? percent : percent * 1_024 / 100);
   }
 
   private static void write(Path file, Object value) {
