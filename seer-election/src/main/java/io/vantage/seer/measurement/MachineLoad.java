@@ -59,7 +59,8 @@ public final class MachineLoad implements Load.Probe {
   private BitSet cores = new BitSet();
   private List<ControlGroup.CpuLimit> cpuLimits = List.of();
   private double memory;
-  private long cpuPool;
+  private long poolOfCores;
+  private long poolOfLimit;
   private long refreshedNanos;
   private long lastNanos;
   private long lastProcessNanos;
@@ -67,6 +68,7 @@ public final class MachineLoad implements Load.Probe {
   private final Map<Integer, Ticks> lastTicksByCore = new HashMap<>();
   private double cpu;
   private double ownCpu;
+  private boolean isBoundByCores;
 
   public MachineLoad() {
     this(Path.of("/proc"), Path.of("/sys/fs/cgroup"), processTime(), System::nanoTime);
@@ -99,7 +101,8 @@ public final class MachineLoad implements Load.Probe {
       cores = currentCores;
       cpuLimits = group.cpuLimits();
       memory = memory();
-      cpuPool = cpuPool();
+      poolOfCores = cpuPool(List.of());
+      poolOfLimit = cpuPool(cpuLimits);
       refreshedNanos = now;
     }
     Map<Path, Double> usedNanos =
@@ -115,13 +118,15 @@ public final class MachineLoad implements Load.Probe {
     if (elapsed > 0) {
       double own = (process - lastProcessNanos) / allowedCores;
       // The time of a process is counted in ticks of 10 ms, which is too coarse for a small limit.
-      // The time of a group
-      // is exact, and includes that of the process.
+      // The time of a group is exact, and includes that of the process.
       double ofGroups = highestLimitUsage(usedNanos);
       double used = ofGroups > 0 ? ofGroups : own;
       // Cores that other processes keep busy do no harm, as long as enough idle time is left for
       // this replica.
-      cpu = Math.min(1, Math.max(used / elapsed, 1 - idleCores / allowedCores));
+      double shortageOfCores = 1 - idleCores / allowedCores;
+      // Replicas with separate limits still compete if the cores run out before their limits do.
+      isBoundByCores = shortageOfCores > used / elapsed && used / elapsed < Load.FULL;
+      cpu = Math.min(1, Math.max(used / elapsed, shortageOfCores));
       ownCpu = Math.min(cpu, own / elapsed);
       // What does not fit into this sample belongs to the next one, so that the mean stays right.
       process -= (long) Math.min(TICK_NANOS, (own - ownCpu * elapsed) * allowedCores);
@@ -129,16 +134,16 @@ public final class MachineLoad implements Load.Probe {
     lastNanos = now;
     lastProcessNanos = process;
     lastUsedNanos = usedNanos;
-    return new Load(cpu, ownCpu, memory, allowedCores, cpuPool);
+    return new Load(cpu, ownCpu, memory, allowedCores, isBoundByCores ? poolOfCores : poolOfLimit);
   }
 
   /**
-   * Identifies the kernel, the cores and the tightest CPU limit. The limit is identified by the
+   * Identifies the kernel, the cores and the tightest of some limits. A limit is identified by the
    * inode of its control group, because every container sees its own group under the same path.
    */
-  private long cpuPool() {
+  private long cpuPool(List<ControlGroup.CpuLimit> limits) {
     Optional<String> limit =
-        cpuLimits.stream()
+        limits.stream()
             .min(Comparator.comparingDouble(ControlGroup.CpuLimit::cores))
             .map(ControlGroup.CpuLimit::identity);
     List<String> bootId = ControlGroup.lines(proc.resolve("sys/kernel/random/boot_id"));

@@ -8,12 +8,13 @@ package io.vantage.seer.placement;
  * @param ownCpu the share of that CPU time that the replica uses itself
  * @param memory the share of the replica's available memory that is in use
  * @param cores the available CPU time in cores, for example 0.5 under a limit of half a core
- * @param cpuPool identifies the cores and the limit. Replicas with the same value compete for the
- *     same CPU time, as on one laptop. The value 0 means that this replica shares with no other.
+ * @param cpuPool identifies the cores, and the limit if that runs out first. Replicas with the same
+ *     value compete for the same CPU time, as on one laptop. The value 0 means that this replica
+ *     shares with no other.
  */
 public record Load(double cpu, double ownCpu, double memory, double cores, long cpuPool) {
   /** A replica with a higher load lacks CPU time. */
-  static final double FULL = 0.9;
+  public static final double FULL = 0.9;
 
   public Load {
     cpu = Math.min(cpu, 1);

@@ -65,6 +65,26 @@ class MachineLoadTest {
   }
 
   @Test
+  void shouldShareThePoolOfItsCoresOnlyIfTheyRunOutBeforeItsLimit() {
+    groupOfVersion2();
+    proc("self/status", "Cpus_allowed_list:\t1-2");
+    proc("self/cgroup", "0::/");
+    long withoutLimit = load().sample().cpuPool();
+    proc("self/cgroup", "0::/pod");
+    MachineLoad load = load();
+
+    stat(20, 80);
+    group("pod/cpu.stat", "usage_usec 1400000\n");
+    passSecond(0);
+    assertThat(load.sample().cpuPool()).isNotEqualTo(withoutLimit);
+
+    stat(120, 80);
+    group("pod/cpu.stat", "usage_usec 1500000\n");
+    passSecond(0);
+    assertThat(load.sample().cpuPool()).isEqualTo(withoutLimit);
+  }
+
+  @Test
   void shouldFollowALimitThatChanges() {
     groupOfVersion2();
     MachineLoad load = load();
