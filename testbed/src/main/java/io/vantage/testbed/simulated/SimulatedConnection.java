@@ -42,6 +42,12 @@ public final class SimulatedConnection implements SwitchChannel {
   /** A switch reconnects this long after the replica has closed the connection. */
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
+  /**
+   * The CPU time that a new master needs for a switch, besides the usual costs of its tasks. A real
+   * replica needs about 100 ms to take over a partition with a dozen switches.
+   */
+  private static final Duration MASTERSHIP_COST = Duration.ofMillis(5);
+
   /** The current one-way delays of a connection, in nanoseconds. */
   public record Delays(LongSupplier toSwitch, LongSupplier toReplica) {}
 
@@ -184,7 +190,12 @@ public final class SimulatedConnection implements SwitchChannel {
 
   @Override
   public CompletableFuture<RoleReply> requestRole(Role role, long generation) {
-    return ask(() -> roles.change(this, new RoleReply(role, generation)));
+    CompletableFuture<RoleReply> reply =
+        ask(() -> roles.change(this, new RoleReply(role, generation)));
+    if (role == Role.MASTER) {
+      var unused = reply.thenRun(() -> simulation.here().spend(MASTERSHIP_COST));
+    }
+    return reply;
   }
 
   @Override

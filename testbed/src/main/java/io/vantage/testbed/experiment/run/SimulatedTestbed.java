@@ -67,7 +67,7 @@ public final class SimulatedTestbed implements Testbed {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** The CPU time of each step of an election, whose code runs too rarely to be compiled. */
-  private static final Duration LEADERSHIP_COST = Duration.ofMillis(8);
+  private static final Duration LEADERSHIP_COST = Duration.ofMillis(12);
 
   private static final StateKey CLIENT_KEY =
       new StateKey("experiment", StateKey.ofMap("requests"), "latest");
