@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <p>Only one replica decides, which is called the elector. It is the leader of the system
  * partition, once that leader has caught up with the log. The elector's transfer requests carry its
  * Raft term, so that the requests of a former elector are refused. SEER moves the leader of the
- * system partition only if it is sick (see {@link Takeovers}).
+ * system partition only if it is sick (see {@link TakeoverDecider}).
  *
  * <p>Every replica receives all telemetry, so that it can become the elector. Until then, it
  * processes the telemetry only if the strategy {@linkplain Strategy#learns learns} from a long
@@ -81,7 +81,7 @@ public final class Seer implements AutoCloseable {
   private final Function<String, Strategy> strategies;
   private final SwitchMover switchMover;
   private final TransferRequestHandler transferHandler;
-  private final Takeovers takeovers;
+  private final TakeoverDecider takeovers;
   private final Failures failures = new Failures();
   private final ScheduledExecutorService thread;
   private final TelemetryInbox inbox;
@@ -122,7 +122,7 @@ public final class Seer implements AutoCloseable {
                 ? remote.restart(cluster.ids())
                 : strategies.apply(name);
     this.transferHandler = new TransferRequestHandler(cluster);
-    this.takeovers = new Takeovers(cluster, view);
+    this.takeovers = new TakeoverDecider(cluster, view);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * decides for itself whether it is the successor, because the elector may be the sick one.
  * Thread-safe, and never blocks.
  */
-final class Takeovers {
-  private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+final class TakeoverDecider {
+  private static final Logger LOG = LoggerFactory.getLogger(TakeoverDecider.class);
 
   /** Each successor waits this much longer than the one before it, in case that one cannot lead. */
   private static final double SLOT_MILLIS = 200;
@@ -81,7 +81,7 @@ final class Takeovers {
   private final SicknessDetector detector = new SicknessDetector();
   private final Map<PartitionId, History> histories = new HashMap<>();
 
-  Takeovers(Cluster cluster, NetworkView view) {
+  TakeoverDecider(Cluster cluster, NetworkView view) {
     this.cluster = cluster;
     this.view = view;
   }
