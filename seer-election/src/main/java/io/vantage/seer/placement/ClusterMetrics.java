@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -38,10 +39,16 @@ public final class ClusterMetrics {
    */
   private static final double MAX_INDIRECT_RTT_MILLIS = 1_000;
 
+  /** The round trips to switches show a change about this long after those between replicas. */
+  private static final double SWITCH_LAG_MILLIS = 1_000;
+
   private final List<ReplicaId> replicas;
   private final Observation[] newest;
 
   private final double[][] rtts;
+
+  /** The changes of {@link #rtts}, which fade with {@link #SWITCH_LAG_MILLIS}. */
+  private final double[][] recentChanges;
 
   private final Map<DatapathId, Double> switchFirstSeenAt = new HashMap<>();
   private Set<ReplicaId> sick = Set.of();
@@ -52,6 +59,7 @@ public final class ClusterMetrics {
     this.newest = new Observation[size()];
 
     this.rtts = new double[size()][size()];
+    this.recentChanges = new double[size()][size()];
     for (int i = 0; i < rtts.length; i++) {
       Arrays.fill(rtts[i], Double.NaN);
       rtts[i][i] = 0;
@@ -90,14 +98,38 @@ public final class ClusterMetrics {
     }
     Observation before = newest[index];
     newest[index] = observation;
+    double fading = Math.exp(Math.min(0, newestAt - observation.atMillis()) / SWITCH_LAG_MILLIS);
+    for (double[] changes : recentChanges) {
+      Arrays.setAll(changes, i -> fading * changes[i]);
+    }
     newestAt = Math.max(newestAt, observation.atMillis());
     recordSwitches(before, observation);
     for (int other = 0; other < newest.length; other++) {
       if (other != index) {
-        rtts[index][other] = combineBothEnds(index, other);
-        rtts[other][index] = rtts[index][other];
+        double rtt = combineBothEnds(index, other);
+        double change = rtt - rtts[index][other];
+        recentChanges[index][other] += Double.isNaN(change) ? 0 : change;
+        recentChanges[other][index] = recentChanges[index][other];
+        rtts[index][other] = rtt;
+        rtts[other][index] = rtt;
       }
     }
+  }
+
+  /**
+   * Returns how much of a target's advantage may come from outdated round trips to switches. If all
+   * paths from the target to other replicas have just become slower, so have probably those to its
+   * switches. The same holds if all paths of the leader have just become faster.
+   */
+  double outdatedGainMillis(int leader, int target) {
+    return Math.max(0, recentChangesOf(target).min().orElse(0))
+        - Math.min(0, recentChangesOf(leader).max().orElse(0));
+  }
+
+  private DoubleStream recentChangesOf(int replica) {
+    return IntStream.range(0, size())
+        .filter(other -> other != replica && !isSilent(other))
+        .mapToDouble(other -> recentChanges[replica][other]);
   }
 
   private void recordSwitches(Observation before, Observation current) {

@@ -19,7 +19,7 @@ record TransferCandidates(
    * disadvantage.
    *
    * @param meanGainMillis the expected reduction of the mean response time
-   * @param doubtMillis how much of that gain may be an error that comes from the CPU load
+   * @param doubtMillis how much of that gain may be an error of the measurements
    * @param siteBonusMillis a bonus for spreading the leaders more evenly over the sites
    * @param tailBonusMillis a bonus for a lower tail latency (99th percentile)
    */

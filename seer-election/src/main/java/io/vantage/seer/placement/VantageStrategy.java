@@ -142,7 +142,9 @@ public final class VantageStrategy implements Strategy {
             id,
             new TransferCandidates.Benefit(
                 present.millis() - other.millis(),
-                present.doubt(other) + JITTER_FACTOR * metrics.commonJitterMillis(),
+                present.doubt(other)
+                    + metrics.outdatedGainMillis(leader, index)
+                    + JITTER_FACTOR * metrics.commonJitterMillis(),
                 spread.transferBonus(partition, from, id),
                 tailBenefit));
       }

@@ -274,6 +274,20 @@ class SimulatedTestbedTest {
   }
 
   @Test
+  void shouldMoveNothingWhenAnEqualDelayOfAllReplicasBeginsOrEnds() throws Exception {
+    String events =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(
+                n ->
+                    "{ at = 1s, replica = r%1$d, delay = 60ms }, { at = 6s, replica = r%1$d, delay = 0ms }, "
+                        .formatted(n))
+            .collect(Collectors.joining());
+
+    assertThat(run("vantage", "warm-up = 3s, duration = 9s, events = [" + events + "]").moves())
+        .isZero();
+  }
+
+  @Test
   void shouldSpreadTheLeadersAgainWhenAReplicaHasRecovered() throws Exception {
     Run run =
         run(
