@@ -33,8 +33,9 @@ final class CpuDisturbances implements AutoCloseable {
   private static final long PROCESS_TIMEOUT_SECONDS = 10;
 
   /** The weights in percent, by which this process runs first, and a disturbed replica last. */
-  private static final int COMPETITOR_WEIGHT = 15;
+  private static final int ORDINARY_WEIGHT = 100;
 
+  private static final int COMPETITOR_WEIGHT = 15;
   private static final int VICTIM_WEIGHT = 1;
 
   /** A control group needs some quota. */
@@ -53,6 +54,7 @@ final class CpuDisturbances implements AutoCloseable {
   private final Stopwatch age = Stopwatch.createUnstarted();
 
   private Duration cpuTimeAtStart = Duration.ZERO;
+  private boolean isClosed;
 
   /**
    * Prepares a limit of one core for each replica.
@@ -61,8 +63,9 @@ final class CpuDisturbances implements AutoCloseable {
    */
   CpuDisturbances(int replicas) throws IOException {
     limits = IntStream.range(0, replicas).mapToObj(n -> new ProcessLimit(groupName(n))).toList();
-    limits.forEach(limit -> limit.set(1));
     freeCores = new ArrayDeque<>(allowedCores());
+    lift(); // A killed run may have left its groups behind.
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "delete-control-groups"));
   }
 
   private static String groupName(int replica) {
@@ -95,7 +98,11 @@ final class CpuDisturbances implements AutoCloseable {
    * @throws IllegalStateException if the machine has too few cores for another competitor
    */
   synchronized void set(int replica, double contention, double limit) {
+    if (isClosed) {
+      return;
+    }
     limits.get(replica).set(limit);
+    limits.get(replica).setWeight(contention > 0 ? VICTIM_WEIGHT : ORDINARY_WEIGHT);
     stopCompetitor(replica);
     if (contention > 0) {
       startCompetitor(replica, contention);
@@ -111,7 +118,6 @@ final class CpuDisturbances implements AutoCloseable {
     boolean joinsCore = freeCores.size() == 1;
     share.set(Math.max(MIN_CONTENTION, contention - (joinsCore ? ownCores() : 0)));
     share.setWeight(COMPETITOR_WEIGHT);
-    limits.get(replica).setWeight(VICTIM_WEIGHT);
     // The loop ends by itself if this process is killed.
     String loop = "while kill -0 %s\ndo :\ndone".formatted(ProcessHandle.current().pid());
     Process process = start("taskset", "-c", Integer.toString(core), "sh", "-c", loop);
@@ -125,7 +131,6 @@ final class CpuDisturbances implements AutoCloseable {
     if (competitor != null) {
       await(competitor.process.destroyForcibly());
       competitor.share.close();
-      limits.get(replica).setWeight(100);
       freeCores.addLast(competitor.core);
       assignCores();
     }
@@ -187,9 +192,14 @@ final class CpuDisturbances implements AutoCloseable {
     IntStream.range(0, limits.size()).forEach(replica -> set(replica, 0, 1));
   }
 
-  /** Deletes the control groups. Call it after {@link #lift}, when the replicas have stopped. */
+  /** Deletes the control groups. The replicas must be stopping. It also runs at Ctrl-C. */
   @Override
   public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    lift();
+    isClosed = true;
     // A group cannot be deleted before the kernel has ended the last thread of its replica.
     for (ProcessHandle replica : replicas.values()) {
       replica.onExit().completeOnTimeout(replica, PROCESS_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
