@@ -84,8 +84,7 @@ public final class LeadershipTransfer {
   private void transferWithRetries(
       ReplicaId target, Duration limit, long deadline, CompletableFuture<TransferOutcome> outcome) {
     attempt(target, limit)
-        .exceptionally(
-            error -> new Aborted(id, Reason.NO_LEADER, "the leader does not answer: " + error))
+        .exceptionally(error -> new Aborted(id, Reason.NO_LEADER, "the leader does not answer"))
         .thenAccept(
             result -> {
               if (result instanceof Aborted aborted

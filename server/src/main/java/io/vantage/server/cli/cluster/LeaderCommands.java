@@ -22,7 +22,7 @@ public final class LeaderCommands {
         "Transfers the leadership of a partition to a replica.",
         "Changes wait until the transfer is over, so none is lost. If the replica cannot take over, the"
             + " current leader stays. SEER does not move the new leader for 10 minutes,"
-            + " unless that replica is drained or fails."
+            + " unless that replica is drained, fails or falls sick."
       },
       footer = "  vantage leader transfer p1 r2")
   static void transfer(

@@ -70,7 +70,7 @@ public final class ReplicaCommands {
       description = {
         "Moves all leadership away from a replica, before maintenance.",
         "It waits until the replica can be stopped without a pause in service. No request fails. The replica"
-            + " leads nothing until 'vantage replica undrain', even after a restart."
+            + " leads nothing until 'vantage replica undrain', even after a restart. It leads only while no other replica can."
       },
       footer = "  vantage replica drain r2")
   static void drain(

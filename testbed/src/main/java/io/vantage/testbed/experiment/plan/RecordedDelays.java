@@ -46,7 +46,7 @@ public record RecordedDelays(
     List<String> lines = text.replace("\uFEFF", "").stripTrailing().lines().toList();
     checkArgument(
         lines.size() > 1 && cells(lines.get(0)).equals(COLUMNS),
-        "%s must begin with the line %s, followed by rows such as 0.5,Paris,Rome,23.1",
+        "%s must have the line %s, and below it at least one row such as 0.5,Paris,Rome,23.1",
         name,
         String.join(",", COLUMNS));
     RecordedDelays delays = new RecordedDelays(new LinkedHashMap<>(), new TreeSet<>());
@@ -83,6 +83,7 @@ public record RecordedDelays(
     double time = number("time_s", cells.get(0), ExperimentFile.MAX_SECONDS);
     int from = sites.named(cells.get(1));
     int to = sites.named(cells.get(2));
+    checkArgument(from != to, "from and to must be different sites");
     Double before =
         rttMillis
             .computeIfAbsent(UnorderedPair.of(from, to), first -> new TreeMap<>())
