@@ -137,7 +137,10 @@ final class TakeoverDecider {
     }
   }
 
-  /** Only an accuser may succeed, because it has shown that it is punctual. */
+  /**
+   * Only an accuser may succeed, because it has shown that it is punctual. Those with fewer leaders
+   * come first, so that takeovers do not gather all leaders for the next fault.
+   */
   private List<ReplicaId> successors(PartitionLog log, ReplicaId leader, Set<ReplicaId> sick) {
     List<ReplicaId> healthy = new ArrayList<>(detector.accusers(leader));
     healthy.removeAll(sick);
@@ -146,7 +149,17 @@ final class TakeoverDecider {
     return Stream.concat(
             log.preferredSuccessors().stream().filter(healthy::contains), healthy.stream())
         .distinct()
-        .sorted(Comparator.comparing(id -> !detector.hasRoomFor(id, leader)))
+        .sorted(
+            Comparator.<ReplicaId, Boolean>comparing(id -> !detector.hasRoomFor(id, leader))
+                .thenComparing(this::leaderCount))
         .toList();
+  }
+
+  /** Returns how many partitions with switches a replica leads. */
+  private long leaderCount(ReplicaId replica) {
+    return view.assignments().values().stream()
+        .distinct()
+        .filter(id -> cluster.partition(id).leadership().isLedBy(replica))
+        .count();
   }
 }

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * near to all of them.
  *
  * <p>A switch moves only if another partition has been clearly better for it for some time. So
- * leaders always move first, and a short disturbance moves no switch.
+ * leaders always move first, and a short disturbance moves no switch. A leader without spare CPU
+ * time gets no switches, so nothing moves on a saturated machine.
  */
 final class SwitchBalancer {
   private static final double PERIOD_MILLIS = 500;
@@ -144,6 +145,7 @@ final class SwitchBalancer {
                   current - responseMillis.applyAsDouble(leader));
             })
         .filter(each -> each.gainMillis > MIN_GAIN_MILLIS) // false for NaN
+        .filter(each -> !metrics.load(each.leader).isStarved())
         .max(Comparator.comparingDouble(Option::gainMillis));
   }
 }

@@ -12,9 +12,11 @@ import io.vantage.testbed.simulated.SimulatedCluster;
 import io.vantage.testbed.topology.Sites;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -299,6 +301,24 @@ class SimulatedTestbedTest {
 
     assertThat(run.moves()).isEqualTo(2);
     assertThat(Iterables.getLast(run.leaderPeriods()).replica()).isZero();
+  }
+
+  @Test
+  void shouldNotGatherAllLeadersWhenOneReplicaFallsSickAfterAnother() throws Exception {
+    Run run =
+        run(
+            "vantage",
+            """
+        warm-up = 3s, duration = 4s
+        events = [
+          { at = 0s, replica = r2, disk = 60ms }, { at = 2s, replica = r2, disk = 0ms }
+          { at = 2500ms, replica = r1, disk = 60ms }
+        ]
+        """);
+
+    Map<Integer, Integer> leaders = new HashMap<>();
+    run.leaderPeriods().forEach(period -> leaders.put(period.partition(), period.replica()));
+    assertThat(Set.copyOf(leaders.values())).containsExactlyInAnyOrder(1, 2);
   }
 
   @Test
