@@ -139,14 +139,16 @@ public final class GatewaySwitch {
     }
     TableKeeper keeper = new TableKeeper(context, ports);
     Runnable retry = () -> context.after(RETRY_DELAY, () -> prepare(mastership));
-    if (checksWithMaster == CHECKS_UNTIL_KNOWN) {
+    if (checksWithMaster == CHECKS_UNTIL_KNOWN && !keeper.isRefillUnfinished()) {
       tables = Optional.of(keeper);
     } else if (isViewCurrent.getAsBoolean()) {
       context.whenDone(
           keeper.prepare(),
           done -> {
             checksWithMaster = CHECKS_UNTIL_KNOWN;
-            prepare(mastership);
+            if (mastership == masterships) {
+              tables = Optional.of(keeper);
+            }
           },
           error -> retry.run());
     } else {

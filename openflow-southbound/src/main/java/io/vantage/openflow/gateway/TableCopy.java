@@ -45,6 +45,7 @@ import java.util.zip.GZIPOutputStream;
 final class TableCopy {
   private static final String APP = "gateway";
   private static final String HEAD = "head";
+  private static final String REFILL = "refill";
 
   /** In Base64, a chunk of this size fits into a command. */
   private static final int CHUNK_BYTES = 24 << 10;
@@ -107,6 +108,18 @@ final class TableCopy {
       }
     }
     return messages;
+  }
+
+  /**
+   * Records that the copy is being sent to the switch. A new master then sends it again, instead of
+   * taking the switch's tables for complete. The next checkpoint removes this record.
+   */
+  CompletableFuture<Void> beginRefill() {
+    return put(REFILL, "", PutState.ANY_VERSION);
+  }
+
+  boolean isRefillUnfinished() {
+    return view.state(key(REFILL)).isPresent();
   }
 
   /** Replaces the copy, unless it has these contents already. */

@@ -1,6 +1,7 @@
 package io.vantage.openflow.gateway;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableSet;
@@ -14,7 +15,6 @@ import io.vantage.openflow.protocol.TableDump;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ final class TableKeeper {
   /**
    * Completes when the latest checkpoint, and the changes that were stored since, are committed.
    */
-  private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> stored = completedFuture(null);
 
   /** Whether the copy lacks changes that only a reading of the tables can show. */
   private boolean needsCheckpoint = true;
@@ -59,41 +59,57 @@ final class TableKeeper {
 
   /**
    * Prepares a switch that has just connected. It removes Vantage's own rules, and refills the
-   * switch if it is empty.
+   * switch if it is empty, or if an earlier refill was interrupted.
    */
-  CompletableFuture<?> prepare() {
+  CompletableFuture<Void> prepare() {
     return read()
         .thenCompose(
             replies -> {
-              List<byte[]> messages = new ArrayList<>();
-              replies.forEach(
-                  reply ->
-                      messages.addAll(
-                          TableDump.deletions(
-                              TableDump.filter(reply, cookie -> !Cookies.isForeign(cookie)))));
-              if (additions(replies.stream().filter(TableDump::listsRules).toList()).isEmpty()) {
-                messages.addAll(copy.read(marks()));
-                LOG.info(
-                    "Switch {} is empty, and gets {} stored messages",
-                    context.dpid(),
-                    messages.size());
-              }
-              CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
-              for (List<byte[]> part : Lists.partition(messages, MESSAGES_PER_EXCHANGE)) {
-                sent =
-                    sent.thenCompose(done -> context.channel().exchange(part))
-                        .thenAccept(
-                            errors -> {
-                              if (!errors.isEmpty()) {
-                                LOG.warn(
-                                    "Switch {} has refused {} stored messages",
-                                    context.dpid(),
-                                    errors.size());
-                              }
-                            });
-              }
-              return sent;
+              List<ByteBuf> rules = replies.stream().filter(TableDump::listsRules).toList();
+              boolean needsRefill = additions(rules).isEmpty() || isRefillUnfinished();
+              return send(deletionsOfOwnRules(replies))
+                  .thenCompose(done -> needsRefill ? refill() : completedFuture(null));
             });
+  }
+
+  /** Returns whether the switch may have only a part of the copy, because its master has failed. */
+  boolean isRefillUnfinished() {
+    return copy.isRefillUnfinished();
+  }
+
+  private static List<byte[]> deletionsOfOwnRules(List<ByteBuf> replies) {
+    return replies.stream()
+        .map(reply -> TableDump.filter(reply, cookie -> !Cookies.isForeign(cookie)))
+        .flatMap(own -> TableDump.deletions(own).stream())
+        .toList();
+  }
+
+  private CompletableFuture<Void> refill() {
+    List<byte[]> messages = copy.read(marks());
+    if (messages.isEmpty()) {
+      return completedFuture(null);
+    }
+    LOG.info("Switch {} lacks its rules, and gets {} messages", context.dpid(), messages.size());
+    return copy.beginRefill()
+        .thenComposeAsync(recorded -> send(messages), context.channel().eventLoop());
+  }
+
+  private CompletableFuture<Void> send(List<byte[]> messages) {
+    CompletableFuture<Void> sent = completedFuture(null);
+    for (List<byte[]> part : Lists.partition(messages, MESSAGES_PER_EXCHANGE)) {
+      sent =
+          sent.thenCompose(done -> context.channel().exchange(part))
+              .thenAccept(
+                  errors -> {
+                    if (!errors.isEmpty()) {
+                      LOG.warn(
+                          "Switch {} has refused {} stored messages",
+                          context.dpid(),
+                          errors.size());
+                    }
+                  });
+    }
+    return sent;
   }
 
   /**

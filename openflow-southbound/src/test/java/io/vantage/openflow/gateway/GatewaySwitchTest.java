@@ -230,6 +230,20 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
   }
 
   @Test
+  void shouldRepeatARefillUntilACheckpointHasFollowedIt() {
+    connect();
+    barrier();
+    list(rule(1), rule(2));
+    connect();
+
+    assertThat(connect(rule(1))).containsExactly(add(rule(1)), add(rule(2)));
+
+    barrier();
+    list(rule(1), rule(2));
+    assertThat(connect(rule(1))).isEmpty();
+  }
+
+  @Test
   void shouldNotRestoreWhatTheUserHasDeletedOrWhatAnotherNetworkHad() {
     connect();
     barrier();
