@@ -8,6 +8,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigResolveOptions;
 import io.vantage.cluster.ClusterSettings.Timing;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
@@ -104,6 +105,7 @@ public final class SettingsReader {
   public static Map<String, Object> values(Path file) {
     Map<String, Object> values = new TreeMap<>();
     ConfigFactory.parseFile(file.toFile())
+        .resolve()
         .getConfig(ROOT)
         .entrySet()
         .forEach(each -> values.put(each.getKey(), each.getValue().unwrapped()));
@@ -115,7 +117,9 @@ public final class SettingsReader {
       Config userConfig = values.get();
       Config reference = ConfigFactory.parseResources(SettingsReader.class, "/reference.conf");
       Config merged = userConfig.withFallback(reference).resolve();
-      new ConfigValues(userConfig.resolveWith(merged), "", problems).checkKeys(reference.root());
+      // The library cannot resolve "+=" against another configuration, so that comes first.
+      Config own = userConfig.resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      new ConfigValues(own.resolveWith(merged), "", problems).checkKeys(reference.root());
       ReplicaSettings settings =
           replicaSettings(new ConfigValues(merged, "", problems).section(ROOT));
       if (problems.isEmpty()) {

@@ -47,6 +47,23 @@ class SettingsReaderTest {
   }
 
   @Test
+  void shouldAppendToAListOfTheFileOrOfTheDefaults() throws IOException {
+    ReplicaSettings settings =
+        SettingsReader.read(
+            file(
+                """
+                vantage {
+                  members = [{ id = r1, host = 127.0.0.1, port = 5679 }]
+                  members += { id = r2, host = 127.0.0.2, port = 5679 }
+                  apps += acl
+                }
+                """));
+
+    assertThat(settings.members()).hasSize(2);
+    assertThat(settings.apps()).containsExactly("forwarding", "acl");
+  }
+
+  @Test
   void shouldReadHowSwitchesAreAssigned() throws IOException {
     assertThat(SettingsReader.read(file("vantage {}")).assignment()).isEqualTo(Assignment.REGIONAL);
     assertThat(SettingsReader.read(file("vantage.assignment.policy = hash")).assignment())
