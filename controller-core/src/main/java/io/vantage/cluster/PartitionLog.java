@@ -100,9 +100,9 @@ public interface PartitionLog {
   boolean lags();
 
   /**
-   * Returns why the local state machine cannot apply the log, or empty if it can. During a fault,
-   * the state is stale and this replica does not lead. The replica recovers by itself where
-   * possible.
+   * Returns why the local state machine cannot apply the log, or empty if it can. For example, its
+   * snapshot is damaged, or the disk hangs. During a fault, the state is stale and this replica
+   * cannot lead. The replica recovers by itself where possible.
    */
   Optional<String> fault();
 

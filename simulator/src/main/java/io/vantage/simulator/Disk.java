@@ -296,6 +296,13 @@ public final class Disk {
     restore(directory, copy(directory));
   }
 
+  /** Returns what each file in this directory contains, whether or not it was flushed. */
+  public Map<Path, byte[]> contents(Path directory) {
+    Map<Path, byte[]> contents = new LinkedHashMap<>();
+    files(directory).forEach(file -> contents.put(file, read(file)));
+    return contents;
+  }
+
   /** Returns what each file in this directory would contain if the power failed now. */
   public Map<Path, byte[]> copy(Path directory) {
     Map<Path, byte[]> copy = new LinkedHashMap<>();

@@ -227,12 +227,16 @@ public final class AtomixCluster implements Cluster {
     levels.check();
     long round = ConnectivityMonitor.ROUND.toMillis();
     var unused =
-        probeTimer.scheduleWithFixedDelay(
-            connectivity::runRound, round, round, TimeUnit.MILLISECONDS);
+        probeTimer.scheduleWithFixedDelay(this::probe, round, round, TimeUnit.MILLISECONDS);
     return openPartitions
         .follow(diskWatch)
         .thenCompose(ready -> levels.awaitInitialization())
         .thenRun(() -> startCompleted = true);
+  }
+
+  private void probe() {
+    connectivity.runRound();
+    partitions.values().forEach(each -> each.replica.addRunningTime(ConnectivityMonitor.ROUND));
   }
 
   /** Runs an action on every partition, and completes when all have finished. */

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixPartition.class);
+  private static final String HUNG = "its log has not responded for seconds. The disk may hang";
 
   /** The last values that listeners received. */
   private record Notification(Leadership leadership, boolean isUpToDateLeader) {}
@@ -206,7 +207,8 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   public Optional<String> fault() {
     return stopped()
         .map(cause -> "it has stopped here: " + cause.getMessage())
-        .or(replica.recovery::fault);
+        .or(replica.recovery::fault)
+        .or(() -> replica.hangs() ? Optional.of(HUNG) : Optional.empty());
   }
 
   @Override

@@ -45,8 +45,14 @@ final class ConnectivityMonitor {
    */
   private static final int WARM_UP_ROUNDS = 10;
 
-  /** For the sender and each of its neighbours, the replicas that respond to it. */
-  private record Report(Map<ReplicaId, List<ReplicaId>> byReplica) {}
+  /**
+   * A probe, or the response to one.
+   *
+   * @param byReplica for the sender and each of its neighbours, the replicas that respond to it
+   * @param flushMillis how long the sender's flushes take. Probes carry it, because they never wait
+   *     for a disk
+   */
+  private record Report(Map<ReplicaId, List<ReplicaId>> byReplica, long flushMillis) {}
 
   private record Received(Report report, long nanos) {}
 
@@ -72,6 +78,7 @@ final class ConnectivityMonitor {
   void runRound() {
     evaluate();
     Report probe = report();
+    messaging.slowDisks.record(cluster.local(), Duration.ofMillis(probe.flushMillis));
     OptionalLong sent = OptionalLong.of(System.nanoTime());
     for (ReplicaId other : cluster.others()) {
       var unused =
@@ -82,6 +89,7 @@ final class ConnectivityMonitor {
   }
 
   private synchronized void receive(ReplicaId from, Report report, OptionalLong probeNanos) {
+    messaging.slowDisks.record(from, Duration.ofMillis(report.flushMillis));
     if (report.byReplica.containsKey(from)) {
       received.put(from, new Received(report, System.nanoTime()));
       probeNanos.ifPresent(nanos -> answeredProbeNanos.put(from, nanos));
@@ -89,7 +97,8 @@ final class ConnectivityMonitor {
   }
 
   private synchronized Report report() {
-    return new Report(round < WARM_UP_ROUNDS ? Map.of() : firstHand());
+    return new Report(
+        round < WARM_UP_ROUNDS ? Map.of() : firstHand(), cluster.flushTime().toMillis());
   }
 
   /** Only this is passed on, so that no outdated report can circle. */

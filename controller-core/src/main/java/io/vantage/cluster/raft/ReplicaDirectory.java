@@ -2,10 +2,12 @@ package io.vantage.cluster.raft;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.primitives.Longs;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
-import io.vantage.cluster.raft.atomix.storage.LogFiles;
+import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
+import io.vantage.cluster.raft.atomix.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -104,11 +106,10 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
       return Optional.empty();
     }
     try {
-      Matcher numbers = CONTENT.matcher(Files.readString(file));
-      checkState(
-          numbers.matches(),
-          "%s is damaged. Start with an empty data directory, and the other replicas will fill it",
-          file);
+      Matcher numbers = CONTENT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+      if (!numbers.matches()) {
+        throw new DamagedDataException(file + " is damaged");
+      }
       checkState(
           String.valueOf(Cluster.DATA_FORMAT).equals(numbers.group(1)),
           "another version of Vantage wrote it, in a format that this one cannot read. Nothing in it was changed."
@@ -125,17 +126,18 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
     String text =
         "format " + Cluster.DATA_FORMAT + "\n" + count.initial() + " " + count.current() + "\n";
     try {
-      LogFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
+      DurableFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + path.resolve(PARTITIONS), e);
     }
   }
 
   private static long nextIncarnation(FileChannel lock) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES);
-    long last = lock.read(bytes, 0) == Long.BYTES ? bytes.getLong(0) : 0;
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + Long.BYTES);
+    lock.read(bytes, 0);
+    long last = DurableFiles.verified(bytes.array()).map(Longs::fromByteArray).orElse(0L);
     long next = Math.max(System.currentTimeMillis(), last + 1);
-    lock.write(ByteBuffer.allocate(Long.BYTES).putLong(0, next), 0);
+    lock.write(DurableFiles.withChecksum(Longs.toByteArray(next)), 0);
     lock.force(false);
     return next;
   }

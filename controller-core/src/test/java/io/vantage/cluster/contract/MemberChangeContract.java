@@ -108,7 +108,7 @@ public abstract class MemberChangeContract extends Contract {
     await(() -> cluster.diskFailures.containsKey(id(1)));
     cluster.stop(id(1));
     assertThatThrownBy(() -> cluster.launch(id(1)))
-        .hasMessageContaining("log of partition p1 is gone");
+        .hasMessageContaining("the newest log file in " + directory.resolve("r1/p1"));
   }
 
   /** Whoever leads a partition at that moment dies, and returns a second later. */

@@ -51,11 +51,9 @@ class MemberChangeTest extends MemberChangeContract {
   }
 
   @Test
-  void shouldNotStartWithTheDataOfAnotherReplica() throws IOException {
-    start(3);
+  void shouldNotJoinWithTheDataOfAnotherReplica() throws IOException {
+    start(2);
     cluster.stop(id(2));
-    cluster.stop(id(3));
-    Files.move(directory.resolve("r3"), directory.resolve("aside"));
     Files.move(directory.resolve("r2"), directory.resolve("r3"));
 
     assertThatThrownBy(() -> cluster.launch(id(3)))

@@ -16,6 +16,7 @@ import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.raft.atomix.Batch;
 import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.cluster.raft.atomix.ReplicatedService;
+import io.vantage.cluster.raft.atomix.storage.LogFiles;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
@@ -464,9 +465,8 @@ class RecoveryTest {
       cluster.launch(replica);
       Awaitility.await().atMost(SOON).until(() -> hasSnapshot(replica));
       cluster.stop(replica);
-      for (Path file : files(replica, ".log")) {
-        Files.delete(file);
-      }
+      // This leaves an empty log that is not damaged, as a power failure does just after a reset.
+      new LogFiles(files(replica, ".log").get(0).getParent(), "p1").setAside();
       cluster.stop(leader);
       network.filter((from, to, subject, answer, payload) -> true);
 

@@ -24,6 +24,7 @@ import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,12 @@ class SnapshotFilesTest {
   }
 
   private SnapshotStore open() {
-    return SnapshotFiles.open(storage(), new DiskGuard(failures::add));
+    try {
+      SnapshotFiles.clean(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new SnapshotFiles(storage(), new DiskGuard(failures::add));
   }
 
   private static Snapshot write(SnapshotStore store, long index, String content) {
@@ -133,7 +139,7 @@ class SnapshotFilesTest {
       file.write(before ^ 2);
     }
     assertThat(open().getCurrentSnapshot()).isNull();
-    assertThat(directory.resolve("damaged")).exists();
+    assertThat(directory.resolve("p1-1433.snapshot.damaged")).exists();
   }
 
   @Test
@@ -153,7 +159,7 @@ class SnapshotFilesTest {
     write(engine, 240, "own");
     write(engine, 240, "leader's").complete();
     assertThat(open().getCurrentSnapshot()).isNull();
-    assertThat(directory.resolve("damaged")).exists();
+    assertThat(directory.resolve("p1-240.snapshot.damaged")).exists();
   }
 
   @Test

@@ -30,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** At most one vote per term (Raft, section 5.2). */
 @InVirtualTime
@@ -38,15 +40,19 @@ class VoteTest {
 
   @TempDir private Path directory;
 
+  private VoteGuard open(String replica) {
+    return new VoteGuard(directory, new ReplicaId(replica), new DiskGuard(failure -> {}));
+  }
+
   @Test
   void shouldVoteOncePerTermAlsoAfterARestart() throws IOException {
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
+    try (VoteGuard guard = open("r3")) {
       assertThat(guard.claim(3, "r1")).isTrue();
       assertThat(guard.claim(3, "r1")).isTrue();
       assertThat(guard.claim(3, "r2")).isFalse();
       assertThat(guard.claim(2, "r1")).isFalse();
     }
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
+    try (VoteGuard guard = open("r3")) {
       assertThat(guard.claim(3, "r2")).isFalse();
       assertThat(guard.claim(2, "r2")).isFalse();
       assertThat(guard.claim(3, "r1")).isTrue();
@@ -54,29 +60,44 @@ class VoteTest {
     }
   }
 
-  @Test
-  void shouldKeepTheVoteBeforeWhenAWriteIsTorn() throws IOException {
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 512})
+  void shouldKeepItsLatestVoteWhenOneCopyIsDamaged(int offset) throws IOException {
+    try (VoteGuard guard = open("r3")) {
       assertThat(guard.claim(1, "r1")).isTrue();
       assertThat(guard.claim(2, "r2")).isTrue();
     }
     try (FileChannel file = FileChannel.open(directory.resolve("vote"), StandardOpenOption.WRITE)) {
-      file.write(ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 0, 0, 0, 3}), 512);
+      file.write(ByteBuffer.allocate(512), offset);
     }
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
-      assertThat(guard.claim(1, "r2")).isFalse();
-      assertThat(guard.claim(1, "r1")).isTrue();
+    try (VoteGuard guard = open("r3")) {
+      assertThat(guard.claim(2, "r1")).isFalse();
+      assertThat(guard.claim(2, "r2")).isTrue();
+    }
+  }
+
+  @Test
+  void shouldNotTakeTheVotesOfAnotherReplicaForItsOwn() {
+    try (VoteGuard guard = open("r1")) {
+      guard.renounce(3);
+    }
+    try (VoteGuard guard = open("r2")) {
+      assertThat(guard.hasRecord()).isFalse();
+      assertThat(guard.copiedFrom()).contains("r1");
+    }
+    try (VoteGuard guard = open("r1")) {
+      assertThat(guard.hasRecord()).isTrue();
     }
   }
 
   @Test
   void shouldKnowWhetherItsDiskIsNewAndGiveNoVoteThatAnEarlierDiskMayHaveGiven()
       throws IOException {
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
+    try (VoteGuard guard = open("r3")) {
       assertThat(guard.hasRecord()).isFalse();
       guard.renounce(3);
     }
-    try (VoteGuard guard = new VoteGuard(directory, new DiskGuard(failure -> {}))) {
+    try (VoteGuard guard = open("r3")) {
       assertThat(guard.hasRecord()).isTrue();
       assertThat(guard.claim(3, "r1")).isFalse();
       assertThat(guard.claim(4, "r1")).isTrue();

@@ -24,8 +24,11 @@ record Fault(
     KILL_LEADER,
     /** A process is killed and restarts with an empty disk. */
     WIPE,
-    /** A process is killed and restarts with a flipped bit in its snapshot. */
-    CORRUPT_SNAPSHOT,
+    /**
+     * A process is killed and restarts with {@link FileDamage}. Sometimes all others restart too,
+     * so that none remembers what it had.
+     */
+    DAMAGE_FILE,
     /** A machine loses power, and with it all data that was not flushed. */
     LOSE_POWER,
     /** All machines lose power at the same time. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /** Injects faults into the replicas, their disks and their links. */
@@ -84,7 +85,13 @@ final class FaultInjector {
       case KILL, LOSE_POWER -> stop(one, fault.kind(), fault);
       case KILL_LEADER ->
           cluster.leader(partition(fault)).ifPresent(it -> stop(it, fault.kind(), fault));
-      case WIPE, CORRUPT_SNAPSHOT -> stop(one, mayDestroyData() ? fault.kind() : Kind.KILL, fault);
+      case WIPE -> stop(one, mayDestroyData() ? fault.kind() : Kind.KILL, fault);
+      case DAMAGE_FILE -> {
+        stop(one, mayDamageFile() ? fault.kind() : Kind.KILL, fault);
+        if (fault.other() % 2 == 0) {
+          others.forEach(id -> stop(id, Kind.KILL, fault));
+        }
+      }
       case BLACKOUT -> List.copyOf(cluster.ids()).forEach(id -> stop(id, fault.kind(), fault));
       case CUT -> block(fault, one + " from " + other, Links.between(one, other));
       case ISOLATE -> block(fault, one.name(), world.links.around(List.of(one)));
@@ -206,8 +213,8 @@ final class FaultInjector {
     }
     if (kind == Kind.WIPE) {
       world.deleteDirectory(id);
-    } else if (kind == Kind.CORRUPT_SNAPSHOT) {
-      world.corruptSnapshots(id, 1000 * fault.one() + fault.other());
+    } else if (kind == Kind.DAMAGE_FILE) {
+      world.damageFile(id, new SplittableRandom(1000L * fault.one() + fault.other()));
     }
     during(
         fault.withKind(kind),
@@ -221,7 +228,12 @@ final class FaultInjector {
 
   /** Returns whether the other replicas could replace the data of one. */
   private boolean mayDestroyData() {
-    return world.allReplicasHaveTheirData() && members.isSettled() && cluster.ids().size() >= 3;
+    return mayDamageFile() && cluster.ids().size() >= 3;
+  }
+
+  /** Even a single replica must cope with damage, if only by refusing to start. */
+  private boolean mayDamageFile() {
+    return world.allReplicasHaveTheirData() && members.isSettled();
   }
 
   private void breakDisk(Fault fault, ReplicaId id, Consumer<Path> breaking) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.local.Scratch;
@@ -110,6 +111,13 @@ public final class FaultTestCommand extends LocalCommand {
   private Plan.Layer layer = Plan.Layer.RAFT;
 
   @Option(
+      names = "--faults",
+      split = ",",
+      paramLabel = "KIND",
+      description = "Injects only these kinds of faults, for example damage_file,blackout.")
+  private List<Fault.Kind> kinds = List.of();
+
+  @Option(
       names = "--jobs",
       paramLabel = "N",
       description = "Number of seeds to try at the same time (default: one per core).")
@@ -153,6 +161,8 @@ public final class FaultTestCommand extends LocalCommand {
               seed.isEmpty() && seeds.isEmpty(),
               "--minutes is for random seeds and cannot be combined with --seed or --seeds");
         });
+    checkArgument(
+        Fault.Kind.of(layer).containsAll(kinds), "some of these --faults need --layer controller");
     checkArgument(jobs >= 1, "--jobs must be at least 1, not %s", jobs);
     for (int count : replicas) {
       checkArgument(
@@ -164,6 +174,10 @@ public final class FaultTestCommand extends LocalCommand {
     checkArgument(seed.isEmpty() || seeds.isEmpty(), "--seed and --seeds cannot be combined");
     checkArgument(steps.isEmpty() || seed.isPresent(), "--steps needs --seed");
     return seeds.map(FaultTestCommand::range).orElseGet(FaultTestCommand::randomSeeds);
+  }
+
+  private Plan plan(long number) {
+    return Plan.of(number, layer, replicas, kinds.isEmpty() ? Fault.Kind.of(layer) : kinds);
   }
 
   static Seeds randomSeeds() {
@@ -193,8 +207,7 @@ public final class FaultTestCommand extends LocalCommand {
   // ---- one seed
 
   private int runOne(long number, Path scratch, Optional<PrintWriter> file) throws Exception {
-    FaultRun.Outcome found =
-        FaultRun.run(Plan.of(number, layer, replicas), scratch, Optional.empty());
+    FaultRun.Outcome found = FaultRun.run(plan(number), scratch, Optional.empty());
     if (!found.isClean()) {
       err().println("with all faults: " + found.violations().get(0).strip());
       err().println("looking for the fewest faults that cause a violation ...");
@@ -236,7 +249,7 @@ public final class FaultTestCommand extends LocalCommand {
           for (long number = next.getAndIncrement();
               number <= seedRange.last() && System.nanoTime() - begin < timeLimitNanos;
               number = next.getAndIncrement()) {
-            tally.add(FaultRun.run(Plan.of(number, layer, replicas), scratch, Optional.empty()));
+            tally.add(FaultRun.run(plan(number), scratch, Optional.empty()));
           }
           return null;
         };
@@ -357,8 +370,8 @@ public final class FaultTestCommand extends LocalCommand {
   /** Returns the command that reproduces the run of a seed. */
   private String command(long number) {
     String sizes = Joiner.on(',').join(replicas);
-
-    return "scripts/devtools fault-test --layer %s --replicas %s --seed %d"
-        .formatted(layer.text(), sizes, number);
+    String faults = kinds.isEmpty() ? "" : " --faults " + Joiner.on(',').join(kinds);
+    return "scripts/devtools fault-test --layer %s --replicas %s%s --seed %d"
+        .formatted(layer.text(), sizes, Ascii.toLowerCase(faults), number);
   }
 }

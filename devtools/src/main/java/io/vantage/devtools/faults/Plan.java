@@ -52,11 +52,16 @@ record Plan(
   }
 
   static Plan of(long seed, Layer layer, List<Integer> sizes) {
+    return of(seed, layer, sizes, Fault.Kind.of(layer));
+  }
+
+  /** Draws a plan whose faults are some of the given kinds. */
+  static Plan of(long seed, Layer layer, List<Integer> sizes, List<Fault.Kind> allowed) {
     SplittableRandom random = new SplittableRandom(seed);
     int replicas = sizes.get(random.nextInt(sizes.size()));
     int partitions = layer == Layer.RAFT ? random.nextInt(6) / 5 : random.nextInt(1, 3);
     boolean noisy = random.nextBoolean();
-    List<Fault.Kind> kinds = subset(Fault.Kind.of(layer), 2, random);
+    List<Fault.Kind> kinds = subset(allowed, Math.min(2, allowed.size()), random);
     List<RareSituation> targets = subset(List.of(RareSituation.values()), 1, random);
     double aimedShare = random.nextInt(4) / 4.0;
     long longestMillis = 1000L << random.nextInt(4);

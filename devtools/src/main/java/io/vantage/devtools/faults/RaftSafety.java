@@ -131,6 +131,7 @@ final class RaftSafety {
     }
     checkCommit(id, seen, raft, reached);
     checkState(id, seen, raft, mayLoseState, reached);
+    checkRightToVote(id, seen, raft);
     // A fault can end the process at once, so all checks come first.
     reached.forEach(situation -> history.reached(situation, id));
   }
@@ -209,6 +210,20 @@ final class RaftSafety {
         candidate,
         lost);
     history.reached(RareSituation.VOTED, voter);
+  }
+
+  /** Of two voters, the other one has all entries, so a vote for it is always safe. */
+  private void checkRightToVote(ReplicaId id, Seen seen, RaftReplica raft) {
+    Position lost = lostWithDisk.get(id);
+    if (lost != null && raft.rejoin.done.isDone() && seen.voters.size() != 2) {
+      require(
+          seen.has(lost) || end(seen).filter(own -> !own.isBehind(lost)).isPresent(),
+          "Durability",
+          "%s may vote, although it lacks the entry %s of its damaged disk",
+          id,
+          lost);
+      lostWithDisk.remove(id);
+    }
   }
 
   /**

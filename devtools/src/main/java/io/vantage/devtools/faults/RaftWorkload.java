@@ -39,6 +39,7 @@ final class RaftWorkload implements Workload {
   /** The time in which a majority must work again after the faults, in election timeouts. */
   private static final int RECOVERY_ELECTIONS = 25;
 
+  private static final Duration SLOW_COMMIT_TIMEOUT = Duration.ofSeconds(30);
   private static final int CALLERS = 3;
 
   private final World world;
@@ -264,11 +265,63 @@ final class RaftWorkload implements Workload {
 
   @Override
   public void checkRecovery() {
-    if (awaitProgress(world.cluster.ids()) && random.nextInt(4) == 0) {
+    if (!awaitProgress(world.cluster.ids())) {
+      return;
+    }
+    int lastCheck = random.nextInt(8);
+    if (lastCheck == 0 && world.cluster.ids().size() >= 3) {
+      checkHungDisk(Plan.oneOf(world.cluster.ids(), random));
+    } else if (lastCheck == 1) {
+      checkSlowDisks(Duration.ofMillis(oneOf(100, 200, 400)));
+    } else if (lastCheck <= 3) {
       world.simulation.sleep(
           timing.maxResponseWait()); // Requests that were lost must time out first.
       ledgers.keySet().forEach(this::checkTransfer);
     }
+  }
+
+  /** Checks that the others go on without a replica whose disk hangs, and that it says so. */
+  private void checkHungDisk(ReplicaId id) {
+    history.add("the disk of " + id + " hangs");
+    world.cluster.machine(id).hangDisk(Duration.ofMinutes(1));
+    Cluster hung = world.cluster.replica(id).orElseThrow().cluster();
+    Supplier<List<String>> silence =
+        () ->
+            Health.of(hung, true).ready()
+                ? List.of(id + " is healthy, although its disk hangs")
+                : List.of();
+    boolean unused = awaitProgress(world.links.others(id)) && await(silence);
+  }
+
+  /** Checks that a cluster whose disks are all slow still commits, and can replace its leader. */
+  private void checkSlowDisks(Duration flush) {
+    history.add("all flushes take " + flush.toMillis() + " ms");
+    List<ReplicaId> ids = new ArrayList<>(world.cluster.ids());
+    ids.forEach(id -> world.cluster.machine(id).slowDisk(flush, Duration.ofHours(1)));
+    if (awaitCommit(ids) && ids.size() >= 3) {
+      world
+          .cluster
+          .leader(PartitionId.SYSTEM)
+          .filter(ids::remove)
+          .ifPresent(id -> world.kill(id, true));
+      boolean unused = awaitCommit(ids);
+    }
+  }
+
+  /** Unlike {@link #awaitProgress}, this accepts a commit that is too late for its caller. */
+  private boolean awaitCommit(List<ReplicaId> ids) {
+    int before = ids.stream().mapToInt(id -> position(id, PartitionId.SYSTEM)).max().orElseThrow();
+    Map<String, CompletableFuture<Integer>> attempts = new HashMap<>();
+    return world.awaitNo(
+        () -> {
+          List<String> unused = uncommitted(ids, attempts);
+          return ids.stream()
+              .filter(id -> position(id, PartitionId.SYSTEM) <= before)
+              .map(id -> id + " applies nothing")
+              .toList();
+        },
+        SLOW_COMMIT_TIMEOUT,
+        POLL_INTERVAL);
   }
 
   /** Waits until each of these replicas can commit, and until all have applied those updates. */

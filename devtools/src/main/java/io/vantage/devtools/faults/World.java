@@ -13,12 +13,14 @@ import io.vantage.testbed.simulated.SimulatedReplica;
 import io.vantage.testbed.simulated.SimulatedReplica.RaftLayer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -59,10 +61,10 @@ final class World {
   private final Set<ReplicaId> damaged = new HashSet<>();
 
   /**
-   * Those of the damaged replicas whose snapshots were corrupted, so that they may lose their
-   * state.
+   * The former files of those that have got {@link FileDamage}. Such a replica may lose its state,
+   * or refuse to start.
    */
-  private final Set<ReplicaId> corrupted = new HashSet<>();
+  private final Map<ReplicaId, Map<Path, byte[]>> beforeDamage = new HashMap<>();
 
   private final RaftChecker raft;
   private final Map<Machine, SimulatedReplica> replicaByMachine = new IdentityHashMap<>();
@@ -145,10 +147,10 @@ final class World {
   private void afterTask(Machine machine) {
     SimulatedReplica replica = replicaByMachine.get(machine);
     if (replica != null && !withoutDirectory.contains(replica.id())) {
-      raft.observe(replica, corrupted.contains(replica.id()), simulation.now());
+      raft.observe(replica, beforeDamage.containsKey(replica.id()), simulation.now());
       if (damaged.contains(replica.id()) && replica.isReady()) {
         damaged.remove(replica.id());
-        corrupted.remove(replica.id());
+        beforeDamage.remove(replica.id());
       }
     }
   }
@@ -199,14 +201,19 @@ final class World {
   }
 
   /**
-   * Restarts a process that has exited because of its disk, as a service manager would. Any other
-   * exit is a violation.
+   * Restarts a process that has exited because of its disk, as a service manager would. If it has
+   * named a damaged file, the operator puts that back. Any other exit is a violation.
    */
   private void onExit(ReplicaId id, Throwable error) {
     if (simulation.here().isKilled()) {
       return; // the rest of a task in which the power has failed
     }
-    if (simulation.disk().isValid(cluster.disk(id)) && !withoutDirectory.contains(id)) {
+    if (beforeDamage.containsKey(id) && namesFile(id, error)) {
+      history.add(id + " refuses to start");
+      kill(id, true);
+      simulation.disk().restore(cluster.disk(id), beforeDamage.get(id));
+      after(RESTART_MILLIS, () -> launch(id));
+    } else if (simulation.disk().isValid(cluster.disk(id)) && !withoutDirectory.contains(id)) {
       history.violation(
           id + " exits although its disk works: " + Throwables.getStackTraceAsString(error));
     } else if (cluster.isRunning(id)) {
@@ -214,6 +221,11 @@ final class World {
       kill(id, true);
       after(RESTART_MILLIS, () -> launch(id));
     }
+  }
+
+  private boolean namesFile(ReplicaId id, Throwable error) {
+    return error instanceof IllegalStateException
+        && String.valueOf(error.getMessage()).contains(cluster.disk(id).toString());
   }
 
   /**
@@ -273,17 +285,13 @@ final class World {
     Scratch.delete(cluster.disk(id));
   }
 
-  /** Flips a bit in each snapshot on the disk of a replica that is not running. */
-  void corruptSnapshots(ReplicaId id, int bit) {
-    corrupted.add(id);
-    Map<Path, byte[]> files = simulation.disk().copy(cluster.disk(id));
-    files.forEach(
-        (file, bytes) -> {
-          if (file.toString().endsWith(".snapshot") && bytes.length > 0) {
-            bytes[bit / Byte.SIZE % bytes.length] ^= (byte) (1 << bit % Byte.SIZE);
-          }
-        });
-    replaceFiles(id, files);
+  /** Damages a file of a replica that is not running. */
+  void damageFile(ReplicaId id, SplittableRandom random) {
+    Map<Path, byte[]> files = simulation.disk().contents(cluster.disk(id));
+    FileDamage damage = FileDamage.draw(files, random);
+    history.add(damage.toString());
+    beforeDamage.put(id, files);
+    replaceFiles(id, damage.applyTo(files));
   }
 
   /** Replaces the files of a replica with ones that may lack what it has acknowledged. */

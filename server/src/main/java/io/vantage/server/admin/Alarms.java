@@ -65,6 +65,9 @@ public record Alarms(
     health
         .unreachable()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREACHABLE, why)));
+    health
+        .faults()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.REPLICA_FAULT, why)));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));

@@ -28,7 +28,8 @@ public final class ClusterHealth {
    */
   private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(3);
 
-  private record Report(boolean ready, Optional<String> url, List<String> reasons) {}
+  private record Report(
+      boolean ready, Optional<String> url, List<String> reasons, List<String> faults) {}
 
   private final Cluster cluster;
   private final Supplier<Health> own;
@@ -60,7 +61,15 @@ public final class ClusterHealth {
 
   private Report report() {
     Health health = own.get();
-    return new Report(health.ready(), url, health.reasons());
+    List<String> faults = new ArrayList<>();
+    cluster
+        .partitions()
+        .forEach(
+            (id, log) ->
+                log.fault()
+                    .ifPresent(
+                        why -> faults.add(cluster.local() + ", partition " + id + ": " + why)));
+    return new Report(health.ready(), url, health.reasons(), faults);
   }
 
   /** Returns the health of this replica, without waiting for anything. */
@@ -79,6 +88,19 @@ public final class ClusterHealth {
     return Stream.concat(
             cluster.others().stream().filter(isUnreachable).map(id -> id + " does not answer"),
             cluster.connectivity().cuts().stream().map(Object::toString))
+        .toList();
+  }
+
+  /** Describes the replicas that answer, but cannot apply a log, for example with a hung disk. */
+  List<String> faults() {
+    List<CompletableFuture<List<String>>> answers =
+        cluster.others().stream()
+            .filter(isUnreachable.negate())
+            .map(id -> HEALTH.call(cluster.messaging(), id, Rpc.EMPTY, TIMEOUT))
+            .map(answer -> answer.thenApply(Report::faults).exceptionally(silent -> List.of()))
+            .toList();
+    return Stream.concat(
+            report().faults.stream(), answers.stream().flatMap(answer -> answer.join().stream()))
         .toList();
   }
 

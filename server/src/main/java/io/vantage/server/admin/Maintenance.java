@@ -32,7 +32,7 @@ public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAcc
     List<ReplicaHealth> all = health.ofAll();
     List<ReplicaId> down =
         all.stream()
-            .filter(each -> !each.reachable() || isDrained(each.id()))
+            .filter(each -> !each.ready() || isDrained(each.id()))
             .map(ReplicaHealth::id)
             .toList();
     boolean majorityRemains = 2 * down.size() < all.size();

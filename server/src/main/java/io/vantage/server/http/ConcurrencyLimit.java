@@ -40,16 +40,25 @@ public final class ConcurrencyLimit {
 
   /** Takes a permit, or fails with status 503. Run the result once to release the permit. */
   public synchronized Runnable acquire(Optional<Token> caller) {
+    boolean isFull = holders.size() >= limit;
+    return tryAcquire(caller)
+        .orElseThrow(
+            () ->
+                ApiException.unavailable(
+                    isFull
+                        ? limit + " " + activity + " at this replica"
+                        : limitPerToken + " " + activity + " with this token at this replica"));
+  }
+
+  /** Takes a permit if one is free. Run the result once to release the permit. */
+  synchronized Optional<Runnable> tryAcquire(Optional<Token> caller) {
     String name =
         caller.filter(token -> token.role() != Role.ADMINISTRATOR).map(Token::name).orElse("");
-    if (holders.size() >= limit) {
-      throw ApiException.unavailable(limit + " " + activity + " at this replica");
-    } else if (!name.isEmpty() && holders.count(name) >= limitPerToken) {
-      throw ApiException.unavailable(
-          limitPerToken + " " + activity + " with this token at this replica");
+    if (holders.size() >= limit || (!name.isEmpty() && holders.count(name) >= limitPerToken)) {
+      return Optional.empty();
     }
     holders.add(name);
-    return () -> release(name);
+    return Optional.of(() -> release(name));
   }
 
   /** Runs a task with a permit. */

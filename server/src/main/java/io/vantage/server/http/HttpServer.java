@@ -47,7 +47,7 @@ public final class HttpServer implements AutoCloseable {
    * The maximum number of threads. Each request that waits for the cluster occupies one thread (see
    * {@link Router#MAX_WAITING}). Further requests are queued.
    */
-  private static final int MAX_THREADS = 64;
+  private static final int MAX_THREADS = Router.MAX_WAITING + Router.MAX_READING + 16;
 
   private static final int MIN_THREADS = 4;
 

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,8 +43,8 @@ import java.util.stream.Stream;
  */
 public final class Router {
   /**
-   * The maximum number of requests that wait, each on an HTTP thread. It is lower than the number
-   * of threads, so that health checks and other quick reads are always served.
+   * The maximum number of requests that wait, each on an HTTP thread. There are enough threads for
+   * these and for {@link #MAX_READING}, so that health checks are always served.
    */
   public static final int MAX_WAITING = 48;
 
@@ -53,8 +54,17 @@ public final class Router {
    */
   public static final int MAX_SLOW = 32;
 
+  /**
+   * The maximum number of other reads that run at once. Some are costly, for example traces, so
+   * further ones are queued without occupying an HTTP thread.
+   */
+  public static final int MAX_READING = 24;
+
+  private static final int MAX_QUEUED_READS = 1_000;
+  private static final int MAX_QUEUED_LARGE = 16;
   private static final int LARGE_BODY_BYTES = 256 << 10;
   private static final int LARGE_ITEMS = 10_000;
+  private static final byte[] NO_BODY = {};
 
   /** The commits that a read must include. */
   private record Freshness(
@@ -72,8 +82,11 @@ public final class Router {
       ConcurrencyLimit.of(MAX_WAITING, "requests are already waiting");
   private final ConcurrencyLimit slow =
       ConcurrencyLimit.withLimitPerToken(MAX_SLOW, "requests are already waiting");
-  private final LargeRequestQueue largeBodies = new LargeRequestQueue("large bodies");
-  private final LargeRequestQueue largeResponses = new LargeRequestQueue("large responses");
+  private final ConcurrencyLimit reading =
+      ConcurrencyLimit.withLimitPerToken(MAX_READING, "reads are running");
+  private final RequestQueue reads = new RequestQueue("reads", MAX_QUEUED_READS);
+  private final RequestQueue largeBodies = new RequestQueue("large bodies", MAX_QUEUED_LARGE);
+  private final RequestQueue largeResponses = new RequestQueue("large responses", MAX_QUEUED_LARGE);
   private final Transfers transfers = new Transfers();
   private final RoutesConfig routes;
   private final Document document;
@@ -123,32 +136,69 @@ public final class Router {
 
   /** Serves a request once its body has arrived. A large request waits in a queue first. */
   private void receive(RequestBinder binder, Context context) throws IOException {
-    Route route = binder.operation.route;
+    Operation operation = binder.operation;
     Consumer<byte[]> serve = body -> serveAudited(binder, context, body);
-    Optional<byte[]> arrived =
-        binder.operation.hasBody()
-            ? Transfers.bodyIfAlreadyReceived(context)
-            : Optional.of(new byte[0]);
-    boolean large = route.large() && hasLargeResponse(context);
-    if (arrived.isPresent() && !large) {
-      serve.accept(arrived.get());
-      return;
+    if (operation.route.large() && hasLargeResponse(context)) {
+      respondLater(context, () -> largeResponses.run(() -> serve.accept(NO_BODY)));
+    } else if (isOrdinaryRead(operation, context)) {
+      read(context, () -> serve.accept(NO_BODY));
+    } else if (!operation.hasBody()) {
+      serve.accept(NO_BODY);
+    } else {
+      Transfers.bodyIfAlreadyReceived(context)
+          .ifPresentOrElse(serve, () -> awaitBody(context, operation.route, serve));
     }
+  }
+
+  private void awaitBody(Context context, Route route, Consumer<byte[]> serve) {
     Function<byte[], CompletableFuture<Void>> serveBody =
         body ->
             body.length > LARGE_BODY_BYTES
                 ? largeBodies.run(() -> serve.accept(body))
                 : CompletableFuture.runAsync(() -> serve.accept(body), Runnable::run);
+    respondLater(
+        context, () -> transfers.receive(context, route.maxBytes()).thenCompose(serveBody));
+  }
+
+  private void read(Context context, Runnable serve) {
+    Optional<Runnable> permit = reading.tryAcquire(Authenticator.caller(context));
+    if (permit.isEmpty()) {
+      respondLater(context, () -> reads.run(serve));
+      return;
+    }
+    try {
+      serve.run();
+    } finally {
+      permit.get().run();
+    }
+  }
+
+  private static void respondLater(Context context, Supplier<CompletableFuture<Void>> serving) {
     context.future(
         () ->
-            (large
-                    ? largeResponses.run(() -> serve.accept(new byte[0]))
-                    : transfers.receive(context, route.maxBytes()).thenCompose(serveBody))
+            serving
+                .get()
                 .exceptionally(
                     failure -> {
                       HttpServer.fail(context, failure);
                       return null;
                     }));
+  }
+
+  /** Health checks are never limited. Streams and slow requests have limits of their own. */
+  private static boolean isOrdinaryRead(Operation operation, Context context) {
+    return operation.method.equals("GET")
+        && !operation.path.endsWith("/health")
+        && !operation.route.produces().equals(Route.EVENT_STREAM)
+        && !isSlow(operation, context);
+  }
+
+  private static boolean isSlow(Operation operation, Context context) {
+    return context.queryParam("minIndex") != null
+        || context.queryParam("wait") != null
+        || (operation.method.equals("GET")
+            ? operation.route.waits()
+            : operation.role == Role.VIEWER);
   }
 
   private boolean hasLargeResponse(Context context) {
@@ -164,10 +214,7 @@ public final class Router {
     Operation operation = binder.operation;
     boolean changes = !operation.method.equals("GET");
     boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
-    boolean isSlow =
-        context.queryParam("minIndex") != null
-            || context.queryParam("wait") != null
-            || (changes ? operation.role == Role.VIEWER : operation.route.waits());
+    boolean isSlow = isSlow(operation, context);
     IntConsumer auditEntry = audited ? auditor.begin(context, body) : status -> {};
     List<Runnable> permits = new ArrayList<>();
     try {
@@ -206,6 +253,9 @@ public final class Router {
     for (Freshness freshness : Iterables.filter(Arrays.asList(arguments), Freshness.class)) {
       state.awaitApplied(freshness.minIndex, Duration.ofMillis(freshness.timeoutMs));
     }
+    if (replicated && !changes && !binder.operation.route.diagnostic()) {
+      requireCompleteState();
+    }
     if (replicated) {
       Stream.of(arguments).forEach(state::requireKnown);
     }
@@ -215,6 +265,14 @@ public final class Router {
       boolean timedOut = changes && e.status() == ApiException.TIMEOUT;
       Optional<String> cause = timedOut ? health.outage() : Optional.empty();
       throw cause.map(why -> ApiException.timeout(e.getMessage() + " (" + why + ")")).orElse(e);
+    }
+  }
+
+  private void requireCompleteState() {
+    if (!state.cluster().isOperational()) {
+      throw ApiException.unavailable(
+          "%s may lack confirmed changes: %s"
+              .formatted(state.cluster().local(), String.join(", ", health.local().reasons())));
     }
   }
 }

@@ -555,7 +555,9 @@ class CommandLineTest {
 
   /** A cluster of r1 and others that only say that they are ready. */
   private static TestApi cluster(String... others) {
-    byte[] ready = "{\"ready\":true,\"url\":\"\",\"reasons\":[]}".getBytes(StandardCharsets.UTF_8);
+    byte[] ready =
+        "{\"ready\":true,\"url\":\"\",\"reasons\":[],\"faults\":[]}"
+            .getBytes(StandardCharsets.UTF_8);
     TestApi api = new TestApi();
     for (String name : others) {
       ReplicaId id = new ReplicaId(name);

@@ -167,7 +167,8 @@ class ApiTest {
         "admin/health",
         (from, question) ->
             CompletableFuture.completedFuture(
-                Json.write(Map.of("ready", true, "url", "", "reasons", List.of()))));
+                Json.write(
+                    Map.of("ready", true, "url", "", "reasons", List.of(), "faults", List.of()))));
     api.cluster.answer(
         new ReplicaId("r3"), "admin/health", (from, question) -> new CompletableFuture<>());
     api.cluster.lead(new PartitionId("p1"), Optional.empty());

@@ -153,6 +153,9 @@ public final class TestApi implements AutoCloseable {
   /** Whether masters do not tell what is on their switches. */
   final AtomicBoolean silent = new AtomicBoolean();
 
+  /** The number of requests for rules that got no response because of {@link #silent}. */
+  final AtomicInteger silentRequests = new AtomicInteger();
+
   /** Called before each command of the API is submitted. */
   public volatile Consumer<NetworkCommand> beforeSubmit = command -> {};
 
@@ -310,6 +313,7 @@ public final class TestApi implements AutoCloseable {
 
     @Override
     public CompletableFuture<Counters<FlowCounters>> rules(DatapathId dpid, boolean fresh) {
+      silentRequests.addAndGet(silent.get() ? 1 : 0);
       return silent.get()
           ? new CompletableFuture<>()
           : completedFuture(

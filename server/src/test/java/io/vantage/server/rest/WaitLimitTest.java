@@ -29,6 +29,21 @@ class WaitLimitTest {
     api.close();
   }
 
+  /** The trace does not say that it waits, so only the limit for all reads can stop it. */
+  @Test
+  void shouldStayHealthyWhileMoreTracesHangThanThereAreThreads() {
+    api.silent.set(true);
+    for (int i = 0; i < 120; i++) {
+      clients.execute(
+          () -> answers.add(api.send("GET", "/api/v1/switches/1/trace?packet=in_port=1", "")));
+    }
+    await().until(() -> api.silentRequests.get() > Router.MAX_READING);
+
+    assertThat(api.send("GET", "/health", "").status()).isEqualTo(200);
+    assertThat(api.send("DELETE", "/api/v1/flows?owner=nobody", "").status()).isNotEqualTo(503);
+    assertThat(api.silentRequests).hasValueLessThan(2 * Router.MAX_READING);
+  }
+
   @Test
   void shouldStayHealthyWhileManyReadsWait() {
     long next = api.cluster.partition(PartitionId.data(1)).appliedIndex() + 1;

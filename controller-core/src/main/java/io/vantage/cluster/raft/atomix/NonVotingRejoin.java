@@ -36,10 +36,11 @@ import org.slf4j.LoggerFactory;
  *       disk that was rolled back.
  *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
  *       timeout, responses from a majority are enough for this.
- *   <li>Otherwise its disk was lost or rolled back. The replica waits until so many others have
- *       responded that every earlier majority includes one of them. From their responses it learns
- *       the latest term. It does not follow a leader of an earlier term. It may vote once its log
- *       has everything that the leader has committed, including an entry of the leader's own term.
+ *   <li>Otherwise its disk was lost, damaged, copied or rolled back. The replica waits until so
+ *       many others have responded that every earlier majority includes one of them. From their
+ *       responses it learns the latest term. It does not follow a leader of an earlier term. It may
+ *       vote once its log has everything that the leader has committed, including an entry of the
+ *       leader's own term.
  * </ul>
  *
  * <pre>{@code
@@ -67,7 +68,12 @@ public final class NonVotingRejoin {
    *     requester's disk
    */
   private record LogStatus(
-      boolean admitted, long term, long lastIndex, long committed, long requesterCommitted) {}
+      boolean admitted,
+      long term,
+      long lastIndex,
+      long lastTerm,
+      long committed,
+      long requesterCommitted) {}
 
   private final RaftReplica replica;
   private final VoteGuard guard;
@@ -112,6 +118,7 @@ public final class NonVotingRejoin {
         done.isDone(),
         replica.getTerm(),
         last,
+        replica.lastEntryTerm(),
         Math.min(last, replica.getCommitIndex()),
         knownCommitted.getOrDefault(requester, 0L));
   }
@@ -229,6 +236,7 @@ public final class NonVotingRejoin {
     boolean isNew =
         isVoter
             && !voters.current().hasChanged()
+            && !voters.hasClusterId()
             && lastIndex() == 0
             && statuses.values().stream().allMatch(each -> each.lastIndex == 0);
     // The only replica with data may respond last, so wait before treating the cluster as new. For
@@ -242,6 +250,10 @@ public final class NonVotingRejoin {
       allowVoting(0);
       return;
     }
+    if (guard.copiedFrom().isPresent() && haveAllVotersOurLog()) {
+      allowVoting(replica.getTerm());
+      return;
+    }
     int members = voters.ids().size();
     long admitted = statusesOfVoters().filter(LogStatus::admitted).count();
     // If the voters have ever changed, only a majority of the last known voters is sure to know of
@@ -252,8 +264,8 @@ public final class NonVotingRejoin {
     if (!isNew && !warned) {
       warned = true;
       LOG.info(
-          "{}: the disk of {} is new or was rolled back. It will not vote until {}"
-              + " other replicas have responded and it has caught up",
+          "{}: the disk of {} is new, damaged, copied or rolled back. It will not vote until {}"
+              + " other intact replicas have responded and it has caught up",
           replica.partition,
           settings.local(),
           needed);
@@ -274,6 +286,18 @@ public final class NonVotingRejoin {
         allowVoting(replica.getTerm());
       }
     }
+  }
+
+  /**
+   * This is the case after an operator has copied the only surviving disk to all replicas. Nobody
+   * could then lose anything through our vote.
+   */
+  private boolean haveAllVotersOurLog() {
+    return statusesOfVoters()
+            .filter(
+                each -> each.lastIndex == lastIndex() && each.lastTerm == replica.lastEntryTerm())
+            .count()
+        == voters.others().size();
   }
 
   /** Returns whether all other voters have responded. After the timeout, a majority is enough. */

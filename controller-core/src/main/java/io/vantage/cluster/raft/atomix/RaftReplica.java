@@ -57,6 +57,7 @@ public final class RaftReplica extends RaftContext {
 
   private static final long LARGE_BACKLOG = 256;
   private static final Duration FILE_CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration MAX_STALL = Duration.ofSeconds(3);
 
   /**
    * The partition that this instance belongs to. The fields below are the components of this
@@ -84,6 +85,7 @@ public final class RaftReplica extends RaftContext {
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
+  private final AtomicLong stalledMillis = new AtomicLong();
 
   /** The applied index below which this replica {@linkplain #lags lags} behind its leader. */
   volatile long expectedIndex;
@@ -122,9 +124,7 @@ public final class RaftReplica extends RaftContext {
     this.service = service;
     this.observer = observer;
     disk = shared.disk();
-    ClusterSettings.Timing timing = settings.timing();
-    setElectionTimeout(timing.election());
-    setHeartbeatInterval(timing.heartbeat());
+    setHeartbeatInterval(settings.timing().heartbeat());
     EngineThread.guard(this, disk);
     ThreadContext applyThread = new EngineThread(super.getServiceManager().executor(), disk);
     // With a threshold of -1, the load always seems high. The engine then never compacts, and
@@ -132,16 +132,18 @@ public final class RaftReplica extends RaftContext {
     load = new LoadMonitor(1, -1, applyThread);
     writer = new WipingLogWriter(getLog(), disk);
     reader = new ReopeningLogReader(getLog(), disk);
-    snapshots = SnapshotFiles.open(getStorage(), disk);
-    guard = new VoteGuard(shared.directory(partition), disk);
+    snapshots = new SnapshotFiles(getStorage(), disk);
+    guard = shared.votes(partition);
     manager = new ApplyManager(this, applyThread);
     maintenance = new LeaderMaintenance(this);
     appender = new BatchAppender(this);
     voters = new Voters(this);
     checkState(
-        !voters.wasSoleVoter() || getLogWriter().getLastIndex() > 0 || snapshotIndex() > 0,
-        "the log of partition %s is gone, and no other replica has it. Start with an empty directory, and restore a backup",
-        partition);
+        guard.copiedFrom().isEmpty() || voters.ids().contains(settings.local()),
+        "%s holds the data of another replica. Give %s an empty data directory, and the other replicas will fill it",
+        settings.directory(),
+        settings.local());
+    guard.replaceRecordOf(this, Math.max(lastEntryTerm(), voters.current().term()));
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
@@ -156,9 +158,26 @@ public final class RaftReplica extends RaftContext {
     rejoin.begin();
     recovery.start();
     comparison.start();
-    getThreadContext()
-        .schedule(FILE_CHECK_INTERVAL, FILE_CHECK_INTERVAL, () -> disk.watch(writer::requireFiles));
+    getThreadContext().schedule(FILE_CHECK_INTERVAL, FILE_CHECK_INTERVAL, this::checkFiles);
     compactor.start();
+  }
+
+  private void checkFiles() {
+    disk.watch(writer::requireFiles);
+    stalledMillis.set(0);
+  }
+
+  /**
+   * Counts time in which the Raft thread should have run. Another thread counts it, so that a pause
+   * of the whole process does not. Thread-safe.
+   */
+  public void addRunningTime(Duration time) {
+    stalledMillis.addAndGet(time.toMillis());
+  }
+
+  /** Returns whether the Raft thread is stuck, which a hung disk causes. Thread-safe. */
+  public boolean hangs() {
+    return stalledMillis.get() > MAX_STALL.toMillis();
   }
 
   public PartitionProtocol protocol() {
@@ -169,7 +188,8 @@ public final class RaftReplica extends RaftContext {
 
   /** Sends a request to the same partition on another replica. It fails after the peer timeout. */
   <Q, R> CompletableFuture<R> call(ReplicaId other, Rpc<Q, R> rpc, Q request) {
-    return rpc.in(partition).call(messaging.raft, other, request, settings.timing().peer());
+    Duration timeout = settings.timing().peer().plus(messaging.slowDisks.allowanceFor(other));
+    return rpc.in(partition).call(messaging.raft, other, request, timeout);
   }
 
   /** Registers a handler of requests, which runs on the Raft thread. */
@@ -268,6 +288,12 @@ public final class RaftReplica extends RaftContext {
     return newest == null ? 0 : newest.index();
   }
 
+  /** Returns the term of the last entry, or 0 if the log is empty. Runs on the Raft thread. */
+  long lastEntryTerm() {
+    Indexed<RaftLogEntry> last = writer.getLastEntry();
+    return last == null ? 0 : last.entry().term();
+  }
+
   /** Returns whether this replica may lead: it has a vote and has not lost its state. */
   public boolean mayLead() {
     return rejoin.done.isDone() && voters.ids().contains(settings.local()) && !recovery.lost;
@@ -294,6 +320,15 @@ public final class RaftReplica extends RaftContext {
   }
 
   // ---- workarounds
+
+  /** Returns the configured timeout, which grows while most disks are slow. */
+  @Override
+  public Duration getElectionTimeout() {
+    return settings
+        .timing()
+        .election()
+        .plus(messaging.slowDisks.allowanceForMajorityOf(voters.ids()));
+  }
 
   @Override
   public void setLeader(MemberId leader) {

@@ -8,6 +8,7 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.atomix.storage.SlowDisks;
 import io.vantage.cluster.transport.Transport;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class ReplicaMessaging
   private final ClusterSettings settings;
   public final Peers peers;
   public final Distances distances = new Distances();
+  public final SlowDisks slowDisks = new SlowDisks();
 
   /**
    * Carries the Raft layer's own calls to other replicas. They use Raft's connections, so that
@@ -163,11 +165,12 @@ public final class ReplicaMessaging
       Function<byte[], R> decoder,
       MemberId to,
       Duration timeout) {
+    ReplicaId replica = EngineMembers.replicaOf(to);
     return sendToPeer(
-            EngineMembers.replicaOf(to),
+            replica,
             ENGINE + subject,
             encoder.apply(message),
-            timeout != null ? timeout : timeoutOf(subject))
+            timeout != null ? timeout : timeoutOf(subject).plus(slowDisks.allowanceFor(replica)))
         .thenApply(decoder);
   }
 

@@ -1,31 +1,48 @@
 package io.vantage.cluster.raft.atomix;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
 import io.vantage.cluster.raft.atomix.storage.DiskGuard;
 import io.vantage.cluster.raft.atomix.storage.LogEntries;
 import io.vantage.cluster.raft.atomix.storage.LogFiles;
+import io.vantage.cluster.raft.atomix.storage.SnapshotFiles;
 import io.vantage.cluster.raft.atomix.storage.VoteGuard;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The resources that all partitions of a replica share. */
 public record ReplicaResources(
     ClusterSettings settings, ReplicaMessaging messaging, DiskGuard disk) {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaResources.class);
 
   /** Returns the directory of a partition's log, snapshots and vote. */
   Path directory(PartitionId partition) {
     return settings.directory().resolve(partition.name());
   }
 
+  VoteGuard votes(PartitionId partition) {
+    return new VoteGuard(directory(partition), settings.local(), disk);
+  }
+
+  private Optional<List<ReplicaId>> storedVoters(PartitionId partition) {
+    return new VoterFile(directory(partition).resolve(VoterFile.NAME))
+        .read()
+        .map(VoterList::voters);
+  }
+
   /** Records that this replica has never voted in a partition, so that it may vote at once. */
   public void markUnused(PartitionId partition) {
-    try (VoteGuard votes = new VoteGuard(directory(partition), disk)) {
+    try (VoteGuard votes = votes(partition)) {
       if (!votes.hasRecord()) {
         votes.renounce(0);
       }
@@ -36,47 +53,79 @@ public record ReplicaResources(
    * Checks that no partition's directory has disappeared. Call this before any partition is opened.
    * Without the check, a single replica would silently recreate the partition empty.
    *
-   * @throws IllegalStateException if a partition is missing and there is no other replica to copy
-   *     it from
+   * @throws DamagedDataException if a partition is missing and there is no other replica to copy it
+   *     from
    */
   public void requireAllPartitions() {
-    List<ReplicaId> voters =
-        new VoterFile(directory(PartitionId.SYSTEM).resolve(VoterFile.NAME))
-            .read()
-            .map(VoterList::voters)
-            .orElse(settings.ids());
+    List<ReplicaId> voters = storedVoters(PartitionId.SYSTEM).orElse(settings.ids());
     for (PartitionId partition : settings.partitions()) {
       String[] files = directory(partition).toFile().list();
-      checkState(
-          (files != null && files.length > 0) || !voters.equals(List.of(settings.local())),
-          "%s is missing or empty, and no other replica has its data. Put it back, or start with an"
-              + " empty data directory and restore a backup",
-          directory(partition));
+      if ((files == null || files.length == 0) && voters.equals(List.of(settings.local()))) {
+        throw new DamagedDataException(directory(partition) + " is missing or empty");
+      }
     }
   }
 
-  /** Opens a partition's storage, and repairs files that a crash left half-written. */
+  /**
+   * Opens a partition's storage, and repairs files that a crash left half-written.
+   *
+   * @throws DamagedDataException if entries are lost, and there is no other replica that has them
+   */
   RaftStorage open(PartitionId partition) {
-    LogFiles.clean(directory(partition), partition.name());
-    RaftStorage storage =
-        RaftStorage.builder()
-            .withPrefix(partition.name())
-            .withDirectory(directory(partition).toFile())
-            .withStorageLevel(StorageLevel.MAPPED)
-            .withFlushOnCommit(false) // RaftReplica flushes earlier
-            .withMaxSegmentSize(settings.limits().segmentBytes())
-            .withMaxEntrySize(settings.limits().entryBytes())
-            .withDynamicCompaction(true)
-            .withFreeDiskBuffer(Double.MIN_VALUE)
-            .withFreeMemoryBuffer(Double.MIN_VALUE)
-            .withNamespace(LogEntries.STORED_TYPES)
-            .build();
-    // The lock file holds the name of the first replica that used the directory.
-    checkState(
-        storage.lock(settings.local().name()),
-        "%s holds the data of another replica. Give %s an empty data directory, and the other replicas will fill it",
-        settings.directory(),
-        settings.local());
-    return storage;
+    try {
+      prepareFiles(partition, Files.createDirectories(directory(partition)));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use " + directory(partition) + ": " + e, e);
+    }
+    return RaftStorage.builder()
+        .withPrefix(partition.name())
+        .withDirectory(directory(partition).toFile())
+        .withStorageLevel(StorageLevel.MAPPED)
+        .withFlushOnCommit(false) // RaftReplica flushes earlier
+        .withMaxSegmentSize(settings.limits().segmentBytes())
+        .withMaxEntrySize(settings.limits().entryBytes())
+        .withDynamicCompaction(true)
+        .withFreeDiskBuffer(Double.MIN_VALUE)
+        .withFreeMemoryBuffer(Double.MIN_VALUE)
+        .withNamespace(LogEntries.STORED_TYPES)
+        .build();
+  }
+
+  private void prepareFiles(PartitionId partition, Path directory) throws IOException {
+    Optional<List<ReplicaId>> voters = storedVoters(partition);
+    LogFiles log = new LogFiles(directory, partition.name());
+    Optional<String> damage = log.damage(voters.isPresent());
+    if (voters.equals(Optional.of(List.of(settings.local())))) {
+      Optional<String> loss = damage.isPresent() ? damage : lostState(log, directory);
+      if (loss.isPresent()) {
+        throw new DamagedDataException(loss.get());
+      }
+    }
+    if (damage.isPresent()) {
+      LOG.error(
+          "{}. This replica sets the log of {} aside, and does not vote until it has fetched"
+              + " it from the others",
+          damage.get(),
+          partition);
+      // Give up the vote first, because the damage can no longer be seen afterwards.
+      try (VoteGuard votes = votes(partition)) {
+        votes.forget();
+      }
+      log.setAside();
+    } else {
+      log.clean();
+    }
+    SnapshotFiles.clean(directory);
+    // The engine's own records have no checksums. VoteGuard and VoterFile replace them.
+    for (String name : List.of(".%s.lock", "%s.meta", "%s.conf")) {
+      Files.deleteIfExists(directory.resolve(name.formatted(partition.name())));
+    }
+  }
+
+  /** In a cluster, {@link Recovery} repairs a state that lacks the start of the log. */
+  private static Optional<String> lostState(LogFiles log, Path directory) throws IOException {
+    Optional<Path> snapshot = SnapshotFiles.damaged(directory).stream().findFirst();
+    return log.gapAfter(SnapshotFiles.newestIndex(directory))
+        .map(gap -> snapshot.map(file -> file + " is damaged").orElse(gap));
   }
 }

@@ -1,16 +1,12 @@
 package io.vantage.cluster.raft.atomix;
 
-import static com.google.common.base.Preconditions.checkState;
-
-import com.google.common.hash.Hashing;
 import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.cluster.raft.atomix.storage.LogFiles;
+import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
+import io.vantage.cluster.raft.atomix.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,19 +23,16 @@ record VoterFile(Path file) {
   /**
    * Reads the list, or returns empty if there is no file.
    *
-   * @throws IllegalStateException if the file is damaged
+   * @throws DamagedDataException if the file is damaged
    */
   Optional<VoterList> read() {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
     try {
-      byte[] all = Files.readAllBytes(file);
-      byte[] content = Arrays.copyOfRange(all, Math.min(all.length, Integer.BYTES), all.length);
-      checkState(
-          content.length > 0 && ByteBuffer.wrap(all).getInt() == checksum(content),
-          "%s is damaged. Start with an empty data directory, and the other replicas will fill it",
-          file);
+      byte[] content =
+          DurableFiles.verified(Files.readAllBytes(file))
+              .orElseThrow(() -> new DamagedDataException(file + " is damaged"));
       return Optional.of(CODEC.decode(content, VoterList.class));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
@@ -47,16 +40,10 @@ record VoterFile(Path file) {
   }
 
   void write(VoterList voters) {
-    byte[] content = CODEC.encode(voters);
-    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + content.length);
     try {
-      LogFiles.replace(bytes.putInt(checksum(content)).put(content).flip(), file);
+      DurableFiles.replace(DurableFiles.withChecksum(CODEC.encode(voters)), file);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file, e);
     }
-  }
-
-  private static int checksum(byte[] content) {
-    return Hashing.crc32().hashBytes(content).asInt();
   }
 }

@@ -8,6 +8,7 @@ import io.atomix.protocols.raft.storage.log.entry.TimestampedEntry;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
+import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -70,10 +71,9 @@ public final class Voters {
     ClusterMembership membership =
         replica.partition.isSystem() ? peers.membership() : ClusterMembership.of(List.of());
     // A replica stores its voter list before its first log entry.
-    checkState(
-        replica.getLogWriter().getLastEntry() == null,
-        "%s is missing. Start with an empty data directory, and the other replicas will fill it",
-        file.file());
+    if (replica.getLogWriter().getLastEntry() != null) {
+      throw new DamagedDataException(file.file() + " is missing");
+    }
     return VoterList.configured(peers.system().voters(), membership)
         .with(peers.system().partitions());
   }
@@ -130,11 +130,6 @@ public final class Voters {
   /** Returns whether this replica has learned the ID of its cluster. */
   public boolean hasClusterId() {
     return current.cluster() != 0;
-  }
-
-  /** Returns whether this replica is the only voter of a log that has had a committed entry. */
-  boolean wasSoleVoter() {
-    return hasClusterId() && ids().equals(List.of(local));
   }
 
   /** Returns the voters except this replica. */

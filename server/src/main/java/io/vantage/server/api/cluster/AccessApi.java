@@ -161,7 +161,11 @@ public interface AccessApi {
   List<CertificateResponse> listCertificates();
 
   @RequiresRole(Role.ADMINISTRATOR)
-  @Route(value = "GET audit", waits = true, notes = "Collected from all replicas.")
+  @Route(
+      value = "GET audit",
+      diagnostic = true,
+      waits = true,
+      notes = "Collected from all replicas.")
   @Description("Returns the latest changes and refused requests")
   AuditResponse getAudit(
       @Description("Number of entries.") @Bounds(min = 1, max = 5000) @Default("100") int limit,

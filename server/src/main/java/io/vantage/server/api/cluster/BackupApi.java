@@ -65,6 +65,7 @@ public interface BackupApi {
   @RequiresRole(Role.ADMINISTRATOR)
   @Route(
       value = "GET backup",
+      diagnostic = true,
       audited = true,
       produces = BACKUP_TYPE,
       notes =
@@ -84,6 +85,7 @@ public interface BackupApi {
 
   @Route(
       value = "GET export",
+      diagnostic = true,
       produces = YAML_TYPE,
       notes =
           "The configuration, apps with their settings, intents, and the flow rules, groups and meters"

@@ -70,11 +70,11 @@ public interface PartitionApi {
       @JsonInclude @Description("Null if the replica is down or far behind.")
           Optional<String> hash) {}
 
-  @Route("GET partitions")
+  @Route(value = "GET partitions", diagnostic = true)
   @Description("Lists the partitions and their leaders")
   List<PartitionResponse> listPartitions();
 
-  @Route("GET partitions/{partition}")
+  @Route(value = "GET partitions/{partition}", diagnostic = true)
   @Description("Returns a partition and its leader")
   PartitionResponse getPartition(PartitionId partition);
 

@@ -55,7 +55,7 @@ public interface ReplicaApi {
       @Description("Switches that are connected to no other replica.")
           List<DatapathId> exclusiveSwitches,
       @Description(
-              "The drained and the unreachable replicas. The list is empty if the remaining"
+              "The replicas that are drained or not ready. The list is empty if the remaining"
                   + " replicas form a majority. Otherwise, no change can be made while all listed"
                   + " replicas are down.")
           List<ReplicaId> neededForMajority) {}
@@ -82,15 +82,15 @@ public interface ReplicaApi {
       Optional<ReplicaId> leaving,
       @Description("Former replicas, whose names cannot be used again.") List<ReplicaId> removed) {}
 
-  @Route("GET cluster")
+  @Route(value = "GET cluster", diagnostic = true)
   @Description("Returns this replica's view of the cluster")
   ClusterResponse getCluster();
 
-  @Route("GET replicas")
+  @Route(value = "GET replicas", diagnostic = true)
   @Description("Lists the replicas of the cluster")
   List<ReplicaResponse> listReplicas();
 
-  @Route(value = "GET members", waits = true)
+  @Route(value = "GET members", diagnostic = true, waits = true)
   @Description("Lists the current health of every replica")
   List<ReplicaHealth> listMembers();
 
@@ -111,7 +111,7 @@ public interface ReplicaApi {
   @Description("Lets a replica lead again, starting with the partitions that it led before")
   Commit undrainReplica(ReplicaId replica);
 
-  @Route(value = "GET members/change", waits = true)
+  @Route(value = "GET members/change", diagnostic = true, waits = true)
   @Description("Returns the membership change in progress")
   MembershipResponse getMemberChange();
 

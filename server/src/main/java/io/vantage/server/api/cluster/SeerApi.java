@@ -203,6 +203,7 @@ public interface SeerApi {
 
   @Route(
       value = "GET seer",
+      diagnostic = true,
       notes =
           "The response comes from the elector. If there is no elector, the field"
               + " `elector` is null and `partitions` is empty.")

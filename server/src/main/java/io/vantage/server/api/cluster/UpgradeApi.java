@@ -31,7 +31,7 @@ public interface UpgradeApi {
       @JsonInclude @Description("Null if the replica is unreachable.")
           Optional<Integer> supported) {}
 
-  @Route("GET upgrade")
+  @Route(value = "GET upgrade", diagnostic = true)
   @Description("Returns the feature level of the cluster and of each replica")
   UpgradeResponse getUpgrade();
 

@@ -22,6 +22,7 @@ public interface AlarmApi {
     UNSUPPORTED_VERSION,
     REFUSED,
     NO_MAJORITY,
+    REPLICA_FAULT,
     STATE_DIFFERS,
     UPDATE_SKIPPED
   }
@@ -37,6 +38,7 @@ public interface AlarmApi {
 
   @Route(
       value = "GET alarms",
+      diagnostic = true,
       notes =
           "The alarm `damped` marks a port that is not used because it goes up and down"
               + " too often. All other port alarms exist only while the app `statistics` runs.")

@@ -55,4 +55,10 @@ public @interface Route {
 
   /** Whether the operation reads or changes the replicated state. */
   boolean replicated() default true;
+
+  /**
+   * Whether a replica that lacks confirmed changes still answers this read, because it helps to
+   * find the cause. Other reads of the replicated state then fail.
+   */
+  boolean diagnostic() default false;
 }

@@ -354,6 +354,21 @@ class SimulatedTestbedTest {
     assertThat(meanAfter(16, run)).isLessThan(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {200, 400})
+  void shouldOnlyBeSlowIfAllDisksAreVerySlow(int flushMillis) throws Exception {
+    String events =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(n -> "{ at = 0s, replica = r%d, disk = %dms }, ".formatted(n, flushMillis))
+            .collect(Collectors.joining());
+    Run run =
+        run("vantage", "workload = clients, rate = 5, duration = 30s, events = [" + events + "]");
+
+    assertThat(run.unanswered()).isEmpty();
+    assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < 10);
+    assertThat(meanAfter(10, run)).isLessThan(5.0 * flushMillis);
+  }
+
   @Test
   void shouldLeaveTheSlowestDiskEvenIfNoMajorityIsHealthy() throws Exception {
     Run run =

@@ -21,6 +21,15 @@ public record EngineField(Field field) {
     }
   }
 
+  /** Finds a field of a class that is not public. */
+  static EngineField of(String className, String name) {
+    try {
+      return of(Class.forName(className), name);
+    } catch (ClassNotFoundException e) {
+      throw new IllegalStateException("not the expected version of the Raft engine", e);
+    }
+  }
+
   public Object get(Object owner) {
     try {
       return field.get(owner);

@@ -1,180 +1,107 @@
 package io.vantage.cluster.raft.atomix.storage;
 
+import com.google.common.collect.Iterables;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Repairs log files after a crash or a power failure, and writes files durably.
+ * Examines the files of a log before the engine opens them, and tells damage from the traces of a
+ * power failure (ADR 61). The engine itself silently ends the log at the first broken entry.
  *
- * <p>The engine creates a new file without flushing it. If power fails before the first entry is
- * flushed, the file exists but is empty. The engine then treats the whole log as empty, so the
- * replica may vote for a leader that lacks this replica's entries. If the header is missing too,
- * the engine cannot open the log.
- *
- * <p>Parts of a half-written or truncated entry may also remain after the last entry. The engine
- * reads them as the length of the next entry. A leader then fails to send an entry to its
- * followers, and a restarted replica cannot open the log.
+ * <p>A log is intact if no {@link LogFile} is damaged, each file continues the one before it, and
+ * the last one reaches the {@link LogExtent}.
  */
 public final class LogFiles {
-  private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
-  private static final int VERSION = 1;
-  private static final int HEADER_BYTES = 64;
+  private final Path directory;
+  private final Optional<LogExtent> extent;
 
-  private LogFiles() {}
+  /** All files, oldest first. */
+  private final List<LogFile> all = new ArrayList<>();
+
+  /** Those that have entries. */
+  private final List<LogFile> used;
+
+  /** Reads the files of the log with this name, and changes nothing. */
+  public LogFiles(Path directory, String log) throws IOException {
+    this.directory = directory;
+    extent = LogExtent.read(directory);
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.sorted().toList()) {
+        if (file.getFileName().toString().matches(log + "-\\d+\\.log")) {
+          all.add(new LogFile(file));
+        }
+      }
+    }
+    all.sort(Comparator.comparingLong(LogFile::firstIndex));
+    used = all.stream().filter(file -> !file.isEmpty()).toList();
+  }
 
   /**
-   * Repairs a log before the engine opens it. The newest file is deleted if it holds no entry,
-   * because nothing in it was acknowledged. In the other files, everything after the last entry is
-   * cleared. A newest file with entries is written again and flushed, and so is the file with the
-   * term, because after a failed flush their content may exist only in the page cache.
+   * Returns a sentence that names the damaged file, if the log may have lost flushed entries.
    *
-   * @throws IllegalStateException if any other file is damaged
+   * @param wasOpenedBefore whether other files show that this is not a new log
    */
-  public static void clean(Path directory, String log) {
-    try {
-      deleteIncompleteLock(directory.resolve("." + log + ".lock"));
-      Path term = directory.resolve(log + ".meta");
-      if (Files.exists(term)) {
-        write(read(term), term);
+  public Optional<String> damage(boolean wasOpenedBefore) {
+    Optional<LogFile> broken = all.stream().filter(LogFile::isDamaged).findFirst();
+    if (broken.isPresent()) {
+      return Optional.of(broken.get().path + " is damaged");
+    }
+    for (int i = 1; i < used.size(); i++) {
+      if (used.get(i).firstIndex() != used.get(i - 1).lastIndex() + 1) {
+        return Optional.of(missing("the log file after " + used.get(i - 1).path));
       }
-      List<Path> files = new ArrayList<>(files(directory, log));
-      if (files.isEmpty()) {
-        return;
-      }
-      Path newest = files.remove(files.size() - 1);
-      for (Path file : files) {
-        ByteBuffer content = read(file);
-        if (!hasHeader(content) || hasPartialEntry(content)) {
-          throw new IllegalStateException(
-              "%s is damaged. If there are other replicas, move %s away, and they will send its contents"
-                  .formatted(file, directory));
-        }
-        if (clearAfter(endOfEntries(content), content, file)) {
-          write(content, file);
-        }
-      }
-      ByteBuffer content = read(newest);
-      if (!hasHeader(content) || endOfEntries(content) == HEADER_BYTES) {
-        LOG.info("deleted {}, which had no entries", newest);
-        Files.delete(newest);
+    }
+    long minLastIndex = extent.map(LogExtent::minLastIndex).orElse(wasOpenedBefore ? 1L : 0L);
+    long lastIndex = used.isEmpty() ? 0 : Iterables.getLast(used).lastIndex();
+    return lastIndex < minLastIndex
+        ? Optional.of(missing("the newest log file in " + directory))
+        : Optional.empty();
+  }
+
+  /** A file that was zeroed or cut to nothing looks as if it had never had an entry. */
+  private String missing(String what) {
+    return all.stream()
+        .filter(LogFile::isEmpty)
+        .findFirst()
+        .map(file -> file.path + " is damaged")
+        .orElse(what + " is missing");
+  }
+
+  /** Returns a sentence that says so if entries between a snapshot and the log are missing. */
+  public Optional<String> gapAfter(long snapshotIndex) {
+    return used.stream()
+        .findFirst()
+        .filter(oldest -> oldest.firstIndex() > snapshotIndex + 1)
+        .map(oldest -> missing("the snapshot or the log file before " + oldest.path));
+  }
+
+  /**
+   * Removes the traces of a crash from an intact log. A file without entries is deleted, because
+   * the engine would take the whole log for empty.
+   */
+  public void clean() throws IOException {
+    for (LogFile file : all) {
+      if (file.isEmpty()) {
+        Files.delete(file.path);
       } else {
-        clearAfter(endOfEntries(content), content, newest);
-        write(content, newest);
+        file.rewrite();
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
+    DurableFiles.flushDirectory(directory);
   }
 
-  /**
-   * Deletes the engine's lock file if a crash left it without the replica's name. The engine would
-   * treat it as another replica's lock forever.
-   */
-  private static void deleteIncompleteLock(Path lock) throws IOException {
-    byte[] name = Files.exists(lock) ? Files.readAllBytes(lock) : new byte[] {1};
-    if (name.length == 0 || name[0] == 0) {
-      Files.delete(lock);
+  /** Gives up a damaged log, but keeps its files. The engine then starts an empty one. */
+  public void setAside() throws IOException {
+    for (LogFile file : all) {
+      DurableFiles.setAside(file.path);
     }
-  }
-
-  /**
-   * Returns whether an entry has a wrong length or checksum. A file is flushed before the engine
-   * creates the next one. So a partial entry in an older file means that the file is damaged, and
-   * valid entries may follow it.
-   */
-  private static boolean hasPartialEntry(ByteBuffer content) {
-    int end = endOfEntries(content);
-    return end + Integer.BYTES <= content.capacity() && content.getInt(end) != 0;
-  }
-
-  private static boolean clearAfter(int end, ByteBuffer content, Path file) {
-    byte[] zeros = new byte[content.capacity() - end];
-    if (Arrays.equals(content.array(), end, content.capacity(), zeros, 0, zeros.length)) {
-      return false;
-    }
-    LOG.info("cleared leftover bytes after the last entry of {}", file);
-    content.put(end, zeros);
-    return true;
-  }
-
-  /** Writes a file and forces it to disk. */
-  public static void write(ByteBuffer content, Path file) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      while (content.hasRemaining()) {
-        channel.write(content);
-      }
-      channel.force(true);
-    }
-  }
-
-  /** Replaces a file atomically and durably. A crash leaves either the old file or the new one. */
-  public static void replace(ByteBuffer content, Path file) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.deleteIfExists(draft);
-    write(content, draft);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    flushDirectory(file.getParent());
-  }
-
-  /** Makes the renames and deletions in a directory durable. Flushing a file does not do that. */
-  public static void flushDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
-  /** Returns the log files sorted by their numbers, oldest first. */
-  private static List<Path> files(Path directory, String log) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(file -> file.getFileName().toString().matches(log + "-\\d+\\.log"))
-          .sorted(
-              Comparator.comparingInt((Path file) -> file.toString().length())
-                  .thenComparing(Comparator.naturalOrder()))
-          .toList();
-    }
-  }
-
-  private static ByteBuffer read(Path file) throws IOException {
-    return ByteBuffer.wrap(Files.readAllBytes(file));
-  }
-
-  private static boolean hasHeader(ByteBuffer file) {
-    return file.remaining() >= HEADER_BYTES && file.getInt(0) == VERSION;
-  }
-
-  /** Returns the offset after the last entry. An entry is stored as length, checksum, content. */
-  private static int endOfEntries(ByteBuffer file) {
-    int end = HEADER_BYTES;
-    while (true) {
-      int begin = end + 2 * Integer.BYTES;
-      int length = begin < file.capacity() ? file.getInt(end) : 0;
-      if (length <= 0 || length > file.capacity() - begin) {
-        return end;
-      }
-      CRC32 checksum = new CRC32();
-      checksum.update(file.slice(begin, length));
-      if ((int) checksum.getValue() != file.getInt(end + Integer.BYTES)) {
-        return end;
-      }
-      end = begin + length;
-    }
+    DurableFiles.flushDirectory(directory);
+    LogExtent.EMPTY.write(directory);
   }
 }

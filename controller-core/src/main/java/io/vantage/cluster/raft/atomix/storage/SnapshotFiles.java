@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft.atomix.storage;
 
+import com.google.common.math.IntMath;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
@@ -15,6 +16,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -33,7 +36,9 @@ public final class SnapshotFiles extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
   private static final String SUFFIX = ".snapshot";
   private static final String DRAFT = ".draft";
-  private static final String DAMAGED = "damaged";
+
+  /** The position of the flag with which the engine marks a snapshot as complete. */
+  private static final int COMPLETE_OFFSET = 20;
 
   /** The position of our checksum, in an unused part of the engine's header. */
   private static final int CHECKSUM_OFFSET = SnapshotDescriptor.BYTES - Long.BYTES;
@@ -45,37 +50,63 @@ public final class SnapshotFiles extends SnapshotStore {
   private final DiskGuard disk;
   private final AtomicLong drafts = new AtomicLong();
 
-  private SnapshotFiles(RaftStorage storage, DiskGuard disk) {
+  /** Opens the newest complete snapshot. Call {@link #clean} first. */
+  public SnapshotFiles(RaftStorage storage, DiskGuard disk) {
     super(storage);
     this.storage = storage;
     this.disk = disk;
   }
 
-  /** Opens the newest complete snapshot. Deletes half-written ones and sets damaged ones aside. */
-  public static SnapshotFiles open(RaftStorage storage, DiskGuard disk) {
-    Path directory = storage.directory().toPath();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        if (file.toString().endsWith(DRAFT)) {
-          Files.delete(file);
-        } else if (file.toString().endsWith(SUFFIX) && !isIntact(file)) {
-          LOG.error("{} is damaged, and was renamed to {}", file, DAMAGED);
-          Files.move(file, directory.resolve(DAMAGED), StandardCopyOption.REPLACE_EXISTING);
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot scan the snapshots", e);
+  /** Deletes half-written snapshots and sets damaged ones aside, before the engine sees them. */
+  public static void clean(Path directory) throws IOException {
+    for (Path file : files(directory, DRAFT)) {
+      Files.delete(file);
     }
-    return new SnapshotFiles(storage, disk);
+    for (Path file : damaged(directory)) {
+      LOG.error("{} is damaged, and was set aside", file);
+      DurableFiles.setAside(file);
+    }
+  }
+
+  /** Returns the damaged snapshots in a directory. */
+  public static List<Path> damaged(Path directory) throws IOException {
+    List<Path> damaged = new ArrayList<>();
+    for (Path file : files(directory, SUFFIX)) {
+      if (!isIntact(file, read(file))) {
+        damaged.add(file);
+      }
+    }
+    return damaged;
+  }
+
+  /** Returns the index of the newest snapshot that is complete and intact, or 0. */
+  public static long newestIndex(Path directory) throws IOException {
+    long newest = 0;
+    for (Path file : files(directory, SUFFIX)) {
+      ByteBuffer bytes = read(file);
+      if (isIntact(file, bytes) && bytes.get(COMPLETE_OFFSET) == 1) {
+        newest = Math.max(newest, bytes.getLong(0));
+      }
+    }
+    return newest;
+  }
+
+  private static List<Path> files(Path directory, String suffix) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
+  }
+
+  private static ByteBuffer read(Path file) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(file));
   }
 
   /**
    * Returns whether a snapshot file is intact. It must have the index that its name states, or the
    * state would be restored under a wrong index. Its checksum must match too.
    */
-  private static boolean isIntact(Path file) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-    if (bytes.capacity() < STATE_OFFSET) {
+  private static boolean isIntact(Path file, ByteBuffer bytes) {
+    if (bytes.capacity() < STATE_OFFSET || !IntMath.isPowerOfTwo(bytes.capacity())) {
       return false;
     }
     int contentLength = bytes.getInt(CONTENT_OFFSET);
@@ -130,7 +161,7 @@ public final class SnapshotFiles extends SnapshotStore {
     try {
       Files.move(draft.file, file(draft.index(), SUFFIX), StandardCopyOption.REPLACE_EXISTING);
       // The new name must be on disk before the old snapshot and the log entries are deleted.
-      LogFiles.flushDirectory(draft.file.getParent());
+      DurableFiles.flushDirectory(draft.file.getParent());
     } catch (IOException e) {
       disk.check(e);
       throw new UncheckedIOException("cannot complete a snapshot", e);
@@ -170,7 +201,7 @@ public final class SnapshotFiles extends SnapshotStore {
       try {
         // Write the unused rest of the buffer too, because the engine damages files whose size is
         // not a power of two.
-        LogFiles.write(ByteBuffer.wrap(bytes), file);
+        DurableFiles.write(ByteBuffer.wrap(bytes), file);
       } catch (IOException e) {
         disk.check(e);
         throw new UncheckedIOException("cannot write a snapshot", e);

@@ -16,17 +16,22 @@ import java.io.UncheckedIOException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
+import java.util.NavigableMap;
 
 /**
  * A log writer that erases the entries that it truncates. The engine's own writer only marks the
  * new end of the log, and leaves the old entries in the file. If a new entry happens to end where
  * an old one starts, readers treat the old one as the next entry, although it was never committed.
  * The replica then applies the old entry or gets stuck, and after a restart the old entry is part
- * of the log. All methods run on the Raft thread.
+ * of the log.
+ *
+ * <p>It also records how much of the log is flushed, in the mark of each {@link LogFile} and in the
+ * {@link LogExtent}. These are raised after entries have reached the disk, and lowered before
+ * entries are removed. So they never claim more than a power failure leaves. All methods run on the
+ * Raft thread.
  */
 public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField DELEGATE =
@@ -38,6 +43,11 @@ public final class WipingLogWriter extends RaftLogWriter {
   private static final EngineField COMMITTED =
       EngineField.of(SegmentedJournal.class, "commitIndex");
   private static final EngineField READERS = EngineField.of(SegmentedJournal.class, "readers");
+  private static final EngineField SEGMENTS = EngineField.of(SegmentedJournal.class, "segments");
+  private static final EngineField MAPPED_WRITER =
+      EngineField.of("io.atomix.storage.journal.MappableJournalSegmentWriter", "writer");
+  private static final EngineField BUFFER =
+      EngineField.of("io.atomix.storage.journal.MappedJournalSegmentWriter", "buffer");
 
   /**
    * The size of each write of zeros. Linux caches a larger write as one unit, and would flush the
@@ -48,8 +58,8 @@ public final class WipingLogWriter extends RaftLogWriter {
   private final SegmentedJournalWriter<RaftLogEntry> journal;
   private final DiskGuard disk;
 
-  /** The file with the term and the index of the last entry that {@link #reset} has discarded. */
-  private final Path discardedEnd;
+  private final Path directory;
+  private LogExtent extent;
 
   /** Wraps the writer of the log, which remains usable. */
   @SuppressWarnings("unchecked") // declared so by the engine
@@ -62,7 +72,9 @@ public final class WipingLogWriter extends RaftLogWriter {
     super(journal, log);
     this.journal = journal;
     this.disk = disk;
-    discardedEnd = segment().file().file().toPath().resolveSibling("discarded");
+    directory = segment().file().file().toPath().getParent();
+    // Write it again, because after a failed flush it may exist only in the page cache.
+    onDisk(() -> store(LogExtent.read(directory).orElse(LogExtent.EMPTY)));
     wipe();
   }
 
@@ -98,25 +110,52 @@ public final class WipingLogWriter extends RaftLogWriter {
    * mapped memory, the JVM would crash.
    */
   private void allocateNext() {
-    super.flush(); // only the newest file may end in half an entry
+    flush(); // only the newest file may end in half an entry
     File file = segment().file().file();
     String next = file.getName().replaceFirst("\\d+(?=\\.log$)", Long.toString(segment().id() + 1));
     clear(file.toPath().resolveSibling(next), 0);
   }
 
+  /** The new mark costs no flush of its own, because it reaches the disk with the next one. */
   @Override
   public void flush() {
+    ByteBuffer file = buffer();
+    if (!LogFile.hasMark(file)) {
+      LogFile.mark(file, segment().index() - 1);
+    }
+    force();
+    LogFile.mark(file, getLastIndex());
+    if (getLastEntry() != null) {
+      setMinLastIndex(segment().index());
+    }
+  }
+
+  private void force() {
     disk.watch(() -> disk.flushes.time(super::flush));
   }
 
+  /** Flushes each step, so that a power failure leaves nothing that looks like damage. */
   @Override
   public void truncate(long index) {
-    long newestFile = segment().id();
-    disk.watch(() -> super.truncate(index));
-    if (segment().id() != newestFile) {
+    if (index >= getLastIndex() || index < committedIndex()) {
+      super.truncate(index); // The engine does nothing, or refuses.
+      return;
+    }
+    if (index < extent.minLastIndex()) {
+      setMinLastIndex(0);
+    }
+    while (index < segment().index() && segment() != oldestSegment()) {
+      disk.watch(() -> super.truncate(segment().index() - 1));
       flushDeletions();
     }
+    if (index < getLastIndex()) {
+      force();
+      LogFile.mark(buffer(), Math.max(index, segment().index() - 1));
+      force();
+      disk.watch(() -> super.truncate(index));
+    }
     wipe();
+    flush();
   }
 
   /**
@@ -127,12 +166,13 @@ public final class WipingLogWriter extends RaftLogWriter {
    */
   @Override
   public void reset(long index) {
-    disk.watch(this::recordEnd);
-    disk.watch(
-        () -> {
-          super.truncate((long) COMMITTED.get(JOURNAL.get(journal)));
-          super.reset(index);
-        });
+    Indexed<RaftLogEntry> last = getLastEntry();
+    if (last != null) {
+      onDisk(() -> store(new LogExtent(0, last.entry().term(), last.index())));
+    }
+    truncate(committedIndex());
+    setMinLastIndex(0);
+    disk.watch(() -> super.reset(index));
     flushDeletions();
     for (Object reader : (Collection<?>) READERS.get(JOURNAL.get(journal))) {
       ((SegmentedJournalReader<?>) reader).reset(index);
@@ -140,17 +180,15 @@ public final class WipingLogWriter extends RaftLogWriter {
     wipe();
   }
 
-  private void recordEnd() {
-    Indexed<RaftLogEntry> last = getLastEntry();
-    if (last != null) {
-      ByteBuffer end = ByteBuffer.allocate(2 * Long.BYTES);
-      try {
-        LogFiles.replace(
-            end.putLong(last.entry().term()).putLong(last.index()).flip(), discardedEnd);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+  private void setMinLastIndex(long index) {
+    if (index != extent.minLastIndex()) {
+      onDisk(() -> store(extent.withMinLastIndex(index)));
     }
+  }
+
+  private void store(LogExtent next) throws IOException {
+    next.write(directory);
+    extent = next;
   }
 
   /**
@@ -159,36 +197,38 @@ public final class WipingLogWriter extends RaftLogWriter {
    * empty, and only this record shows what the replica has promised to keep.
    */
   public boolean discardedNewerThan(long lastTerm, long lastIndex) {
-    if (!Files.exists(discardedEnd)) {
-      return false;
-    }
-    try {
-      ByteBuffer end = ByteBuffer.wrap(Files.readAllBytes(discardedEnd));
-      long term = end.getLong();
-      return term != lastTerm ? term > lastTerm : end.getLong() > lastIndex;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return extent.discardedTerm() != lastTerm
+        ? extent.discardedTerm() > lastTerm
+        : extent.discardedIndex() > lastIndex;
   }
 
   /** Keeps deleted log files from coming back after a power failure, in front of newer entries. */
   private void flushDeletions() {
-    disk.watch(
-        () -> {
-          try {
-            LogFiles.flushDirectory(discardedEnd.getParent());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    onDisk(() -> DurableFiles.flushDirectory(directory));
+  }
+
+  private interface DiskOperation {
+    void run() throws IOException;
+  }
+
+  private void onDisk(DiskOperation operation) {
+    try {
+      operation.run();
+    } catch (IOException e) {
+      disk.check(e);
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Fills the current log file with zeros from the position of the next entry. */
   private void wipe() {
-    Object writer = writer();
-    Object mapped = EngineField.of(writer.getClass(), "writer").get(writer);
-    ByteBuffer buffer = (ByteBuffer) EngineField.of(mapped.getClass(), "buffer").get(mapped);
-    disk.watch(() -> clear(segment().file().file().toPath(), buffer.position()));
+    disk.watch(() -> clear(segment().file().file().toPath(), buffer().position()));
+  }
+
+  /** Returns the mapped memory of the current log file. */
+  private ByteBuffer buffer() {
+    Object mapped = MAPPED_WRITER.get(writer());
+    return (ByteBuffer) BUFFER.get(mapped);
   }
 
   /**
@@ -215,6 +255,14 @@ public final class WipingLogWriter extends RaftLogWriter {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + file + ": " + e.getMessage(), e);
     }
+  }
+
+  private long committedIndex() {
+    return (long) COMMITTED.get(JOURNAL.get(journal));
+  }
+
+  private Object oldestSegment() {
+    return ((NavigableMap<?, ?>) SEGMENTS.get(JOURNAL.get(journal))).firstEntry().getValue();
   }
 
   private JournalWriter<RaftLogEntry> writer() {

@@ -14,10 +14,12 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.concurrent.SingleThreadContext;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.simulator.Disk;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +50,11 @@ class DiskGuardTest {
   }
 
   private RaftLog open() {
-    LogFiles.clean(directory, "p1");
+    try {
+      new LogFiles(directory, "p1").clean();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     return RaftLog.builder()
         .withName("p1")
         .withDirectory(directory.toFile())
@@ -90,7 +96,7 @@ class DiskGuardTest {
   @ParameterizedTest
   @ValueSource(strings = {"is gone", "was replaced"})
   void shouldEndTheReplicaWhoseFilesAreNoLongerInItsDirectory(String fate) throws IOException {
-    try (VoteGuard votes = new VoteGuard(directory, guard)) {
+    try (VoteGuard votes = new VoteGuard(directory, new ReplicaId("r3"), guard)) {
       votes.claim(1, "r1");
       guard.checkFiles();
       assertThat(failures).isEmpty();
@@ -141,7 +147,7 @@ class DiskGuardTest {
   void shouldEndTheReplicaWhoseSnapshotFindsNoSpace() {
     RaftStorage storage =
         RaftStorage.builder().withPrefix("p1").withDirectory(directory.toFile()).build();
-    SnapshotFiles snapshots = SnapshotFiles.open(storage, guard);
+    SnapshotFiles snapshots = new SnapshotFiles(storage, guard);
     Snapshot received = snapshots.newTemporarySnapshot(7, new WallClockTimestamp());
     try (SnapshotWriter writer = received.openWriter()) {
       writer.writeInt(4).writeInt(1);
@@ -172,15 +178,15 @@ class DiskGuardTest {
   void shouldNotForgetAVoteThatItFoundAfterARestart() throws IOException {
     for (int i = 0; i < 8; i++) {
       Path each = directory.resolve("p" + i);
-      try (VoteGuard votes = new VoteGuard(each, guard)) {
+      try (VoteGuard votes = new VoteGuard(each, new ReplicaId("r3"), guard)) {
         disk.fail(each, 1);
         assertThatThrownBy(() -> votes.claim(2, "r1")).hasMessageContaining("cannot store a vote");
       }
-      try (VoteGuard votes = new VoteGuard(each, guard)) {
+      try (VoteGuard votes = new VoteGuard(each, new ReplicaId("r3"), guard)) {
         assertThat(votes.claim(2, "r1")).isTrue();
       }
       disk.losePower(each);
-      try (VoteGuard votes = new VoteGuard(each, guard)) {
+      try (VoteGuard votes = new VoteGuard(each, new ReplicaId("r3"), guard)) {
         assertThat(votes.claim(2, "r2")).isFalse();
       }
     }

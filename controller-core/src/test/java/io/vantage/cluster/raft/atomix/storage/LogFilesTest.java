@@ -1,14 +1,12 @@
 package io.vantage.cluster.raft.atomix.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.storage.StorageLevel;
-import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -48,6 +46,12 @@ class LogFilesTest {
     }
   }
 
+  private void clean() throws IOException {
+    LogFiles files = new LogFiles(directory, "p1");
+    assertThat(files.damage(/* wasOpenedBefore= */ false)).isEmpty();
+    files.clean();
+  }
+
   private Path file(int number) {
     return directory.resolve("p1-" + number + ".log");
   }
@@ -65,7 +69,7 @@ class LogFilesTest {
       assertThat(log.writer().getLastEntry()).as("of the engine alone").isNull();
     }
 
-    LogFiles.clean(directory, "p1");
+    clean();
 
     try (RaftLog log = open()) {
       assertThat(log.writer().getLastEntry().index()).isEqualTo(lastOfFirstFile);
@@ -76,7 +80,7 @@ class LogFilesTest {
   void shouldOpenALogWhoseNewestFileLacksItsHeader() throws IOException {
     lose(file(2), 0);
 
-    LogFiles.clean(directory, "p1");
+    clean();
 
     try (RaftLog log = open()) {
       assertThat(log.writer().getLastEntry().index()).isEqualTo(lastOfFirstFile);
@@ -85,12 +89,12 @@ class LogFilesTest {
 
   /** The engine could not restart it further back, and would store entries under wrong indexes. */
   @Test
-  void shouldRestartALogAnywhereThatHasNoEntry() {
+  void shouldRestartALogAnywhereThatHasNoEntry() throws IOException {
     try (RaftLog log = open()) {
       log.writer().reset(1000);
     }
 
-    LogFiles.clean(directory, "p1");
+    clean();
 
     try (RaftLog log = open()) {
       log.writer().reset(500);
@@ -99,28 +103,9 @@ class LogFilesTest {
   }
 
   @Test
-  void shouldKeepAFileThatHasAnEntry() {
-    LogFiles.clean(directory, "p1");
+  void shouldKeepAFileThatHasAnEntry() throws IOException {
+    clean();
 
-    assertThat(file(2)).exists();
-  }
-
-  @Test
-  void shouldRefuseALogWhoseOlderFileIsDamaged() throws IOException {
-    lose(file(1), 0);
-
-    assertThatThrownBy(() -> LogFiles.clean(directory, "p1"))
-        .hasMessageContaining(file(1) + " is damaged");
-  }
-
-  @Test
-  void shouldRefuseALogWhoseOlderFileHasADamagedEntry() throws IOException {
-    byte[] content = Files.readAllBytes(file(1));
-    content[content.length / 2] ^= 1;
-    Files.write(file(1), content);
-
-    assertThatThrownBy(() -> LogFiles.clean(directory, "p1"))
-        .hasMessageContaining(file(1) + " is damaged");
     assertThat(file(2)).exists();
   }
 
@@ -144,38 +129,13 @@ class LogFilesTest {
     Files.write(file(2), content);
 
     if (enabled) {
-      LogFiles.clean(directory, "p1");
+      clean();
       try (RaftLog log = open()) {
         assertThat(log.openReader(last).next().index()).isEqualTo(last);
       }
     } else {
       assertThatThrownBy(() -> open().openReader(last))
           .isInstanceOf(IllegalArgumentException.class);
-    }
-  }
-
-  /** The restarted replica reads the new term from the page cache, and acts on it. */
-  @Test
-  void shouldMakeATermDurableWhoseFlushHasFailed() throws Exception {
-    Path file = directory.resolve("p1.meta");
-    try (Simulation simulation = new Simulation(1)) {
-      simulation.run(
-          () -> {
-            simulation.disk().track();
-            LogFiles.write(ByteBuffer.wrap(new byte[] {0}), file);
-            for (byte term = 1; term <= 20; term++) { // a sector is lost only sometimes
-              ByteBuffer content = ByteBuffer.wrap(new byte[] {term});
-              simulation.disk().fail(directory, 1);
-              assertThatIOException().isThrownBy(() -> LogFiles.write(content, file));
-              simulation.disk().repair(directory);
-
-              LogFiles.clean(directory, "p1");
-              simulation.disk().losePower(directory);
-
-              assertThat(Files.readAllBytes(file)).containsExactly(term);
-            }
-            return null;
-          });
     }
   }
 }

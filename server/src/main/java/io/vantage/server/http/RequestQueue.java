@@ -8,22 +8,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs requests that need much memory, a few at a time. The others wait without a thread. They fail
- * with status 503 if there are too many, or if they wait too long. Thread-safe.
+ * Runs costly requests, a few at a time. The others wait without a thread. They fail with status
+ * 503 if there are too many, or if they wait too long. Thread-safe.
  */
-final class LargeRequestQueue {
+final class RequestQueue {
   /** One request runs for every 512 MB of heap. */
   private static final int THREADS =
       (int) Math.min(8, Math.max(2, Runtime.getRuntime().maxMemory() >> 29));
 
-  private static final int MAX_WAITING = 16;
   private static final Duration MAX_WAIT = Duration.ofSeconds(15);
 
-  private final Executor threads = Async.workers("http-large", THREADS, MAX_WAITING);
+  private final Executor threads;
   private final String busy;
 
   /** Creates a queue whose error message names the kind of its requests, in the plural. */
-  LargeRequestQueue(String kind) {
+  RequestQueue(String kind, int maxWaiting) {
+    this.threads = Async.workers("http-queue", THREADS, maxWaiting);
     this.busy = "too many " + kind + " are waiting at this replica";
   }
 
