@@ -19,8 +19,11 @@ public final class SlowDisks {
   /** A disk that needs longer is not waited for, because it hangs. */
   private static final Duration LONGEST_FLUSH = Duration.ofSeconds(1);
 
-  /** A request can wait for this many flushes, for example for a term, a vote and a member list. */
-  private static final int FLUSHES_IN_A_ROW = 5;
+  /**
+   * A replica can be silent for this many flushes. For example, a new leader stores its voters
+   * twice, with two flushes each, and its first entry needs five if it begins a new log file.
+   */
+  private static final int FLUSHES_IN_A_ROW = 12;
 
   private final Map<ReplicaId, Duration> allowances = new ConcurrentHashMap<>();
 
