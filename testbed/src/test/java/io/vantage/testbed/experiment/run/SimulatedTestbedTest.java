@@ -366,7 +366,9 @@ class SimulatedTestbedTest {
 
     assertThat(run.unanswered()).isEmpty();
     assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < 10);
-    assertThat(meanAfter(10, run)).isLessThan(5.0 * flushMillis);
+    assertThat(meanAfter(20, run) - meanBetween(10, 20, run))
+        .as("the growth of the queues")
+        .isLessThan(flushMillis);
   }
 
   @Test
