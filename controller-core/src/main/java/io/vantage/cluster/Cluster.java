@@ -44,8 +44,8 @@ public interface Cluster extends AutoCloseable {
 
   /**
    * Starts a membership change, or cancels the one in progress. The future completes when a
-   * majority knows of the change. The cluster then finishes the change by itself, and {@link
-   * #membership} shows the progress. Repeating a change has no further effect.
+   * majority and this replica know of the change. The cluster then finishes the change by itself,
+   * and {@link #membership} shows the progress. Repeating a change has no further effect.
    *
    * <p>The future fails with {@link MemberChangeException} if the change is refused, and with
    * {@link java.util.concurrent.TimeoutException} if the outcome is unknown.

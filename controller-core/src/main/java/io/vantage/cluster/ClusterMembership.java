@@ -1,5 +1,6 @@
 package io.vantage.cluster;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,8 +11,8 @@ import java.util.stream.Stream;
  * @param members all members in the order in which they were added, including those that are
  *     joining or leaving
  * @param change the change in progress, or {@link MemberChange#NONE}
- * @param removed former members. Their names are never reused, because their processes and disks
- *     may still exist
+ * @param removed the names of former members, once for each removal. A new member can have such a
+ *     name too
  */
 public record ClusterMembership(
     List<Replica> members, MemberChange change, List<ReplicaId> removed) {
@@ -37,6 +38,16 @@ public record ClusterMembership(
     return ids().stream().filter(id -> !change.removes(id)).toList();
   }
 
+  /** Returns whether the last member with this name was removed. */
+  public boolean isRemoved(ReplicaId id) {
+    return removed.contains(id) && find(id).isEmpty();
+  }
+
+  /** Returns how many members with this name have been removed. */
+  public int tenureOf(ReplicaId id) {
+    return Collections.frequency(removed, id);
+  }
+
   public boolean isChanging() {
     return !change.equals(MemberChange.NONE);
   }
@@ -45,7 +56,7 @@ public record ClusterMembership(
   public boolean isInProgressOrDone(MemberChange requested) {
     return requested.joining().stream()
             .allMatch(r -> members.contains(r) && !change.removes(r.id()))
-        && requested.leaving().stream().allMatch(id -> change.removes(id) || removed.contains(id));
+        && requested.leaving().stream().allMatch(id -> change.removes(id) || isRemoved(id));
   }
 
   /**
@@ -56,10 +67,7 @@ public record ClusterMembership(
   public ClusterMembership begin(MemberChange requested) {
     require(!isChanging(), "another change is in progress (%s). Wait for it, or cancel it", change);
     for (Replica added : requested.joining().stream().toList()) {
-      require(
-          !removed.contains(added.id()),
-          "%s was removed, and its name cannot be reused. Choose a new name",
-          added.id());
+
       for (Replica member : members) {
         require(
             !member.id().equals(added.id()) && !member.address().equals(added.address()),

@@ -9,6 +9,7 @@ import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.cluster.raft.atomix.Reconfiguration;
@@ -66,9 +67,7 @@ final class MemberRequests {
     ClusterMembership membership = system.messaging.peers.membership();
     return change
         .joining()
-        .filter(
-            added ->
-                membership.find(added.id()).isEmpty() && !membership.removed().contains(added.id()))
+        .filter(added -> membership.find(added.id()).isEmpty())
         .map(added -> retry(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
         .thenCompose(
@@ -81,6 +80,14 @@ final class MemberRequests {
   }
 
   private CompletableFuture<Response> probe(Replica added) {
+    // The address in the settings overrides the stored one, and would lead to the removed member.
+    Replica listed = ClusterMembership.of(system.settings.members()).find(added.id()).orElse(added);
+    if (system.messaging.peers.membership().isRemoved(added.id()) && !listed.equals(added)) {
+      return completedFuture(
+          refusal(
+              "the setting 'members' still lists the former %s at %s. Use that address, or another name"
+                  .formatted(added.id(), listed.address())));
+    }
     return reconfiguration
         .probe(added)
         .thenApply(done -> new Response(true, Optional.empty()))
@@ -121,9 +128,17 @@ final class MemberRequests {
             leader ->
                 leader.equals(system.settings.local())
                     ? handleOnLeader(request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    : RECONFIGURE.call(system.messaging.raft, leader, request, timeout))
+                    : callLeader(leader, request, timeout))
         .orElse(completedFuture(RETRY))
         .exceptionally(error -> RETRY);
+  }
+
+  /** Also fetches the leader's membership, so that the caller sees its own change. */
+  private CompletableFuture<Response> callLeader(
+      ReplicaId leader, Request request, Duration timeout) {
+    return RECONFIGURE
+        .call(system.messaging.raft, leader, request, timeout)
+        .thenCompose(response -> system.voters.exchange(leader).thenApply(done -> response));
   }
 
   private CompletableFuture<Response> handleOnLeader(Request request) {

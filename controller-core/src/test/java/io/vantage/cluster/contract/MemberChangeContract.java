@@ -11,6 +11,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.MemberChange;
 import io.vantage.cluster.MemberChangeException;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Simulation;
@@ -145,8 +146,65 @@ public abstract class MemberChangeContract extends Contract {
     change(1, MemberChange.replace(id(3), cluster.address(id(4))));
 
     assertThat(cluster.at(1).ids()).containsExactly(id(1), id(2), id(4));
+  }
+
+  /** A StatefulSet of Kubernetes does this when it shrinks and grows. */
+  @Test
+  void shouldGiveTheNameOfARemovedMemberToAnEmptyDiskOnly() throws IOException {
+    start(3);
+    for (int round = 0; round < 2; round++) {
+      change(1, MemberChange.remove(id(3)));
+      assertRefused(
+          MemberChange.add(cluster.address(id(3))), "r3 has the data of a removed replica");
+      cluster.stop(id(3));
+      cluster.launch(id(3));
+      assertRefused(
+          MemberChange.add(cluster.address(id(3))), "r3 has the data of a removed replica");
+      cluster.stop(id(3));
+      delete(directory.resolve("r3"));
+      add(3);
+    }
+    cluster.stop(id(3));
+    cluster.launch(id(3)).join();
+    cluster.stop(id(2));
+
+    commit(3, "kept");
+
+    assertThat(cluster.agreed(P1)).containsExactly("kept");
+  }
+
+  /** The old disk has not heard of its removal, and r2 does not know what the new r3 has stored. */
+  @Test
+  void shouldNotLetTheDiskOfARemovedMemberVoteForItsNamesake() throws IOException {
+    start(3);
+    cluster.stop(id(3));
+    Files.move(directory.resolve("r3"), directory.resolve("old"));
+    change(1, MemberChange.remove(id(3)));
+    add(3);
+    cluster.stop(id(2));
+    commit(1, "kept");
+    cluster.close();
+    delete(directory.resolve("r3"));
+    Files.move(directory.resolve("old"), directory.resolve("r3"));
+
+    cluster.launch(id(2));
+    cluster.launch(id(3));
+    sleepUninterruptibly(Duration.ofSeconds(10));
+
+    assertThat(cluster.log(id(2), P1).leadership().leader()).isEmpty();
+    assertThat(cluster.at(3).exclusionReason().orElseThrow()).contains("r3 was removed");
+    cluster.stop(id(3));
+    cluster.launch(id(1)).join();
+    assertThat(cluster.agreed(P1)).containsExactly("kept");
+  }
+
+  @Test
+  void shouldNotReuseANameThatTheSettingsListAtAnotherAddress() {
+    start(3);
+    change(1, MemberChange.remove(id(3)));
+
     assertRefused(
-        MemberChange.add(cluster.address(id(3))), "r3 was removed, and its name cannot be reused");
+        MemberChange.add(new Replica(id(3), "192.0.2.3", 5679)), "still lists the former r3");
   }
 
   @Test

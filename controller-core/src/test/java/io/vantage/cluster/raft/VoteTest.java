@@ -79,7 +79,7 @@ class VoteTest {
   @Test
   void shouldNotTakeTheVotesOfAnotherReplicaForItsOwn() {
     try (VoteGuard guard = open("r1")) {
-      guard.renounce(3);
+      guard.renounce(3, 0);
     }
     try (VoteGuard guard = open("r2")) {
       assertThat(guard.hasRecord()).isFalse();
@@ -95,7 +95,7 @@ class VoteTest {
       throws IOException {
     try (VoteGuard guard = open("r3")) {
       assertThat(guard.hasRecord()).isFalse();
-      guard.renounce(3);
+      guard.renounce(3, 0);
     }
     try (VoteGuard guard = open("r3")) {
       assertThat(guard.hasRecord()).isTrue();

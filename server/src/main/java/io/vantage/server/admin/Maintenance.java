@@ -2,6 +2,7 @@ package io.vantage.server.admin;
 
 import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.MemberChange;
+import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.network.maintenance.Drain;
@@ -56,6 +57,12 @@ public record Maintenance(ReplicatedState state, ClusterHealth health, SwitchAcc
                   + " set-controller'. If there is none yet, add one, connect the switch, then remove %2$s")
               .formatted(stranded.get(0), change.leaving().get()));
     }
+    // A new replica must not inherit the drain of a removed one with the same name.
+    change
+        .joining()
+        .map(Replica::id)
+        .filter(id -> state.cluster().membership().isRemoved(id) && isDrained(id))
+        .ifPresent(this::undrain);
     Await.commit(state.cluster().changeMembers(change));
   }
 }

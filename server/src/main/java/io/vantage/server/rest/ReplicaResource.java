@@ -79,7 +79,7 @@ record ReplicaResource(ReplicaSettings settings, Maintenance maintenance, Partit
         membership.ids(),
         membership.change().joining().map(Replica::id),
         membership.change().leaving(),
-        membership.removed());
+        membership.removed().stream().filter(membership::isRemoved).distinct().toList());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vantage.testbed.simulated;
 
 import ch.qos.logback.classic.PatternLayout;
+import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.Replica;
@@ -121,6 +122,16 @@ public final class SimulatedCluster {
     machines.put(id, new Machine(simulation, id.name(), config.cores(), config.taskNanos()));
     ids = Stream.concat(ids.stream(), Stream.of(id)).toList();
     return settings.get(id).members().get(number - 1);
+  }
+
+  /**
+   * Takes a forgotten replica back into the {@link #ids}, if there is one. Nothing runs on it yet.
+   */
+  public Optional<Replica> addAgain() {
+    Optional<ReplicaId> former =
+        settings.keySet().stream().filter(id -> !ids.contains(id)).sorted().findFirst();
+    ids = Stream.concat(ids.stream(), former.stream()).toList();
+    return former.flatMap(id -> ClusterMembership.of(settings.get(id).members()).find(id));
   }
 
   /** Removes a stopped replica from the {@link #ids}. */

@@ -296,7 +296,7 @@ class OverloadTest {
         .setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"}); // fastest here
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.writeInt(12);
-    out.writeBytes("HVANT\14\2" + name + "\2r1");
+    out.writeBytes("HVANT\15\2" + name + "\2r1");
     out.flush();
     return out;
   }

@@ -104,6 +104,9 @@ public final class NonVotingRejoin {
     this.voters = replica.voters;
     this.peers = replica.messaging.peers;
     this.diskLost = !guard.hasRecord();
+    if (!diskLost) {
+      peers.tenure.restore(guard.tenure());
+    }
     if (peers.addresses().size() == 1) {
       allowVotingIfAlone();
     }
@@ -214,7 +217,7 @@ public final class NonVotingRejoin {
 
   private void onStatus(ReplicaId other, LogStatus status) {
     knownCommitted.merge(other, status.committed, Math::max);
-    if (done.isDone() || knowsTerm || replica.isClosed() || isAlone()) {
+    if (done.isDone() || knowsTerm || replica.isClosed() || isAlone() || peers.tenure.hasEnded()) {
       return;
     }
     if (statuses.isEmpty()) {
@@ -280,6 +283,7 @@ public final class NonVotingRejoin {
                 .allMatch(id -> id.equals(settings.local()) || statuses.containsKey(id));
     if (admitted >= Math.max(needed, 1) && joinerResponded) {
       knowsTerm = true;
+      peers.tenure.bind();
       if (hasTwoVoters) {
         // The other voter has every committed entry, and it cannot lead without this replica's
         // vote.
@@ -366,7 +370,7 @@ public final class NonVotingRejoin {
   }
 
   private void allowVoting(long lastTerm) {
-    guard.renounce(lastTerm);
+    guard.renounce(lastTerm, peers.tenure.bind());
     done.complete(null);
   }
 }

@@ -68,9 +68,17 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   @Override
   public CompletableFuture<VoteResponse> vote(MemberId to, VoteRequest request) {
     return replica.mayLead() && castVote(request)
-        ? super.vote(to, request)
+        ? super.vote(to, request).thenCombine(checkTenure(to), (response, checked) -> response)
         : CompletableFuture.failedFuture(
             new IllegalStateException("cannot vote for itself in term " + request.term()));
+  }
+
+  /** Fails if a removed member responds in place of the voter that has its name now. */
+  private CompletableFuture<Void> checkTenure(MemberId voter) {
+    ReplicaId id = EngineMembers.replicaOf(voter);
+    return replica.messaging.peers.membership().tenureOf(id) == 0
+        ? completedFuture(null)
+        : replica.voters.exchange(id);
   }
 
   /** Sends a pre-vote request, unless this replica may not lead. */

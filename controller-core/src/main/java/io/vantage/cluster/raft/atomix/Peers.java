@@ -26,6 +26,8 @@ public final class Peers {
   private final Map<PartitionId, VoterList> voterLists = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
+  final Tenure tenure = new Tenure();
+
   /** The replicas whose data belongs to another cluster. */
   final Set<ReplicaId> foreign = new ConcurrentSkipListSet<>();
 
@@ -109,7 +111,7 @@ public final class Peers {
   public Optional<String> exclusionReason() {
     VoterList systemVoters = system();
     ReplicaId local = settings.local();
-    if (systemVoters.membership().removed().contains(local)) {
+    if (tenure.hasEnded()) {
       return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
     if (systemVoters.voters().isEmpty() || systemVoters.membership().find(local).isEmpty()) {
@@ -138,6 +140,7 @@ public final class Peers {
   void update(PartitionId partition, VoterList voterList) {
     voterLists.put(partition, voterList);
     if (partition.isSystem()) {
+      tenure.observe(voterList.membership().tenureOf(settings.local()));
       ClusterMembership configured = ClusterMembership.of(settings.members());
       members =
           Stream.concat(

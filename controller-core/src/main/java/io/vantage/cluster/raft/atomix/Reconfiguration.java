@@ -105,7 +105,7 @@ public final class Reconfiguration {
         membership.staying().stream().filter(id -> !ids.contains(id)).findFirst();
     Optional<ReplicaId> toRemove =
         ids.stream()
-            .filter(id -> membership.change().removes(id) || membership.removed().contains(id))
+            .filter(id -> membership.change().removes(id) || membership.isRemoved(id))
             .findFirst();
     if (!current.hasChanged()) {
       storeStep(ids, current.membership()); // see Voters.onElected
@@ -159,7 +159,10 @@ public final class Reconfiguration {
 
   // ---- in the system partition
 
-  /** Checks that a joining replica responds and does not belong to another cluster. Thread-safe. */
+  /**
+   * Checks that a joining replica responds, and has no data of another cluster or member.
+   * Thread-safe.
+   */
   public CompletableFuture<Void> probe(Replica candidate) {
     peers.addJoiningReplica(candidate);
     return voters.exchange(candidate.id());

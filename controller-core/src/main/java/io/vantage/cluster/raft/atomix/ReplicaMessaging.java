@@ -104,11 +104,11 @@ public final class ReplicaMessaging
 
   @Override
   public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
-    // Non-members may ask for the voter list, because that is how a replica learns that it was
-    // removed.
-    if (!peers.acceptsRequestsFrom(from) && !subject.startsWith(Voters.EXCHANGE.subject() + "/")) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException(from + " is not in the cluster"));
+    if (!peers.acceptsRequestsFrom(from) && isOnlyForMembers(subject)) {
+      return refuse(from);
+    }
+    if (peers.tenure.hasEnded() && isOnlyForMembers(subject) && !from.equals(settings.local())) {
+      return refuse(settings.local());
     }
     Handler handler = handlers.get(subject);
     if (handler == null || isForPartitionBeingOpened(subject)) {
@@ -119,6 +119,16 @@ public final class ReplicaMessaging
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Anybody may exchange voter lists, because that is how a replica learns that it was removed. */
+  private static boolean isOnlyForMembers(String subject) {
+    return !subject.startsWith(Voters.EXCHANGE.subject() + "/");
+  }
+
+  private static CompletableFuture<byte[]> refuse(ReplicaId outsider) {
+    return CompletableFuture.failedFuture(
+        new IllegalStateException(outsider + " is not in the cluster"));
   }
 
   /** Registers a listener for replicas whose process has ended. It runs on a network thread. */
@@ -150,6 +160,9 @@ public final class ReplicaMessaging
     if (open == null) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("the cluster has not been started"));
+    }
+    if (peers.tenure.hasEnded() && isOnlyForMembers(subject)) {
+      return refuse(settings.local()); // the receiver could take us for a new member of our name
     }
     long sentNanos = System.nanoTime();
     CompletableFuture<byte[]> response = open.request(to, subject, payload, timeout);

@@ -44,7 +44,7 @@ public record ReplicaResources(
   public void markUnused(PartitionId partition) {
     try (VoteGuard votes = votes(partition)) {
       if (!votes.hasRecord()) {
-        votes.renounce(0);
+        votes.renounce(0, messaging.peers.tenure.bind());
       }
     }
   }

@@ -48,6 +48,10 @@ record VoterList(
     return cluster != 0 && other.cluster != 0 && cluster != other.cluster;
   }
 
+  boolean includes(ReplicaId id) {
+    return voters.contains(id) || membership.find(id).isPresent();
+  }
+
   boolean hasVoters(List<ReplicaId> expected) {
     return Set.copyOf(voters).equals(Set.copyOf(expected));
   }

@@ -35,8 +35,10 @@ public final class Voters {
    * The message in which two replicas exchange their lists.
    *
    * @param ready whether the sender may vote and has caught up
+   * @param senderTenure the {@link Tenure} of the sender's disk
+   * @param receiverTenure the latest tenure of the receiver's name that the sender knows of
    */
-  record Exchange(VoterList voterList, boolean ready) {}
+  record Exchange(VoterList voterList, boolean ready, int senderTenure, int receiverTenure) {}
 
   private final RaftReplica replica;
   private final Peers peers;
@@ -63,7 +65,7 @@ public final class Voters {
         EXCHANGE,
         (from, request) -> {
           onExchange(from, request);
-          return exchangeMessage();
+          return messageFor(from);
         });
   }
 
@@ -160,37 +162,50 @@ public final class Voters {
   // ---- exchanges
 
   /**
-   * Exchanges lists with another replica. Fails if that replica does not respond or belongs to
-   * another cluster. Thread-safe.
+   * Exchanges lists with another replica. Fails if that replica does not respond, or has the data
+   * of another cluster or of a removed member. Thread-safe.
    */
-  CompletableFuture<Void> exchange(ReplicaId other) {
+  public CompletableFuture<Void> exchange(ReplicaId other) {
     return replica
-        .call(other, EXCHANGE, exchangeMessage())
+        .call(other, EXCHANGE, messageFor(other))
         .handleAsync(
             (response, error) -> {
               if (error != null) {
                 throw new IllegalStateException(other + " does not answer", error);
               }
               checkState(onExchange(other, response), "%s has the data of another cluster", other);
+              checkState(
+                  !isFromRemovedMember(other, response),
+                  "%s has the data of a removed replica",
+                  other);
               return null;
             },
             replica.getThreadContext());
   }
 
-  private Exchange exchangeMessage() {
+  private Exchange messageFor(ReplicaId other) {
     boolean joins = replica.partition.isSystem() && !ids().contains(local);
     boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
-    return new Exchange(current, ready && (!joins || peers.mayJoin.getAsBoolean()));
+    return new Exchange(
+        current,
+        ready && (!joins || peers.mayJoin.getAsBoolean()),
+        peers.tenure.ofDisk(),
+        peers.membership().tenureOf(other));
+  }
+
+  private boolean isFromRemovedMember(ReplicaId other, Exchange message) {
+    return message.senderTenure < peers.membership().tenureOf(other);
   }
 
   /** Handles another replica's list, and returns whether the sender belongs to this cluster. */
   private boolean onExchange(ReplicaId other, Exchange message) {
     checkState(!replica.isClosed(), "%s is closed", local);
-    if (peers.membership().removed().contains(other)) {
-      return true; // ignore a removed replica, even though its certificate is still valid
-    }
+
     VoterList remote = message.voterList;
     boolean foreign = current.belongsToAnotherCluster(remote);
+    if (peers.membership().isRemoved(other) || isFromRemovedMember(other, message)) {
+      return !foreign; // ignore a removed replica, even though its certificate is still valid
+    }
     if (replica.partition.isSystem()) {
       recordWhetherForeign(other, foreign);
     }
@@ -200,6 +215,7 @@ public final class Voters {
     }
     boolean isEmpty = current.version() == 0 && !replica.rejoin.done.isDone();
     if (isEmpty || current.cluster() == remote.cluster() || peers.acceptsRequestsFrom(other)) {
+      peers.tenure.observe(message.receiverTenure);
       adopt(remote);
       readyByReplica.put(other, message.ready);
     }
@@ -217,6 +233,9 @@ public final class Voters {
   }
 
   private void adopt(VoterList remote) {
+    if (peers.tenure.hasEnded() && remote.includes(local)) {
+      return; // the list means a new member that has our name
+    }
     VoterList newest = remote.isNewerThan(current) ? remote : current;
     if (newest != current && (newest.hasChanged() || !newest.hasVoters(current.voters()))) {
       replica.setTerm(newest.term());

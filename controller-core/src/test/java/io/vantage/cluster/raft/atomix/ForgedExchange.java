@@ -16,7 +16,8 @@ public final class ForgedExchange {
   public static void send(Replica forger, ReplicaMessaging victim) {
     Function<VoterList, VoterList> exchange =
         list -> {
-          byte[] bytes = Voters.EXCHANGE.requestFormat().encode(new Voters.Exchange(list, true));
+          byte[] bytes =
+              Voters.EXCHANGE.requestFormat().encode(new Voters.Exchange(list, true, 1, 0));
           byte[] answer =
               victim
                   .receive(forger.id(), Voters.EXCHANGE.in(PartitionId.SYSTEM).subject(), bytes)

@@ -80,7 +80,8 @@ public interface ReplicaApi {
       @Description("All replicas, including one that joins or leaves.") List<ReplicaId> members,
       Optional<ReplicaId> joining,
       Optional<ReplicaId> leaving,
-      @Description("Former replicas, whose names cannot be used again.") List<ReplicaId> removed) {}
+      @Description("Former replicas, unless a new one has the same name.")
+          List<ReplicaId> removed) {}
 
   @Route(value = "GET cluster", diagnostic = true)
   @Description("Returns this replica's view of the cluster")

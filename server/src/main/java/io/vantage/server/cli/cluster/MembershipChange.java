@@ -121,12 +121,16 @@ final class MembershipChange extends ApiOptions {
                     .anyMatch(process -> process.pid() == replica.process()));
   }
 
-  /** Starts the replica that is joining, or else the first one whose name was never used. */
+  /** Starts the replica that is joining, or else the first one whose name is free. */
   private Replica start(LocalCluster cluster) throws IOException, InterruptedException {
     MembershipResponse membership = replicas().getMemberChange();
     Set<ReplicaId> taken = new HashSet<>(membership.members());
     membership.joining().ifPresent(taken::remove);
-    taken.addAll(membership.removed());
+    // A replica that was removed through the REST API still has its process and its data.
+    cluster.replicas().stream()
+        .map(each -> new ReplicaId(each.id()))
+        .filter(membership.removed()::contains)
+        .forEach(taken::add);
     LocalReplica replica =
         IntStream.rangeClosed(1, LocalCluster.MAX_REPLICAS)
             .mapToObj(cluster::replica)
@@ -135,7 +139,7 @@ final class MembershipChange extends ApiOptions {
             .orElseThrow(
                 () ->
                     CliException.failed(
-                        "all %d local names have been used", LocalCluster.MAX_REPLICAS));
+                        "a local cluster can have at most %d replicas", LocalCluster.MAX_REPLICAS));
     if (replica.process().isEmpty()) {
       PortUserFinder.requireFree(replica);
       cluster.setUpJoining(replica.number()).start(ReplicaProcess.command(replica));

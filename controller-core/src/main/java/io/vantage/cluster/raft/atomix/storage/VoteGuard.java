@@ -41,8 +41,9 @@ public final class VoteGuard implements AutoCloseable {
    * The stored record.
    *
    * @param voter the replica whose record this is
+   * @param tenure the number of earlier members that have had the voter's name
    */
-  private record Ballot(long term, String candidate, String voter) {}
+  private record Ballot(long term, String candidate, String voter, int tenure) {}
 
   private final FileChannel file;
   private final String local;
@@ -66,7 +67,7 @@ public final class VoteGuard implements AutoCloseable {
       store(
           Stream.concat(load(0).stream(), load(1).stream())
               .max(Comparator.comparingLong(Ballot::term))
-              .orElse(new Ballot(0, UNKNOWN, this.local)));
+              .orElse(new Ballot(0, UNKNOWN, this.local, 0)));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the last vote in " + directory, e);
     }
@@ -80,9 +81,14 @@ public final class VoteGuard implements AutoCloseable {
     if (bytes.get(text).getLong() != checksum(term, text)) {
       return Optional.empty();
     }
-    // Early builds left out the voter.
+    // Early builds left out the voter and the tenure.
     String[] names = new String(text, StandardCharsets.UTF_8).split(" ", -1);
-    return Optional.of(new Ballot(term, names[0], names.length > 1 ? names[1] : local));
+    return Optional.of(
+        new Ballot(
+            term,
+            names[0],
+            names.length > 1 ? names[1] : local,
+            names.length > 2 ? Integer.parseInt(names[2]) : 0));
   }
 
   /**
@@ -110,7 +116,7 @@ public final class VoteGuard implements AutoCloseable {
 
   private void enter(long term) {
     if (term > ballot.term) {
-      store(new Ballot(term, isLost() ? UNKNOWN : UNDECIDED, ballot.voter));
+      store(new Ballot(term, isLost() ? UNKNOWN : UNDECIDED, ballot.voter, ballot.tenure));
     }
   }
 
@@ -122,7 +128,7 @@ public final class VoteGuard implements AutoCloseable {
    */
   public boolean claim(long term, String candidate) {
     if (term > ballot.term || (term == ballot.term && ballot.candidate.equals(UNDECIDED))) {
-      store(new Ballot(term, candidate, local));
+      store(new Ballot(term, candidate, local, ballot.tenure));
     }
     return term == ballot.term && candidate.equals(ballot.candidate);
   }
@@ -130,6 +136,11 @@ public final class VoteGuard implements AutoCloseable {
   /** Returns whether the disk holds this replica's voting record. An empty disk does not. */
   public boolean hasRecord() {
     return !isLost() && copiedFrom().isEmpty();
+  }
+
+  /** Returns how many members have had this replica's name before the one that began the record. */
+  public int tenure() {
+    return ballot.tenure;
   }
 
   private boolean isLost() {
@@ -143,19 +154,20 @@ public final class VoteGuard implements AutoCloseable {
 
   /** Erases the voting record, so that the disk counts as empty until {@link #renounce}. */
   public void forget() {
-    store(new Ballot(ballot.term, UNKNOWN, local));
+    store(new Ballot(ballot.term, UNKNOWN, local, ballot.tenure));
   }
 
   /**
    * Gives up the right to vote in all terms up to this one, and starts a voting record for later
    * terms.
    */
-  public void renounce(long lastTerm) {
-    store(new Ballot(Math.max(lastTerm, ballot.term), RENOUNCED, local));
+  public void renounce(long lastTerm, int tenure) {
+    store(new Ballot(Math.max(lastTerm, ballot.term), RENOUNCED, local, tenure));
   }
 
   private void store(Ballot next) {
-    byte[] text = (next.candidate + " " + next.voter).getBytes(StandardCharsets.UTF_8);
+    byte[] text =
+        (next.candidate + " " + next.voter + " " + next.tenure).getBytes(StandardCharsets.UTF_8);
     ByteBuffer bytes = ByteBuffer.allocate(2 * COPY_BYTES);
     bytes.putLong(next.term).putInt(text.length).put(text).putLong(checksum(next.term, text));
     bytes.put(COPY_BYTES, bytes.array(), 0, COPY_BYTES).clear();
