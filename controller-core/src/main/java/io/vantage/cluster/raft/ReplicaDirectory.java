@@ -2,6 +2,7 @@ package io.vantage.cluster.raft;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.hash.Hashing;
 import com.google.common.primitives.Longs;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ClusterSettings;
@@ -35,10 +36,11 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   private static final String PARTITIONS = "partitions";
 
   /**
-   * The data format, which early builds left out, and the initial and current number of partitions.
+   * The data format, the initial and current number of partitions, and a checksum of both lines.
+   * Early builds left out the first and the last.
    */
   private static final Pattern CONTENT =
-      Pattern.compile("(?:format (\\d+)\n)?(\\d{1,4}) (\\d{1,4})\n");
+      Pattern.compile("(?:format (\\d+)\n)?(\\d{1,4}) (\\d{1,4})\n(crc32 \\w+\n)?");
 
   /**
    * The free space that each log needs, counted in log files. The engine creates a new file only if
@@ -107,7 +109,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
     }
     try {
       Matcher numbers = CONTENT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
-      if (!numbers.matches()) {
+      if (!numbers.matches() || hasWrongChecksum(numbers)) {
         throw new DamagedDataException(file + " is damaged");
       }
       checkState(
@@ -122,11 +124,22 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
     }
   }
 
+  private static boolean hasWrongChecksum(Matcher content) {
+    String stored = content.group(4);
+    return stored != null
+        && !stored.equals(checksumLine(content.group().substring(0, content.start(4))));
+  }
+
+  private static String checksumLine(String text) {
+    return "crc32 " + Hashing.crc32().hashString(text, StandardCharsets.UTF_8) + "\n";
+  }
+
   static void store(PartitionCount count, Path path) {
     String text =
         "format " + Cluster.DATA_FORMAT + "\n" + count.initial() + " " + count.current() + "\n";
     try {
-      DurableFiles.replace(StandardCharsets.UTF_8.encode(text), path.resolve(PARTITIONS));
+      DurableFiles.replace(
+          StandardCharsets.UTF_8.encode(text + checksumLine(text)), path.resolve(PARTITIONS));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write " + path.resolve(PARTITIONS), e);
     }

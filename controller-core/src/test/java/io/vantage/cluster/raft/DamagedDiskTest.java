@@ -198,6 +198,16 @@ class DamagedDiskTest {
   }
 
   @Test
+  void shouldNotBelieveAFlippedNumberOfPartitions() throws IOException {
+    start(1);
+    stopAll();
+    Path file = directory.resolve("r1/partitions");
+    Files.writeString(file, Files.readString(file).replace("1 1", "1 3"));
+
+    assertThatThrownBy(() -> cluster.launch(id(1))).hasMessageContaining(file + " is damaged");
+  }
+
+  @Test
   void shouldNotRepeatATermWhenItsVoteFileIsGone() throws IOException {
     start(1);
     commit("first");
