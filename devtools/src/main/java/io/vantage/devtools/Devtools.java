@@ -2,6 +2,7 @@ package io.vantage.devtools;
 
 import io.vantage.devtools.bench.BenchFailoverCommand;
 import io.vantage.devtools.bench.TaskCostsCommand;
+import io.vantage.devtools.damage.DamageSweepCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
 import io.vantage.devtools.faults.FindDefectsCommand;
@@ -18,6 +19,7 @@ import picocli.CommandLine.ScopeType;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       FaultTestCommand.class,
+      DamageSweepCommand.class,
       MutateCommand.class,
       FindDefectsCommand.class,
       ReferenceCommand.class,

@@ -126,9 +126,20 @@ final class MemberChanges {
     }
   }
 
+  private boolean reportsRemoval(ReplicaId id) {
+    return cluster
+        .replica(id)
+        .flatMap(it -> it.cluster().exclusionReason())
+        .filter(reason -> reason.contains("was removed"))
+        .isPresent();
+  }
+
   private void retireOnceRemoved(ReplicaId id) {
-    if (cluster.replica(id).filter(it -> membership(it).removed().contains(id)).isPresent()) {
-      world.after(LINGER_MILLIS, () -> world.retire(id));
+    if (reportsRemoval(id)) {
+      // Check again, because a new replica may have the name by then.
+      world.after(
+          LINGER_MILLIS,
+          () -> Optional.of(id).filter(this::reportsRemoval).ifPresent(world::retire));
     } else if (cluster.ids().contains(id)) {
       world.after(POLL_INTERVAL.toMillis(), () -> retireOnceRemoved(id));
     }

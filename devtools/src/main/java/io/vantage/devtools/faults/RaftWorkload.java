@@ -49,7 +49,7 @@ final class RaftWorkload implements Workload {
   private final Limits limits;
   private final double meanPauseMillis;
   private final boolean hasIdlePeriods;
-  private final List<Integer> updateSizes;
+  private List<Integer> updateSizes;
   private final Map<PartitionId, Ledger> ledgers = new TreeMap<>();
 
   /** The state machines of each replica's latest process. */
@@ -296,6 +296,9 @@ final class RaftWorkload implements Workload {
   /** Checks that a cluster whose disks are all slow still commits, and can replace its leader. */
   private void checkSlowDisks(Duration flush) {
     history.add("all flushes take " + flush.toMillis() + " ms");
+    // With our tiny log files, one append of large updates would begin several files, and need far
+    // more flushes than a real one, which begins at most one.
+    updateSizes = List.of(4);
     List<ReplicaId> ids = new ArrayList<>(world.cluster.ids());
     ids.forEach(id -> world.cluster.machine(id).slowDisk(flush, Duration.ofHours(1)));
     if (awaitCommit(ids) && ids.size() >= 3) {

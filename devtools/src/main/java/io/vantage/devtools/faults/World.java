@@ -4,6 +4,7 @@ import com.google.common.base.Throwables;
 import io.vantage.cluster.ClusterSettings.Limits;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.devtools.damage.FileDamage;
 import io.vantage.server.local.Scratch;
 import io.vantage.simulator.Disk;
 import io.vantage.simulator.Machine;
@@ -182,9 +183,13 @@ final class World {
     }
   }
 
-  /** Starts a new replica, which waits to be added. */
+  /**
+   * Starts a new replica, which waits to be added. It gets the name of a retired one if possible.
+   */
   Replica add() {
-    Replica added = cluster.add();
+    Optional<Replica> namesake = cluster.addAgain();
+    namesake.map(Replica::id).ifPresent(this::deleteDirectory);
+    Replica added = namesake.orElseGet(cluster::add);
     links.connect(added.id());
     launch(added.id());
     return added;

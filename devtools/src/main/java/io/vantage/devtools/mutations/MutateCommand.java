@@ -2,6 +2,7 @@ package io.vantage.devtools.mutations;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.primitives.Booleans;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -46,6 +47,12 @@ public final class MutateCommand implements Callable<Integer> {
       description = "Change the source files instead, for example to run a JUnit test with Maven.")
   private boolean inPlace;
 
+  @Option(
+      names = "--classes",
+      paramLabel = "DIR",
+      description = "Only write the mutated classes into this folder, for use in a class path.")
+  private Optional<Path> output = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Path checkout = Path.of(System.getProperty("vantage.home", "."));
@@ -55,10 +62,15 @@ public final class MutateCommand implements Callable<Integer> {
           .forEach(it -> out.printf("%s%n%s%n", it.name(), it.description().indent(2)));
       return 0;
     }
-    if (inPlace != command.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "Give either a command or --in-place.");
+    if (Booleans.countTrue(inPlace, output.isPresent(), !command.isEmpty()) != 1) {
+      throw new ParameterException(
+          spec.commandLine(), "Give either a command, --in-place or --classes.");
     }
     Mutation mutation = Mutation.read(checkout, name.get());
+    if (output.isPresent()) {
+      mutation.compile(checkout, Files.createDirectories(output.get()));
+      return 0;
+    }
     if (!inPlace) {
       return run(mutation, checkout);
     }
