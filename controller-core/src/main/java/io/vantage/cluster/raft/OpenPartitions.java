@@ -70,9 +70,7 @@ final class OpenPartitions {
 
   /** Opens the files of the partitions that this replica starts with. */
   synchronized void open() {
-    if (storedCount.isPresent()) {
-      shared.requireAllPartitions();
-    }
+    shared.requireAllPartitions(storedCount);
     shared.settings().partitions().forEach(id -> all.put(id, opener.apply(id)));
   }
 

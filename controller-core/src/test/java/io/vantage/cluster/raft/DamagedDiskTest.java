@@ -98,7 +98,7 @@ class DamagedDiskTest {
 
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> cluster.launch(id(1)))
-          .hasMessageContainingAll(log(1) + " is damaged", "restore a backup");
+          .hasMessageContainingAll(log(1) + " is damaged", "a backup");
     }
 
     Files.write(log(1), intact);
@@ -205,6 +205,18 @@ class DamagedDiskTest {
     Files.writeString(file, Files.readString(file).replace("1 1", "1 3"));
 
     assertThatThrownBy(() -> cluster.launch(id(1))).hasMessageContaining(file + " is damaged");
+  }
+
+  @Test
+  void shouldStartAloneIfThePowerFailedWhileItBeganALogFile() throws IOException {
+    start(1);
+    commit("first");
+    stopAll();
+    Files.write(log(1).resolveSibling("p1-2.log"), new byte[10]);
+
+    cluster.launch(id(1)).join();
+
+    assertThat(cluster.agreed(P1)).containsExactly("first");
   }
 
   @Test

@@ -43,6 +43,7 @@ class MemberChangeTest extends MemberChangeContract {
     for (int attempt = 0; attempt < 2; attempt++) {
       assertThatThrownBy(() -> cluster.launch(id(1)))
           .hasMessageStartingWith(partition + " is missing or empty");
+      Files.deleteIfExists(directory.resolve("r1/partitions")); // the second attempt lacks this too
     }
 
     Files.move(directory.resolve("aside"), partition);

@@ -73,7 +73,7 @@ public final class Administration {
     appMaps = new AppMaps(state.network());
     seer = new SeerControl(state, elector, apps::strategies);
     moves = new ManualMoves(state, access, elector::movesLeaders, settings.transferTimeout());
-    health = new ClusterHealth(cluster, ownHealth, access, switches::isUnreachable);
+    health = new ClusterHealth(cluster, ownHealth, access, switches::isUnreachable, apps::lostJars);
     maintenance = new Maintenance(state, health, access);
     alarms = new Alarms(state, health, access, switches::versionAlarms);
     auditLog = new AuditLog(cluster, settings.dataDirectory());

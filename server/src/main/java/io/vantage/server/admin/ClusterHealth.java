@@ -35,18 +35,22 @@ public final class ClusterHealth {
   private final Supplier<Health> own;
   private final SwitchAccess switches;
   private final Predicate<ReplicaId> isUnreachable;
+  private final Supplier<List<String>> lostJars;
   private volatile Optional<String> url = Optional.empty();
 
   /**
    * Creates the service, and registers the handler that answers health queries of other replicas.
    *
    * @param isUnreachable whether a replica does not respond to this one
+   * @param lostJars describes the apps that cannot run here, because their code is lost
    */
   public ClusterHealth(
       Cluster cluster,
       Supplier<Health> own,
       SwitchAccess switches,
-      Predicate<ReplicaId> isUnreachable) {
+      Predicate<ReplicaId> isUnreachable,
+      Supplier<List<String>> lostJars) {
+    this.lostJars = lostJars;
     this.isUnreachable = isUnreachable;
     this.cluster = cluster;
     this.own = own;
@@ -69,6 +73,7 @@ public final class ClusterHealth {
                 log.fault()
                     .ifPresent(
                         why -> faults.add(cluster.local() + ", partition " + id + ": " + why)));
+    lostJars.get().forEach(why -> faults.add(cluster.local() + ": " + why));
     return new Report(health.ready(), url, health.reasons(), faults);
   }
 
@@ -77,6 +82,7 @@ public final class ClusterHealth {
     Health health = own.get();
     List<String> warnings = new ArrayList<>(switches.warnings());
     warnings.addAll(unreachable());
+    warnings.addAll(lostJars.get());
     if (cluster.membership().isChanging()) {
       warnings.add("the membership is changing: " + cluster.membership().change());
     }
@@ -91,7 +97,7 @@ public final class ClusterHealth {
         .toList();
   }
 
-  /** Describes the replicas that answer, but cannot apply a log, for example with a hung disk. */
+  /** Describes the replicas that answer, but have lost a jar or cannot apply a log. */
   List<String> faults() {
     List<CompletableFuture<List<String>>> answers =
         cluster.others().stream()

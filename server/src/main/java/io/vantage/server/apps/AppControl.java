@@ -201,6 +201,11 @@ public final class AppControl implements AutoCloseable {
     return reconciler.desired();
   }
 
+  /** Describes the apps whose jars this replica lacks, and cannot fetch. */
+  public List<String> lostJars() {
+    return reconciler.lostJars();
+  }
+
   /** Returns the names of the installed strategies that run on this replica. */
   public List<String> strategies() {
     return list().keySet().stream()

@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
@@ -57,6 +58,9 @@ final class AppReconciler implements AutoCloseable {
 
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
+
+  /** SHA-256 of the needed jars that no other replica could provide. */
+  private final Set<String> unavailable = ConcurrentHashMap.newKeySet();
 
   /** For each stopped app that forwards, how many checks in a row have found none of its rules. */
   private final Multiset<String> cleanChecks = HashMultiset.create();
@@ -147,6 +151,20 @@ final class AppReconciler implements AutoCloseable {
     return now != null && now.state() == State.RUNNING && now.desired().equals(desired().get(name));
   }
 
+  /** Describes the apps whose jars this replica lacks, and cannot fetch. */
+  List<String> lostJars() {
+    if (unavailable.isEmpty()) {
+      return List.of();
+    }
+    return desired().entrySet().stream()
+        .filter(app -> unavailable.contains(app.getValue().sha256()))
+        .map(
+            app ->
+                "the jar of app %s is missing or damaged, and no other replica provides it. Install the app again"
+                    .formatted(app.getKey()))
+        .toList();
+  }
+
   /** Returns the status of every app on this replica. */
   Map<String, AppOnReplica> status() {
     Map<String, AppStatistics> statistics = apps.statistics();
@@ -206,6 +224,7 @@ final class AppReconciler implements AutoCloseable {
     Map<String, DesiredApp> missing =
         Map.copyOf(
             Maps.filterValues(desired, app -> !app.sha256().isEmpty() && !jars.has(app.sha256())));
+    unavailable.retainAll(Collections2.transform(missing.values(), DesiredApp::sha256));
     missing.forEach(this::fetch);
     hasAllJars = missing.isEmpty();
   }
@@ -269,6 +288,7 @@ final class AppReconciler implements AutoCloseable {
                 fetching.remove(desired.sha256());
                 schedule(0, this::reconcile);
               } else {
+                unavailable.add(desired.sha256());
                 LOG.warn("could not fetch the jar of app {}: {}", name, error.getMessage());
                 schedule(RETRY_SECONDS, () -> fetching.remove(desired.sha256()));
               }

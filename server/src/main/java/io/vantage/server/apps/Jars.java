@@ -14,6 +14,7 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -93,11 +94,19 @@ public final class Jars implements AutoCloseable {
         out.write(jar);
         out.getFD().sync();
         Files.move(part, file(AppJar.sha256(jar)), StandardCopyOption.ATOMIC_MOVE);
+        flushNames(directory);
+        flushNames(directory.getParent());
       } finally {
         Files.deleteIfExists(part); // frees the space if the disk is full
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void flushNames(Path folder) throws IOException {
+    try (FileChannel channel = FileChannel.open(folder)) {
+      channel.force(true);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vantage.Timeouts;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.SingleReplicaCluster;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +105,22 @@ class AppControlTest {
         configured,
         directory,
         Optional.empty());
+  }
+
+  @Test
+  void shouldReportAJarThatNoReplicaHasUntilItIsBack() {
+    byte[] jar = {1};
+    DesiredApp stopped = new DesiredApp(false, 1, "", "1", AppJar.sha256(jar), jar.length);
+    network.submit(new SetConfiguration(KEY, stopped.text())).join();
+    try (AppControl apps = control(Set.of())) {
+      apps.start(caughtUp);
+      Awaitility.await().atMost(Timeouts.TIMEOUT).until(() -> !apps.lostJars().isEmpty());
+      assertThat(apps.lostJars()).singleElement().asString().contains("app mine");
+
+      apps.jars.put(jar);
+
+      Awaitility.await().atMost(Timeouts.TIMEOUT).until(() -> apps.lostJars().isEmpty());
+    }
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.vantage.cluster.raft.atomix;
 
+import com.google.common.collect.Iterables;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
 import io.vantage.cluster.ClusterSettings;
+import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
@@ -34,10 +36,8 @@ public record ReplicaResources(
     return new VoteGuard(directory(partition), settings.local(), disk);
   }
 
-  private Optional<List<ReplicaId>> storedVoters(PartitionId partition) {
-    return new VoterFile(directory(partition).resolve(VoterFile.NAME))
-        .read()
-        .map(VoterList::voters);
+  private Optional<VoterList> storedList(PartitionId partition) {
+    return new VoterFile(directory(partition).resolve(VoterFile.NAME)).read();
   }
 
   /** Records that this replica has never voted in a partition, so that it may vote at once. */
@@ -53,14 +53,21 @@ public record ReplicaResources(
    * Checks that no partition's directory has disappeared. Call this before any partition is opened.
    * Without the check, a single replica would silently recreate the partition empty.
    *
+   * @param storedCount the number of partitions, unless the disk is new or has lost that file too
    * @throws DamagedDataException if a partition is missing and there is no other replica to copy it
    *     from
    */
-  public void requireAllPartitions() {
-    List<ReplicaId> voters = storedVoters(PartitionId.SYSTEM).orElse(settings.ids());
-    for (PartitionId partition : settings.partitions()) {
+  public void requireAllPartitions(Optional<PartitionCount> storedCount) {
+    Optional<VoterList> list =
+        settings.partitions().stream().flatMap(id -> storedList(id).stream()).findFirst();
+    Optional<PartitionCount> count = storedCount.or(() -> list.map(VoterList::partitions));
+    List<ReplicaId> voters = list.map(VoterList::voters).orElse(settings.ids());
+    if (count.isEmpty() || !voters.equals(List.of(settings.local()))) {
+      return;
+    }
+    for (PartitionId partition : Iterables.concat(List.of(PartitionId.SYSTEM), count.get().ids())) {
       String[] files = directory(partition).toFile().list();
-      if ((files == null || files.length == 0) && voters.equals(List.of(settings.local()))) {
+      if (files == null || files.length == 0) {
         throw new DamagedDataException(directory(partition) + " is missing or empty");
       }
     }
@@ -92,7 +99,7 @@ public record ReplicaResources(
   }
 
   private void prepareFiles(PartitionId partition, Path directory) throws IOException {
-    Optional<List<ReplicaId>> voters = storedVoters(partition);
+    Optional<List<ReplicaId>> voters = storedList(partition).map(VoterList::voters);
     LogFiles log = new LogFiles(directory, partition.name());
     Optional<String> damage = log.damage(voters.isPresent());
     if (voters.equals(Optional.of(List.of(settings.local())))) {

@@ -209,7 +209,9 @@ final class ClusterStartCommand extends LocalCommand {
           "%s holds data of a cluster that began with %s. Start it %s, or delete its data with --clean",
           cluster.directory(),
           sizeText.get(),
-          cluster.hasMembershipChanged() ? "without options" : "with the same numbers");
+          cluster.hasMembershipChanged()
+              ? "without options"
+              : "with the same --replicas and --partitions");
     } else if (sizeText.isPresent()) {
       out()
           .printf(

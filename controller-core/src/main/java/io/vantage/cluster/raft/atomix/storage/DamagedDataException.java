@@ -12,7 +12,7 @@ public final class DamagedDataException extends IllegalStateException {
   public DamagedDataException(String damage) {
     super(
         damage
-            + ". Move the data directory away, and start with an empty one. Other replicas will"
-            + " fill it. If there are none, restore a backup");
+            + ". Move the data directory away. If there are other replicas, start again, and they will fill a new one."
+            + " Otherwise start from a backup, as \"Replace a lost cluster\" in docs/operations/backup.md describes");
   }
 }
