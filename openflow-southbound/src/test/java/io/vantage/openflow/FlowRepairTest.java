@@ -21,6 +21,7 @@ import io.vantage.openflow.flow.FlowReconciler;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchError.Kind;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -146,6 +147,24 @@ class FlowRepairTest {
 
     assertThat(scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES))
         .isLessThan(Duration.ofMillis(100));
+  }
+
+  @Test
+  void shouldGiveARestartedSwitchItsDenialsBeforeItsTableMissRules() {
+    FlowRule denial = FlowRule.on(sw.id()).priority(8).build();
+    scenario.desire(sw, denial);
+    scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
+    List<Integer> priorities = new ArrayList<>();
+    sw.adapt(
+        rule -> {
+          priorities.add(rule.priority());
+          return rule;
+        });
+
+    sw.restart();
+    scenario.until(() -> sw.ruleCount() == 1 + BASE_RULES);
+
+    assertThat(priorities.subList(0, priorities.indexOf(0))).contains(denial.priority());
   }
 
   @Test

@@ -66,6 +66,9 @@ class MoveTest {
       assertThat(scenario.masters(sw)).containsExactly(3);
       assertThat(sw.roles().get(2)).isEqualTo(Role.MASTER);
     }
+    // A replica that kept asking for the master role would give up, and close its connection.
+    scenario.pass(Duration.ofMinutes(3));
+    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
   }
 
   /** As far as these know, the switch is still there. */

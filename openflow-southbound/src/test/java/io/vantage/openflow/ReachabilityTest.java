@@ -84,6 +84,23 @@ class ReachabilityTest {
   }
 
   @Test
+  void shouldAskAnotherReplicaWhenARelayHasEnded() {
+    List<ReplicaId> asked = new ArrayList<>();
+    scenario
+        .replica(1)
+        .setRelays(
+            (dpid, relay) -> {
+              asked.add(relay);
+              return CompletableFuture.completedFuture(null);
+            });
+
+    switchThatKnows(2, OpenFlowVersion.OF_1_3).connect(scenario.replica(3));
+    scenario.until(() -> asked.size() >= 4);
+
+    assertThat(asked.get(3)).isNotEqualTo(asked.get(2));
+  }
+
+  @Test
   void shouldBeServedDirectlyOnceTheReplicaItKnowsLeads() {
     SimulatedSwitch sw = switchThatKnows(2, OpenFlowVersion.OF_1_3);
     scenario.until(() -> scenario.masters(sw).equals(List.of(1)));

@@ -68,6 +68,16 @@ class DestinationsTest {
   }
 
   @Test
+  void shouldLeaveOneOfSeveralPathsWhenItsDistantLinkFails() {
+    List<FakeHost> hosts = announce(fabric, fabric.ring(4));
+
+    fabric.cut(at(2, 2), at(3, 1));
+    fabric.advance(Duration.ofSeconds(3));
+
+    assertThat(sharesOfFlows(hosts.get(0), hosts.get(2))).containsExactly(40L, 0L);
+  }
+
+  @Test
   void shouldUseOnePathWithoutMultipath() {
     List<FakeHost> hosts = announce(fabric, fabric.ring(4));
 

@@ -176,6 +176,7 @@ public abstract class FaultContract extends Contract {
       ReplicaId follower = cluster.follower(P1);
       PartitionLog away = cluster.log(follower, P1);
       network.isolate(follower, cluster.ids());
+      var unused = away.propose(RecordingMachine.update("sent"));
       Awaitility.await().atMost(SOON).until(() -> away.leadership().leader().isEmpty());
       assertThatThrownBy(() -> away.propose(RecordingMachine.update("early")).join())
           .hasCauseInstanceOf(TimeoutException.class);
@@ -191,7 +192,7 @@ public abstract class FaultContract extends Contract {
           .ignoreExceptions()
           .untilAsserted(() -> away.propose(RecordingMachine.update("later")).join());
 
-      assertThat(cluster.agreed(P1)).contains("later").doesNotContain("early");
+      assertThat(cluster.agreed(P1)).contains("later").doesNotContain("sent", "early");
     }
   }
 

@@ -72,8 +72,9 @@ class CompactionTest {
       ReplicaId at = cluster.follower(P1);
       for (int part = 0; part < 2; part++) {
         write(cluster, at, "part" + part + "-", 4 << 20);
+        // The engine by itself would compact only after ten seconds.
         Awaitility.await()
-            .atMost(SOON)
+            .atMost(Duration.ofSeconds(2))
             .until(() -> cluster.ids().stream().allMatch(id -> logBytes(id) < 3 << 20));
       }
       // A slow follower may have been sent a snapshot.
@@ -121,6 +122,10 @@ class CompactionTest {
       cluster.launch(lagging);
       Awaitility.await()
           .atMost(SOON)
+          .pollInterval(Duration.ofMillis(1))
+          .failFast(
+              "it got entries before the snapshot",
+              () -> cluster.log(lagging, P1).fault().isPresent())
           .until(() -> cluster.machine(lagging, P1).ballastBytes() == 12_000_000);
       cluster.log(lagging, P1).propose(RecordingMachine.update("alive")).join();
       assertThat(cluster.agreed(P1)).endsWith("alive").doesNotHaveDuplicates();

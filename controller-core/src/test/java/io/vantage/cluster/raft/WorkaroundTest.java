@@ -18,6 +18,7 @@ import io.vantage.cluster.raft.atomix.Compactor;
 import io.vantage.cluster.raft.atomix.EngineMessages;
 import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.cluster.raft.atomix.storage.ReopeningLogReader;
+import io.vantage.cluster.raft.atomix.storage.SnapshotFiles;
 import io.vantage.cluster.raft.atomix.storage.WipingLogWriter;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.simulator.Simulation;
@@ -164,6 +165,13 @@ class WorkaroundTest {
       }
     }
     return count;
+  }
+
+  @Test
+  void shouldKeepSnapshotsInOurOwnStore() {
+    try (LocalCluster cluster = cluster().start()) {
+      assertThat(leaderOf(cluster).getSnapshotStore()).isInstanceOf(SnapshotFiles.class);
+    }
   }
 
   @Test

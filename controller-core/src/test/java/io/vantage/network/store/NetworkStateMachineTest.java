@@ -317,6 +317,7 @@ class NetworkStateMachineTest {
 
     assertDone(
         P1, new NetworkCommand.UpdateHost(host.withAddresses(Set.of(one)).withSinceMillis(50)));
+    assertDone(P1, new NetworkCommand.UpdateHost(host.withAddresses(Set.of(two))));
     assertThat(view.topology().hosts()).containsExactly(host.withAddresses(Set.of(one, two)));
 
     assertDone(P1, new NetworkCommand.RemoveAddresses(host, Set.of(one)));

@@ -244,8 +244,7 @@ public final class FlowProgrammer {
   void repair(List<FlowKey> wrong, List<FlowKey> unwanted) {
     unwanted.forEach(ledger::markPending);
     // A switch that has restarted drops all packets until its table-miss rules arrive. So these
-    // come
-    // last, and no rule lets a packet pass before the rules that override it are in place.
+    // come last, and no rule lets a packet pass before the rules that override it are in place.
     wrong.stream()
         .sorted(Comparator.comparingInt(FlowKey::priority).reversed())
         .forEach(ledger::repair);

@@ -131,6 +131,22 @@ class PartialPartitionTest {
     assertThat(leaders()).isEqualTo(gathered);
   }
 
+  @Test
+  void shouldNotBeOperationalWhileItsDiskHangs() {
+    start(3, "off");
+
+    cluster.machine(replica(2)).hangDisk(PROMISED.multipliedBy(2));
+    cluster
+        .replica(replica(1))
+        .orElseThrow()
+        .call(0, it -> it.network().change(() -> write(PartitionId.SYSTEM)));
+    simulation.sleep(PROMISED);
+
+    assertThat(at(replica(2)).cluster().isOperational()).isFalse();
+    simulation.sleep(PROMISED.multipliedBy(2));
+    assertThat(at(replica(2)).cluster().isOperational()).isTrue();
+  }
+
   private static NetworkCommand write(PartitionId id) {
     return id.isSystem()
         ? new NetworkCommand.SetConfiguration("key", "value")
