@@ -12,6 +12,11 @@ from pathlib import Path
 MARK = "--- exit code"
 
 
+def until(command: str) -> str:
+    """Returns a command that repeats this one until it succeeds."""
+    return "timeout 120 sh -c " + shlex.quote(f"until {command}; do sleep 0.2; done")
+
+
 class Container:
     """A shell in a container, such as that of packaging/clean-machine."""
 

@@ -270,3 +270,11 @@ class LiveTest(unittest.TestCase):
             eventually(lambda: not remains(), "nothing remains")
         except AssertionError:
             self.fail(f"{why}: {remains()}")
+
+
+def printed(page: str, text: str) -> str:
+    """Returns the only code block of a page in docs/operations that contains a text."""
+    content = (HOME / f"docs/operations/{page}.md").read_text(encoding="utf-8")
+    blocks: list[str] = re.findall(r"^```\w.*\n((?s:.*?))^```$", content, re.MULTILINE)
+    (block,) = (each for each in blocks if text in each)
+    return block

@@ -9,7 +9,7 @@ import urllib.parse
 import urllib.request
 
 import pytest
-from harness import HOME, LAUNCHER, REPLICAS, ScenarioProgram, eventually, kill_replica
+from harness import HOME, LAUNCHER, ScenarioProgram, eventually, kill_replica, printed
 
 MONITORING = HOME / "packaging" / "monitoring"
 
@@ -32,11 +32,10 @@ def alerts(state: str = ".*") -> set[str]:
 def test_should_fill_the_dashboard_and_alert_when_the_majority_is_lost(tmp_path):
     with contextlib.ExitStack() as cleanup:
         token = subprocess.check_output([LAUNCHER, "token", "create", "prometheus", "--role", "viewer"], text=True)
-        targets = [{"targets": [f"{ip}:8181" for ip in REPLICAS]}]
-        job = {"job_name": "vantage", "authorization": {"credentials": token.strip()}, "static_configs": targets}
-        periods = {"scrape_interval": "1s", "evaluation_interval": "1s"}
-        settings = {"global": periods, "rule_files": [str(MONITORING / "alerts.yml")], "scrape_configs": [job]}
-        (tmp_path / "prometheus.yml").write_text(json.dumps(settings))
+        (tmp_path / "prometheus.token").write_text(token)
+        periods = "global: {scrape_interval: 1s, evaluation_interval: 1s}\n"
+        rules = printed("monitoring", "rule_files").replace("/usr/share/vantage/monitoring", str(MONITORING))
+        (tmp_path / "prometheus.yml").write_text(periods + printed("monitoring", "scrape_configs") + rules)
         prometheus = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data"]
         process = subprocess.Popen([*prometheus, "--web.listen-address=127.0.0.1:9099"], cwd=tmp_path)
         cleanup.callback(process.wait)

@@ -11,17 +11,12 @@ import unittest
 from pathlib import Path
 
 import pytest
-from container import Container
+from container import Container, until
 from harness import HOME, LAUNCHER
 
 PAGE = (HOME / "docs" / "start" / "install.md").read_text(encoding="utf-8")
 DEADLINE_SECONDS = 600
 STUDENT = "runuser -u student --"
-
-
-def until(command: str) -> str:
-    """Returns a command that repeats this one until it succeeds."""
-    return "timeout 120 sh -c " + shlex.quote(f"until {command}; do sleep 0.2; done")
 
 
 @pytest.mark.release
