@@ -188,8 +188,10 @@ public final class RaftReplica extends RaftContext {
 
   /** Sends a request to the same partition on another replica. It fails after the peer timeout. */
   <Q, R> CompletableFuture<R> call(ReplicaId other, Rpc<Q, R> rpc, Q request) {
-    Duration timeout = settings.timing().peer().plus(messaging.slowDisks.allowanceFor(other));
-    return rpc.in(partition).call(messaging.raft, other, request, timeout);
+    return messaging.slowDisks.request(
+        other,
+        settings.timing().peer(),
+        timeout -> rpc.in(partition).call(messaging.raft, other, request, timeout));
   }
 
   /** Registers a handler of requests, which runs on the Raft thread. */

@@ -179,12 +179,12 @@ public final class ReplicaMessaging
       MemberId to,
       Duration timeout) {
     ReplicaId replica = EngineMembers.replicaOf(to);
-    return sendToPeer(
-            replica,
-            ENGINE + subject,
-            encoder.apply(message),
-            timeout != null ? timeout : timeoutOf(subject).plus(slowDisks.allowanceFor(replica)))
-        .thenApply(decoder);
+    return slowDisks.request(
+        replica,
+        timeout != null ? timeout : timeoutOf(subject),
+        extended ->
+            sendToPeer(replica, ENGINE + subject, encoder.apply(message), extended)
+                .thenApply(decoder));
   }
 
   /** Returns the timeout for an engine request. It is short, because Raft soon retries. */

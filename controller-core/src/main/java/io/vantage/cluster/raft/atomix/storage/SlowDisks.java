@@ -2,10 +2,14 @@ package io.vantage.cluster.raft.atomix.storage;
 
 import com.google.common.collect.Comparators;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Says how much longer Raft must wait because of slow disks. A replica answers nothing while it
@@ -33,8 +37,33 @@ public final class SlowDisks {
     allowances.put(replica, counted.minus(ORDINARY_FLUSH).multipliedBy(FLUSHES_IN_A_ROW));
   }
 
+  /**
+   * Sends a request whose timeout includes the allowance for the receiver's disk. The timeout
+   * shrinks again if that disk recovers, because a lost request would otherwise hold up Raft for
+   * many seconds.
+   *
+   * @param send sends the request with the given timeout
+   */
+  public <R> CompletableFuture<R> request(
+      ReplicaId to, Duration usualTimeout, Function<Duration, CompletableFuture<R>> send) {
+    Duration allowance = allowanceFor(to);
+    CompletableFuture<R> response = send.apply(usualTimeout.plus(allowance));
+    if (!allowance.isZero()) {
+      expireAfterRecovery(response, to, usualTimeout);
+    }
+    return response;
+  }
+
+  private void expireAfterRecovery(CompletableFuture<?> response, ReplicaId to, Duration timeout) {
+    if (allowanceFor(to).isZero()) {
+      var unused = response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } else if (!response.isDone()) {
+      var unused = Async.after(timeout).thenRun(() -> expireAfterRecovery(response, to, timeout));
+    }
+  }
+
   /** Returns how much later than usual a replica may respond. */
-  public Duration allowanceFor(ReplicaId replica) {
+  private Duration allowanceFor(ReplicaId replica) {
     return allowances.getOrDefault(replica, Duration.ZERO);
   }
 
