@@ -14,8 +14,10 @@ import io.vantage.concurrent.Async;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -78,6 +80,8 @@ public final class Compactor {
 
   /** The index of the newest snapshot that this replica took itself. */
   private long ownSnapshotIndex;
+
+  private boolean isDeletionPaused;
 
   /** The number of snapshots taken since the start. */
   public final LongAdder snapshots = new LongAdder();
@@ -210,7 +214,9 @@ public final class Compactor {
    * Deletes the log before the snapshot, but keeps entries that a responsive follower still needs.
    */
   private void dropLog() {
-    if (!replica.getLog().isCompactable(ownSnapshotIndex)) {
+    if (isDeletionPaused
+        || writer.isShutdown()
+        || !replica.getLog().isCompactable(ownSnapshotIndex)) {
       return;
     }
     long index = ownSnapshotIndex;
@@ -225,7 +231,33 @@ public final class Compactor {
         }
       }
     }
-    compact(replica.getLog(), index, readers);
+    deleteFilesBefore(index, readers);
+  }
+
+  /**
+   * Deletes the oldest files first, and pauses if that takes long. The engine flushes each file
+   * before it deletes it, so a slow disk would keep this replica silent for many seconds.
+   */
+  private void deleteFilesBefore(long index, List<RaftLogReader> readers) {
+    RaftLog log = replica.getLog();
+    Deque<Long> fileStarts = new ArrayDeque<>();
+    for (long at = index; log.isCompactable(at); at = fileStarts.getFirst() - 1) {
+      fileStarts.addFirst(log.getCompactableIndex(at));
+    }
+    Duration slice = replica.getHeartbeatInterval();
+    long begin = System.nanoTime();
+    while (!fileStarts.isEmpty() && System.nanoTime() - begin < slice.toNanos()) {
+      compact(log, fileStarts.removeFirst(), readers);
+    }
+    isDeletionPaused = !fileStarts.isEmpty();
+    if (isDeletionPaused) {
+      replica.getThreadContext().schedule(slice, this::resumeDeletion);
+    }
+  }
+
+  private void resumeDeletion() {
+    isDeletionPaused = false;
+    dropLog();
   }
 
   /**
