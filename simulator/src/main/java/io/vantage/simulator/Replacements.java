@@ -159,7 +159,10 @@ public final class Replacements {
 
   public static long System_nanoTime() {
     Simulation simulation = simulationOrNull();
-    return simulation == null ? System.nanoTime() : UPTIME_NANOS + simulation.here().nanos();
+    // A thread whose wait for the disk was put off must still measure how long its flush took.
+    return simulation == null
+        ? System.nanoTime()
+        : UPTIME_NANOS + simulation.here().nanos() + simulation.thread().diskWaitNanos;
   }
 
   public static long System_currentTimeMillis() {
