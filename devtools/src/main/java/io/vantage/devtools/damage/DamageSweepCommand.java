@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     exitCodeOnExecutionException = 2,
     description = {
       "Damages each file of a real data directory, and counts what the replicas make of it.",
-      "Each file is flipped at many places, cut short, zeroed and deleted. That takes up to a quarter of an hour."
+      "Each file is flipped at many places, cut short, zeroed and deleted. That takes up to 20 minutes."
           + " The exit code is 1 if a result is silently wrong.",
       "Example: scripts/devtools damage-sweep --replicas 3 --places 5"
     })

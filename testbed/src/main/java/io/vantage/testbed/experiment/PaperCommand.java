@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     name = "paper",
     description = {
       "Repeats the figures of the SEER paper in simulation.",
-      "It writes our versions of Figures 2, 4, 5, 6 and 7 of arXiv 2104.01355, and a table of our gains beside the paper's. This takes about 10 minutes on two cores."
+      "It writes our versions of Figures 2, 4, 5, 6 and 7 of arXiv 2104.01355, and a table of our gains beside the paper's. This takes about 30 minutes on two cores."
     },
     footer = {"  vantage experiment paper --out paper"})
 final class PaperCommand extends LocalCommand {
