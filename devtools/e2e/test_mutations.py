@@ -44,7 +44,12 @@ def junit(console: Path, test: str, patches: Path) -> list[str | Path]:
     path = f"{patches}:{target}/test-classes:{target}/classes:{(target / 'test-classpath').read_text()}:{console}"
     return [
         *(HOME / "scripts/run-java", "simulation", f"-Dvantage.home={HOME}", "-cp", path),
-        *("org.junit.platform.console.ConsoleLauncher", "execute", "--fail-if-no-tests", "--include-engine=junit-jupiter"),
+        *(
+            "org.junit.platform.console.ConsoleLauncher",
+            "execute",
+            "--fail-if-no-tests",
+            "--include-engine=junit-jupiter",
+        ),
         *(f"--select-class={'.'.join(name)}", f"--include-methodname=.*#{method}"),
     ]
 

@@ -107,7 +107,9 @@ def deployed_site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
             replica.install_files()
         site.start()
         site.own.run("mkdir -p /run/openvswitch; cd /etc/openvswitch; ovsdb-tool create")
-        site.own.run("ovsdb-server --remote=punix:/run/openvswitch/db.sock --pidfile --detach; ovs-vswitchd --pidfile --detach")
+        site.own.run(
+            "ovsdb-server --remote=punix:/run/openvswitch/db.sock --pidfile --detach; ovs-vswitchd --pidfile --detach"
+        )
         site.own.run("ovs-vsctl add-br br0 -- set bridge br0 datapath_type=netdev")
         site.connect_switch()
         site.own.run(until("ovs-vsctl show | grep -c 'is_connected: true' | grep 3"))

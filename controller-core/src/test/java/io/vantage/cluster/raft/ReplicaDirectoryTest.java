@@ -18,7 +18,7 @@ class ReplicaDirectoryTest {
   @Test
   void shouldStoreTheInitialAndTheCurrentNumberOfPartitions() {
     ReplicaDirectory.store(PartitionCount.of(12), directory);
-    assertThat(directory.resolve("partitions")).content().endsWith("\n12 12\n");
+    assertThat(directory.resolve("partitions")).content().contains("\n12 12\ncrc32 ");
     assertThat(ReplicaDirectory.partitions(directory)).contains(PartitionCount.of(12));
 
     ReplicaDirectory.store(new PartitionCount(12, 14), directory);
