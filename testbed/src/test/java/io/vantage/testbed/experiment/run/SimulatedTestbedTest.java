@@ -362,11 +362,12 @@ class SimulatedTestbedTest {
             .mapToObj(n -> "{ at = 0s, replica = r%d, disk = %dms }, ".formatted(n, flushMillis))
             .collect(Collectors.joining());
     Run run =
-        run("vantage", "workload = clients, rate = 5, duration = 30s, events = [" + events + "]");
+        run("vantage", "workload = clients, rate = 5, duration = 90s, events = [" + events + "]");
 
     assertThat(run.unanswered()).isEmpty();
     assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < 10);
-    assertThat(meanAfter(20, run) - meanBetween(10, 20, run))
+    // The mean of ten seconds varies by more than a flush, so only long periods show a trend.
+    assertThat(meanAfter(50, run) - meanBetween(10, 50, run))
         .as("the growth of the queues")
         .isLessThan(flushMillis);
   }
