@@ -66,9 +66,10 @@ class MoveTest {
       assertThat(scenario.masters(sw)).containsExactly(3);
       assertThat(sw.roles().get(2)).isEqualTo(Role.MASTER);
     }
-    // A replica that kept asking for the master role would give up, and close its connection.
-    scenario.pass(Duration.ofMinutes(3));
-    assertThat(sw.roles()).containsExactly(Role.SLAVE, Role.SLAVE, Role.MASTER);
+
+    sw.disconnect(scenario.replica(1));
+    scenario.pass(Duration.ofSeconds(1));
+    assertThat(scenario.replica(1).channel(sw.id())).as("a relay for the old master").isEmpty();
   }
 
   /** As far as these know, the switch is still there. */
