@@ -147,6 +147,41 @@ class PartialPartitionTest {
     assertThat(at(replica(2)).cluster().isOperational()).isTrue();
   }
 
+  @Test
+  void shouldKeepCommittingWhileSlowDisksDeleteManyLogFiles() {
+    start(3, "off");
+    for (int i = 0; i < 200; i++) {
+      commit(new NetworkCommand.SetConfiguration("ballast", "x".repeat(40_000) + i));
+    }
+    cluster
+        .ids()
+        .forEach(id -> cluster.machine(id).slowDisk(Duration.ofMillis(200), Duration.ofDays(1)));
+
+    for (int i = 0; i < 30; i++) {
+      long start = simulation.now();
+      commit(write(PartitionId.SYSTEM));
+      assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(PROMISED);
+    }
+  }
+
+  private void commit(NetworkCommand command) {
+    CompletableFuture<Object> done = new CompletableFuture<>();
+    cluster
+        .replica(replica(1))
+        .orElseThrow()
+        .call(
+            0,
+            it ->
+                it.network()
+                    .submit(command)
+                    .handle(
+                        (receipt, error) ->
+                            error == null
+                                ? done.complete(receipt)
+                                : done.completeExceptionally(error)));
+    done.join();
+  }
+
   private static NetworkCommand write(PartitionId id) {
     return id.isSystem()
         ? new NetworkCommand.SetConfiguration("key", "value")

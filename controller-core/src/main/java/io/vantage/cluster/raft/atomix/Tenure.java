@@ -1,8 +1,8 @@
 package io.vantage.cluster.raft.atomix;
 
 /**
- * Tells this replica from other members that have had its name before or after it (ADR 39). The
- * first member with a name has tenure 0, and each removal of that name begins the next tenure. A
+ * Tells this replica from other replicas that have had its name before or after it (ADR 39). The
+ * first replica with a name has tenure 0, and each removal of that name begins the next tenure. A
  * disk belongs for ever to the tenure in which it first took part in the cluster. Thread-safe.
  */
 final class Tenure {
@@ -33,7 +33,7 @@ final class Tenure {
     return ofDisk;
   }
 
-  /** Returns whether the disk is that of a removed member, which must never vote again. */
+  /** Returns whether the disk is that of a removed replica, which must never vote again. */
   boolean hasEnded() {
     return ofDisk < latest;
   }
