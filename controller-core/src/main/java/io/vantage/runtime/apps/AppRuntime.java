@@ -11,6 +11,7 @@ import io.vantage.runtime.delivery.SwitchHandle;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -159,7 +160,8 @@ public final class AppRuntime implements AutoCloseable {
   public void close() {
     context.close();
     if (app.isPresent()) {
-      callSafely("stop", () -> call("stop", each -> context.runStopTasks(), STOP_TIMEOUT));
+      callSafely(
+          "stop", () -> call("stop", each -> context.registrations.runStopTasks(), STOP_TIMEOUT));
     }
     closeThread();
   }
@@ -188,7 +190,7 @@ public final class AppRuntime implements AutoCloseable {
     Runnable stop =
         () -> {
           thread.awaitEnd(STOP_TIMEOUT);
-          callSafely("stop", context::runStopTasks);
+          callSafely("stop", context.registrations::runStopTasks);
         };
     try {
       Async.daemon("stop-" + name, stop).start();
@@ -203,7 +205,7 @@ public final class AppRuntime implements AutoCloseable {
    * @return true if the app has handled the packet, or will decide about it on its own thread
    */
   boolean offer(PacketIn packet, SwitchHandle from) {
-    if (context.handlersFor(packet).isEmpty()) {
+    if (context.registrations.handlersFor(packet).isEmpty()) {
       return false;
     }
     if (!isolated) {
@@ -224,7 +226,8 @@ public final class AppRuntime implements AutoCloseable {
    * @return false if the packet must be offered to the next app
    */
   boolean handleQueued(AppThread.Waiting waiting) {
-    if (context.handlersFor(waiting.packet()).isEmpty() || !waiting.from().isActive()) {
+    if (context.registrations.handlersFor(waiting.packet()).isEmpty()
+        || !waiting.from().isActive()) {
       apps.redeliver(waiting.packet());
       return true;
     }
@@ -239,7 +242,7 @@ public final class AppRuntime implements AutoCloseable {
     packets.increment();
     long start = time.nanoTime().getAsLong();
     try {
-      for (PacketHandler handler : context.handlersFor(packet)) {
+      for (PacketHandler handler : context.registrations.handlersFor(packet)) {
         if (handler.handle(packet, context.reports.viewOf(from))) {
           return true;
         }
@@ -357,5 +360,10 @@ public final class AppRuntime implements AutoCloseable {
         currentNanos,
         thread.allocatedBytes(),
         suspensionReason);
+  }
+
+  /** Wraps a future so that the callbacks of an isolated app run on the app's thread. */
+  <T> CompletableFuture<T> forApp(CompletableFuture<T> future) {
+    return isolated ? new AppFuture<>(future, thread) : future;
   }
 }

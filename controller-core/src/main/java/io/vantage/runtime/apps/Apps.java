@@ -178,7 +178,7 @@ public final class Apps implements AutoCloseable {
     return running.stream()
         .dropWhile(each -> !each.name.equals(app))
         .skip(1)
-        .filter(each -> !each.context.handlersFor(packet).isEmpty())
+        .filter(each -> !each.context.registrations.handlersFor(packet).isEmpty())
         .map(each -> each.name);
   }
 

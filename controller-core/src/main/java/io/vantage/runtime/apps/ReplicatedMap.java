@@ -49,18 +49,18 @@ record ReplicatedMap<V>(
 
   @Override
   public CompletableFuture<Void> put(String key, V value) {
-    return context.forApp(set(key, PutState.ANY_VERSION, Optional.of(value)).thenRun(() -> {}));
+    return context.app.forApp(set(key, PutState.ANY_VERSION, Optional.of(value)).thenRun(() -> {}));
   }
 
   @Override
   public CompletableFuture<Boolean> putIf(String key, V value, long version) {
     checkArgument(version >= 0, "version %s of an entry", version);
-    return context.forApp(set(key, version, Optional.of(value)));
+    return context.app.forApp(set(key, version, Optional.of(value)));
   }
 
   @Override
   public CompletableFuture<Void> remove(String key) {
-    return context.forApp(set(key, PutState.ANY_VERSION, Optional.empty()).thenRun(() -> {}));
+    return context.app.forApp(set(key, PutState.ANY_VERSION, Optional.empty()).thenRun(() -> {}));
   }
 
   @Override
@@ -72,12 +72,13 @@ record ReplicatedMap<V>(
           latest.set(change.apply(current.map(Versioned::value)));
           return set(key, current.map(Versioned::version).orElse(PutState.ABSENT), latest.get());
         };
-    return context.forApp(
+    return context.app.forApp(
         context.updates.run(entries.key(key), attempt).thenApply(done -> latest.get()));
   }
 
   private CompletableFuture<Boolean> set(String key, long expected, Optional<V> value) {
-    return context.unlessStopped(() -> entries.compareAndSet(key, expected, value.map(write)));
+    return context.commits.unlessStopped(
+        () -> entries.compareAndSet(key, expected, value.map(write)));
   }
 
   @Override

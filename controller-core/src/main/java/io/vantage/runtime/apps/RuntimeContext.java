@@ -2,13 +2,11 @@ package io.vantage.runtime.apps;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
-import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -19,7 +17,6 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
-import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -32,7 +29,6 @@ import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
-import io.vantage.network.StateKey;
 import io.vantage.network.StateMap;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.northbound.AppContext;
@@ -60,12 +56,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -73,22 +65,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
- * Implements the {@link AppContext} of one app instance, and holds everything that the app has
- * registered. Reads go to the local view, and changes go to the cluster.
+ * Implements the {@link AppContext} of one app instance. Reads go to the local view, and changes go
+ * to the cluster.
  */
 public final class RuntimeContext implements AppContext, AutoCloseable {
-  private final Map<PacketKind, List<PacketHandler>> handlers =
-      Maps.immutableEnumMap(
-          Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
+  final Registrations registrations = new Registrations();
+  final AppCommits commits;
   final SwitchReports reports;
-  private final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
-  private final List<BooleanSupplier> workReports = new CopyOnWriteArrayList<>();
   final MapUpdates updates;
-  private final AppRuntime app;
+  final AppRuntime app;
   private final Cluster cluster;
   private final Network network;
   private final Edges edges;
@@ -100,15 +87,10 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   private final AppSettingsReader settingsReader;
   private final Confirmations confirmations;
   private final ScheduledExecutorService timer;
-  private final WarningLimiter log =
-      new WarningLimiter(LoggerFactory.getLogger(RuntimeContext.class), 1, Duration.ofMinutes(1));
   private final NetworkView view;
 
   /** The settings of the app, if it has any. */
   volatile Optional<AppSettings<?>> settings = Optional.empty();
-
-  private final Set<NetworkView.Subscription> subscriptions = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
 
   public RuntimeContext(
       AppRuntime app,
@@ -136,44 +118,16 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
     this.hosts = hosts;
     this.probes = probes;
     this.settingsReader = settingsReader;
+    this.commits = new AppCommits(app, network);
     this.reports = new SwitchReports(app);
     this.updates = new MapUpdates(app.name, app.time);
   }
 
-  /**
-   * Removes the handlers and closes the subscriptions. A subscription that is added later is closed
-   * at once.
-   */
   @Override
   public void close() {
-    closed = true;
-    handlers.values().forEach(List::clear);
-    workReports.clear();
+    registrations.close();
     reports.close();
     updates.close();
-    subscriptions.forEach(NetworkView.Subscription::close);
-    subscriptions.clear();
-  }
-
-  /** Runs the tasks that the app has registered with {@link #onStop}, and then forgets them. */
-  void runStopTasks() {
-    List<Runnable> tasks = List.copyOf(stopTasks);
-    stopTasks.clear();
-    tasks.forEach(Runnable::run);
-  }
-
-  private NetworkView.Subscription track(NetworkView.Subscription subscription) {
-    NetworkView.Subscription tracked =
-        () -> {
-          subscription.close();
-          subscriptions.remove(subscription);
-        };
-    subscriptions.add(subscription);
-    // Checked last, so that either this method or close() closes the subscription.
-    if (closed) {
-      tracked.close();
-    }
-    return tracked;
   }
 
   @Override
@@ -208,21 +162,17 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void onPacketIn(PacketKind kind, PacketHandler handler) {
-    handlers.get(kind).add(handler);
-  }
-
-  List<PacketHandler> handlersFor(PacketIn packet) {
-    return handlers.get(PacketKind.of(packet));
+    registrations.handlers.get(kind).add(handler);
   }
 
   @Override
   public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
-    return track(app.apps.requests.add(match, onSwitches));
+    return registrations.track(app.apps.requests.add(match, onSwitches));
   }
 
   @Override
   public void onMastered(Consumer<DatapathId> listener) {
-    track(
+    registrations.track(
         switches.onMastered(
             dpid ->
                 app.thread.execute(() -> app.callSafely("an event", () -> listener.accept(dpid)))));
@@ -236,7 +186,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void onError(Consumer<Refusal> listener) {
     if (reports.errorListeners.isEmpty()) {
-      track(
+      registrations.track(
           view.subscribe(
               (partition, index, event) ->
                   reports
@@ -250,7 +200,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void intercept(PacketInterceptor interceptor) {
     checkState(!app.isolated, "an installed app cannot intercept the packets of other apps");
-    track(interceptors.add(interceptor));
+    registrations.track(interceptors.add(interceptor));
   }
 
   @Override
@@ -264,14 +214,15 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
           app.events.increment();
           app.callSafely("an event", () -> listener.onEvent(partition, index, event));
         };
-    return track(app.isolated ? app.thread.subscribe(view, counted) : view.subscribe(counted));
+    return registrations.track(
+        app.isolated ? app.thread.subscribe(view, counted) : view.subscribe(counted));
   }
 
   @Override
   public <C extends Record> void configure(C defaults, Consumer<C> onChange) {
     AppSettings<C> registered = new AppSettings<>(app, view, settingsReader, defaults, onChange);
     settings = Optional.of(registered);
-    track(view.subscribe(registered));
+    registrations.track(view.subscribe(registered));
     registered.apply();
   }
 
@@ -316,18 +267,20 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void reportPendingWork(BooleanSupplier hasPendingWork) {
-    workReports.add(hasPendingWork);
+    registrations.workReports.add(hasPendingWork);
   }
 
   /** Asks the app on its thread. An app that does not answer in time counts as busy. */
   public CompletableFuture<Boolean> hasPendingWork(Duration timeout) {
-    if (workReports.isEmpty()) {
+    if (registrations.workReports.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     schedule(
         Duration.ZERO,
-        () -> answer.complete(workReports.stream().anyMatch(BooleanSupplier::getAsBoolean)));
+        () ->
+            answer.complete(
+                registrations.workReports.stream().anyMatch(BooleanSupplier::getAsBoolean)));
     timer.schedule(() -> answer.complete(true), timeout.toNanos(), TimeUnit.NANOSECONDS);
     return answer;
   }
@@ -377,15 +330,15 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
     Optional<SwitchHandle> sw = switches.active(dpid);
     if (sw.isEmpty()) {
       String reason = "switch " + dpid + " is not led by this replica";
-      return forApp(CompletableFuture.failedFuture(new IllegalStateException(reason)));
+      return app.forApp(CompletableFuture.failedFuture(new IllegalStateException(reason)));
     }
-    return forApp(
+    return app.forApp(
         query.apply(sw.get().channel).thenApply(items -> new Counters<>(clock().instant(), items)));
   }
 
   @Override
   public CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
-    return submit(
+    return commits.submit(
         NetworkCommands.addFlows(
             rules.stream()
                 .map(
@@ -396,27 +349,27 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
-    return submit(NetworkCommands.removeFlows(keys));
+    return commits.submit(NetworkCommands.removeFlows(keys));
   }
 
   @Override
   public CompletableFuture<Receipt> putGroup(Group group) {
-    return submit(new NetworkCommand.PutGroup(group));
+    return commits.submit(new NetworkCommand.PutGroup(group));
   }
 
   @Override
   public CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id) {
-    return submit(new NetworkCommand.RemoveGroup(dpid, id));
+    return commits.submit(new NetworkCommand.RemoveGroup(dpid, id));
   }
 
   @Override
   public CompletableFuture<Receipt> putMeter(Meter meter) {
-    return submit(new NetworkCommand.PutMeter(meter));
+    return commits.submit(new NetworkCommand.PutMeter(meter));
   }
 
   @Override
   public CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id) {
-    return submit(new NetworkCommand.RemoveMeter(dpid, id));
+    return commits.submit(new NetworkCommand.RemoveMeter(dpid, id));
   }
 
   @Override
@@ -442,7 +395,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
             }
           });
     }
-    return forApp(future);
+    return app.forApp(future);
   }
 
   @Override
@@ -452,21 +405,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public AppCounter counter(String name) {
-    StateKey key = new StateKey(app.name, StateKey.COUNTERS, name);
-    return new AppCounter() {
-      @Override
-      public long get() {
-        return view.state(key).map(entry -> Long.parseLong(entry.value())).orElse(0L);
-      }
-
-      @Override
-      public CompletableFuture<Long> add(long delta) {
-        PartitionId partition = view.partitionOf(key);
-        return forApp(
-            commit(new NetworkCommand.AddToCounter(partition, key, delta))
-                .thenApply(Receipt::value));
-      }
-    };
+    return commits.counter(name);
   }
 
   @Override
@@ -482,12 +421,12 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
-    return forApp(probes.confirm(host, address));
+    return app.forApp(probes.confirm(host, address));
   }
 
   @Override
   public void forget(Host host) {
-    submit(new NetworkCommand.RemoveHost(host));
+    commits.submit(new NetworkCommand.RemoveHost(host));
   }
 
   @Override
@@ -512,46 +451,6 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void onStop(Runnable task) {
-    stopTasks.add(task);
-  }
-
-  private CompletableFuture<Receipt> submit(NetworkCommand command) {
-    return logFailure(commit(command));
-  }
-
-  private CompletableFuture<Receipt> commit(NetworkCommand command) {
-    return unlessStopped(() -> network.change(() -> command));
-  }
-
-  /**
-   * Makes a change unless the app has been stopped. A callback may still run after the stop, and
-   * must not recreate rules or state that have been deleted.
-   */
-  <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
-    return app.thread.isClosed()
-        ? CompletableFuture.failedFuture(new IllegalStateException("the app has been stopped"))
-        : change.get();
-  }
-
-  /** Wraps a future so that the callbacks of an isolated app run on the app's thread. */
-  <T> CompletableFuture<T> forApp(CompletableFuture<T> future) {
-    return app.isolated ? new AppFuture<>(future, app.thread) : future;
-  }
-
-  private CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
-    List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
-    return logFailure(
-        Async.allOf(commits)
-            .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
-  }
-
-  private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
-    return forApp(
-        commit.whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                log.warn("could not commit a change of app {}", app.name, error);
-              }
-            }));
+    registrations.stopTasks.add(task);
   }
 }

@@ -3,7 +3,6 @@ package io.vantage.openflow.connection;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.net.InetAddresses;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -18,17 +17,13 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.counters.EntryCounters;
 import io.vantage.model.counters.FlowCounters;
-import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
-import io.vantage.model.packet.PacketIn;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
-import io.vantage.openflow.protocol.Events;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.protocol.MultipartType;
 import io.vantage.openflow.protocol.Setup;
-import io.vantage.openflow.protocol.UnsupportedFeatureException;
 import io.vantage.openflow.reachability.DuplicateDpids;
 import io.vantage.openflow.reachability.SwitchFingerprint;
 import io.vantage.openflow.session.MemoryLimit;
@@ -37,7 +32,6 @@ import io.vantage.southbound.SwitchChannel.RoleReply;
 import io.vantage.southbound.SwitchError;
 import io.vantage.southbound.SwitchListener;
 import io.vantage.southbound.SwitchMessage;
-import io.vantage.southbound.SwitchMessage.PacketOut;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,9 +53,8 @@ import org.slf4j.LoggerFactory;
  * serves as the {@link SwitchChannel} of its switch. Sending is thread-safe, and everything else
  * runs on the event loop.
  *
- * <p>As the last handler of the Netty pipeline, it handles messages, failures and disconnection. It
- * tests for packet-ins before other message types, because they are the most frequent. An
- * unreadable message is logged at a limited rate, and does not close the connection.
+ * <p>As the last handler of the Netty pipeline, it handles failures and disconnection, and leaves
+ * the rest to {@link IncomingMessages}.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements SwitchChannel {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -71,7 +64,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   final OutboundQueue queue;
   final Transactions transactions;
   final long openedNanos = System.nanoTime();
-  private final Liveness liveness;
+  final Liveness liveness;
+  final IncomingMessages incoming = new IncomingMessages(this);
   private final CompletableFuture<String> endReason = new CompletableFuture<>();
 
   /** Completes when the listener has received the last event of this connection. */
@@ -93,7 +87,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   /** The back-off for other switches with the same datapath ID. Synchronize on it. */
   final Backoff duplicateBackoff = DuplicateDpids.backoff();
 
-  private Optional<Consumer<byte[]>> eventReceiver = Optional.empty();
   private boolean listenerNotified;
   private boolean askedForBundles;
   private boolean hasBundles;
@@ -136,7 +129,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
   }
 
   /** Calls the listener. An exception from the listener does not affect the connection. */
-  private void notifyListener(Consumer<SwitchListener> call) {
+  void notifyListener(Consumer<SwitchListener> call) {
     try {
       call.accept(server.listener);
     } catch (RuntimeException e) {
@@ -220,102 +213,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    read((ByteBuf) message);
-  }
-
-  /** Handles a message and releases it. */
-  void read(ByteBuf message) {
-    try {
-      int type = MessageType.of(message);
-      if (MessageType.isAnswer(type) && transactions.isProgress(message)) {
-        liveness.answered();
-      }
-      if (eventReceiver.isPresent() && MessageType.isEvent(message)) {
-        eventReceiver.get().accept(ByteBufUtil.getBytes(message));
-      }
-      if (type == MessageType.PACKET_IN) {
-        packetIn(Events.packetIn(message, dpid()));
-      } else if (type == MessageType.ECHO_REQUEST) {
-        queue.send(message.copy().setByte(MessageType.TYPE_INDEX, MessageType.ECHO_REPLY));
-      } else if (MessageType.isAnswer(type) && transactions.collect(message)) {
-        return;
-      } else if (type == MessageType.ERROR) {
-        error(message);
-      } else if (type == MessageType.FLOW_REMOVED) {
-        flowRemoved(message);
-      } else if (type == MessageType.PORT_STATUS) {
-        portStatus(Setup.portStatus(message, dpid()));
-      } else {
-        transactions.reply(message);
-      }
-    } catch (RuntimeException e) {
-      warnMalformed(message, e);
-    } finally {
-      message.release();
-    }
-  }
-
-  private void packetIn(PacketIn packet) {
-    try {
-      server.listener.packetIn(this, packet);
-    } catch (RuntimeException e) {
-      warn("listener failed on a packet-in of {}: {}", e.toString());
-    }
-  }
-
-  private void error(ByteBuf message) {
-    SwitchError error = Errors.read(message, version);
-    if (transactions.error(MessageType.xid(message), error)) {
-      return;
-    }
-    Optional<Consumer<SwitchError>> handler =
-        transactions.takeErrorHandler(MessageType.xid(message));
-    if (handler.isPresent() && error.kind() != SwitchError.Kind.IS_SLAVE) {
-      handler.get().accept(error);
-      return;
-    }
-    Optional<PacketOut> refused =
-        error.kind() == SwitchError.Kind.IS_SLAVE
-            ? Errors.quotedPacketOut(message, dpid())
-            : Optional.empty();
-    if (refused.isPresent()) {
-      notifyListener(listener -> listener.packetOutRefused(this, refused.get()));
-    } else {
-      warn("{} refused message {}: {}", MessageType.xid(message), error.text());
-    }
-  }
-
-  private void flowRemoved(ByteBuf message) {
-    FlowRemoved removed;
-    try {
-      removed = Events.flowRemoved(message, dpid());
-    } catch (UnsupportedFeatureException | IllegalArgumentException e) {
-      // The rule belongs to another controller.
-      return;
-    }
-    notifyListener(listener -> listener.flowRemoved(this, removed));
-  }
-
-  /**
-   * Returns whether a port should be reported. The LOCAL port is reported only while it is up,
-   * because most switches never use it.
-   */
-  static boolean isInUse(Port port) {
-    return PortNumbers.isOrdinary(port.number())
-        || (port.number() == PortNumbers.LOCAL && port.up());
-  }
-
-  private void portStatus(Setup.PortStatus status) {
-    int number = status.port().number();
-    if (PortNumbers.isOrdinary(number)) {
-      fingerprint = fingerprint.after(status.port());
-    }
-    if (PortNumbers.mayHaveHost(number)) {
-      notifyListener(
-          status.removed() || !isInUse(status.port())
-              ? listener -> listener.portRemoved(this, number)
-              : listener -> listener.portChanged(this, status.port()));
-    }
+    incoming.read((ByteBuf) message);
   }
 
   @Override
@@ -422,7 +320,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements SwitchCha
 
   @Override
   public void copyEventsTo(Consumer<byte[]> receiver) {
-    eventReceiver = Optional.of(receiver);
+    incoming.eventReceiver = Optional.of(receiver);
   }
 
   @Override

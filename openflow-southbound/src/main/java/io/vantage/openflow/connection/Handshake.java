@@ -340,7 +340,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void apply(Setup.PortStatus status) {
     int number = status.port().number();
-    if (status.removed() || !Connection.isInUse(status.port())) {
+    if (status.removed() || !IncomingMessages.isInUse(status.port())) {
       ports.remove(number);
     } else {
       addPort(status.port());
@@ -349,7 +349,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private void addPort(Port port) {
     boolean hasRoom = ports.size() < SwitchChannel.MAX_PORTS || ports.containsKey(port.number());
-    if (hasRoom && Connection.isInUse(port)) {
+    if (hasRoom && IncomingMessages.isInUse(port)) {
       ports.put(port.number(), port);
     }
   }
@@ -365,7 +365,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     portChanges.values().forEach(this::apply);
     connection.announce(description, tables, List.copyOf(ports.values()));
     for (ByteBuf message = earlyPackets.poll(); message != null; message = earlyPackets.poll()) {
-      connection.read(message);
+      connection.incoming.read(message);
     }
   }
 

@@ -1,15 +1,14 @@
 package io.vantage.openflow.connection;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import com.google.common.collect.Lists;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.openflow.connection.PendingRequest.Batch;
+import io.vantage.openflow.connection.PendingRequest.Exchange;
+import io.vantage.openflow.connection.PendingRequest.Parts;
 import io.vantage.openflow.protocol.Bundles;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
@@ -23,9 +22,6 @@ import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchRefusedException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,10 +43,6 @@ final class Transactions {
   private static final int TYPICAL_MESSAGE_BYTES = 128;
   private static final int MAX_PENDING = 8192;
 
-  // The limits of a whole multipart reply. One item may have up to 64 kB.
-  static final int MAX_REPLY_ITEMS = 250_000;
-  private static final int MAX_REPLY_BYTES = 48 << 20;
-
   /** The answers to one exchange may list about half a million rules. */
   private static final int MAX_EXCHANGE_BYTES = 64 << 20;
 
@@ -69,103 +61,10 @@ final class Transactions {
   /** The timeout of a whole multipart reply, as a multiple of the timeout of one part. */
   private static final int WHOLE_REPLY_TIMEOUT_FACTOR = 10;
 
-  /** The maximum memory of a parsed reply, as a multiple of its length on the wire. */
-  private static final int MEMORY_PER_BYTE = 4;
-
   /** Appends a message with the given transaction ID. */
   @FunctionalInterface
   interface Writer {
     void write(int xid, ByteBuf out);
-  }
-
-  /** A request that is waiting for its reply. Confined to the event loop once it is sent. */
-  private abstract static class Pending<T> {
-    final CompletableFuture<T> future = new CompletableFuture<>();
-    final int replyType;
-    final long beganNanos = System.nanoTime();
-    Deadline timer;
-
-    Pending(int replyType) {
-      this.replyType = replyType;
-    }
-
-    /**
-     * Processes a reply, or one part of it.
-     *
-     * @return whether this was the last part. The future is then complete.
-     * @throws RuntimeException if the message is malformed
-     */
-    abstract boolean accept(ByteBuf message);
-
-    void refuse(SwitchError error) {
-      future.completeExceptionally(new SwitchRefusedException(error));
-    }
-  }
-
-  /** A batch of messages that ends with a barrier. Its transaction IDs are consecutive. */
-  private static final class Batch extends Pending<Map<Integer, SwitchError>> {
-    private final int firstXid;
-    private final OpenFlowVersion version;
-
-    /** The errors, by the position of the message in the batch. */
-    private final Map<Integer, SwitchError> errors = new HashMap<>();
-
-    Batch(int firstXid, OpenFlowVersion version) {
-      super(MessageType.BARRIER_REPLY);
-      this.version = version;
-      this.firstXid = firstXid;
-    }
-
-    @Override
-    boolean accept(ByteBuf message) {
-      confirm();
-      return true;
-    }
-
-    void confirm() {
-      future.complete(Map.copyOf(errors));
-    }
-
-    /**
-     * Treats a refused barrier as a confirmation. Some switches do not support barriers, but
-     * process messages in order, so the error comes after all messages of the batch.
-     */
-    @Override
-    void refuse(SwitchError error) {
-      confirm();
-    }
-  }
-
-  /**
-   * Messages of an external controller, whose answers are kept as bytes. They end with a barrier,
-   * like a {@link Batch}.
-   */
-  private static final class Exchange extends Pending<List<SwitchChannel.Answer>> {
-    private final int firstXid;
-    private final List<byte[]> requests;
-    private final List<SwitchChannel.Answer> answers = new ArrayList<>();
-    private int bytes;
-
-    Exchange(int firstXid, List<byte[]> requests) {
-      super(MessageType.BARRIER_REPLY);
-      this.firstXid = firstXid;
-      this.requests = requests;
-    }
-
-    @Override
-    boolean accept(ByteBuf barrierReply) {
-      future.complete(answers);
-      return true;
-    }
-
-    void add(ByteBuf answer) {
-      ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(answer));
-      int xid =
-          MessageType.xid(Unpooled.wrappedBuffer(requests.get(MessageType.xid(answer) - firstXid)));
-      MessageType.setXid(copy, xid);
-      answers.add(new SwitchChannel.Answer(MessageType.xid(answer) - firstXid, copy.array()));
-      bytes += copy.readableBytes();
-    }
   }
 
   private final Channel channel;
@@ -183,11 +82,10 @@ final class Transactions {
   /** The highest transaction ID that the switch has answered. Confined to the event loop. */
   private int newestAnswered = nextXid.get() - 1;
 
-  private final ConcurrentSkipListMap<Integer, Pending<?>> pending =
+  private final ConcurrentSkipListMap<Integer, PendingRequest<?>> pending =
       new ConcurrentSkipListMap<>(Integer::compareUnsigned);
 
-  /** The handlers for errors about messages without a reply, oldest first. Synchronize on it. */
-  private final Map<Integer, Consumer<SwitchError>> errorHandlers = new LinkedHashMap<>();
+  final ErrorHandlers errorHandlers = new ErrorHandlers();
 
   private final AtomicInteger pendingCount = new AtomicInteger();
   private volatile boolean ignoresBarriers;
@@ -213,30 +111,8 @@ final class Transactions {
   boolean send(Writer writer, Consumer<SwitchError> onError) {
     int xid = nextXid.getAndIncrement();
     ByteBuf message = encode(xid, writer);
-    synchronized (errorHandlers) {
-      errorHandlers.put(xid, onError);
-      if (errorHandlers.size() > MAX_PENDING) {
-        errorHandlers.remove(errorHandlers.keySet().iterator().next());
-      }
-    }
+    errorHandlers.put(xid, onError);
     return queue.send(message);
-  }
-
-  /** Removes and returns the handler that {@link #send(Writer, Consumer)} has stored. */
-  Optional<Consumer<SwitchError>> takeErrorHandler(int xid) {
-    synchronized (errorHandlers) {
-      return Optional.ofNullable(errorHandlers.remove(xid));
-    }
-  }
-
-  /** Forgets the error handlers of the messages before this one, which the switch has accepted. */
-  private void forgetErrorHandlers(int answeredXid) {
-    synchronized (errorHandlers) {
-      Iterator<Integer> oldest = errorHandlers.keySet().iterator();
-      while (oldest.hasNext() && answeredXid - oldest.next() > 0) {
-        oldest.remove();
-      }
-    }
   }
 
   private ByteBuf encode(int xid, Writer writer) {
@@ -253,7 +129,7 @@ final class Transactions {
   <T> CompletableFuture<T> request(int replyType, Writer writer, Function<ByteBuf, T> reader) {
     return request(
         nextXid.getAndIncrement(),
-        new Pending<T>(replyType) {
+        new PendingRequest<T>(replyType) {
           @Override
           boolean accept(ByteBuf message) {
             future.complete(reader.apply(message));
@@ -265,55 +141,20 @@ final class Transactions {
 
   <T> CompletableFuture<List<T>> multipart(
       OpenFlowVersion version, MultipartType<T> type, DatapathId dpid) {
-    Parts<T> parts = new Parts<>(nextXid.getAndIncrement(), type, dpid);
-    return request(parts.xid, parts, (xid, out) -> type.writeRequest(version, xid, out));
+    int id = nextXid.getAndIncrement();
+    Parts<T> parts = new Parts<>(type, dpid, memory.newAllocation(() -> onEvicted(id)));
+    // The caller may cancel the request.
+    var unused = parts.future.whenComplete((all, error) -> remove(id));
+    return request(id, parts, (xid, out) -> type.writeRequest(version, xid, out));
   }
 
-  /** Collects the parts of a multipart reply. */
-  private final class Parts<T> extends Pending<List<T>> {
-    private final int xid;
-    private final MultipartType<T> type;
-    private final DatapathId dpid;
-    private final MemoryLimit.Allocation memoryUse = memory.newAllocation(this::onEvicted);
-    private final List<T> items = new ArrayList<>();
-    private int bytes;
-
-    Parts(int xid, MultipartType<T> type, DatapathId dpid) {
-      super(MessageType.MULTIPART_REPLY);
-      this.xid = xid;
-      this.type = type;
-      this.dpid = dpid;
-      var unused =
-          future.whenComplete(
-              (all, error) -> {
-                // The caller may have cancelled the request.
-                remove(xid);
-                memoryUse.setBytes(0);
-              });
-    }
-
-    private void onEvicted() {
-      Exception cause =
-          new OverloadedException("memory is low, so the largest incomplete reply was dropped");
-      channel.eventLoop().execute(() -> fail(xid, cause));
-    }
-
-    @Override
-    boolean accept(ByteBuf message) {
-      bytes += message.readableBytes();
-      checkState(bytes <= MAX_REPLY_BYTES, "a reply of more than %s MB", MAX_REPLY_BYTES >> 20);
-      items.addAll(type.read(message, dpid));
-      checkState(items.size() <= MAX_REPLY_ITEMS, "a reply of more than %s items", MAX_REPLY_ITEMS);
-      if (MultipartType.hasMore(message)) {
-        memoryUse.setBytes((long) MEMORY_PER_BYTE * bytes);
-        return false;
-      }
-      future.complete(List.copyOf(items));
-      return true;
-    }
+  private void onEvicted(int xid) {
+    Exception cause =
+        new OverloadedException("memory is low, so the largest incomplete reply was dropped");
+    channel.eventLoop().execute(() -> fail(xid, cause));
   }
 
-  private <T> CompletableFuture<T> request(int xid, Pending<T> request, Writer writer) {
+  private <T> CompletableFuture<T> request(int xid, PendingRequest<T> request, Writer writer) {
     try {
       submit(xid, request, encode(xid, writer));
     } catch (RuntimeException e) {
@@ -404,7 +245,7 @@ final class Transactions {
    */
   boolean collect(ByteBuf answer) {
     int xid = MessageType.xid(answer);
-    Map.Entry<Integer, Pending<?>> next = pending.higherEntry(xid);
+    Map.Entry<Integer, PendingRequest<?>> next = pending.higherEntry(xid);
     if (next == null
         || !(next.getValue() instanceof Exchange exchange)
         || Integer.compareUnsigned(xid, exchange.firstXid) < 0) {
@@ -462,7 +303,7 @@ final class Transactions {
   }
 
   /** Registers a request, then sends it unless it has failed already. */
-  private void submit(int xid, Pending<?> request, ByteBuf out) {
+  private void submit(int xid, PendingRequest<?> request, ByteBuf out) {
     if (pendingCount.incrementAndGet() > MAX_PENDING) {
       pendingCount.decrementAndGet();
       request.future.completeExceptionally(
@@ -484,7 +325,7 @@ final class Transactions {
   }
 
   /** Starts the timeout for the next part of the reply. */
-  private void startTimeout(int xid, Pending<?> request) {
+  private void startTimeout(int xid, PendingRequest<?> request) {
     boolean slow =
         request.replyType == MessageType.BARRIER_REPLY
             || request.replyType == MessageType.GET_CONFIG_REPLY
@@ -508,8 +349,8 @@ final class Transactions {
     remove(xid).ifPresent(request -> request.future.completeExceptionally(cause));
   }
 
-  private Optional<Pending<?>> remove(int xid) {
-    Optional<Pending<?>> request = Optional.ofNullable(pending.remove(xid));
+  private Optional<PendingRequest<?>> remove(int xid) {
+    Optional<PendingRequest<?>> request = Optional.ofNullable(pending.remove(xid));
     if (request.isPresent()) {
       pendingCount.decrementAndGet();
       request.get().timer.cancel();
@@ -526,11 +367,11 @@ final class Transactions {
     int xid = MessageType.xid(message);
     // Compare differences, because transaction IDs wrap around.
     if (xid - newestAnswered > 0 && nextXid.get() - xid > 0) {
-      forgetErrorHandlers(newestAnswered);
+      errorHandlers.forgetBefore(newestAnswered);
       newestAnswered = xid;
       return true;
     }
-    Pending<?> request = pending.get(xid);
+    PendingRequest<?> request = pending.get(xid);
     return request != null
         && request.replyType == MessageType.of(message)
         && (request.replyType != MessageType.MULTIPART_REPLY
@@ -544,7 +385,7 @@ final class Transactions {
    */
   void reply(ByteBuf message) {
     int xid = MessageType.xid(message);
-    Pending<?> request = pending.get(xid);
+    PendingRequest<?> request = pending.get(xid);
     if (request == null || request.replyType != MessageType.of(message)) {
       return;
     }
@@ -572,13 +413,13 @@ final class Transactions {
    * @return false if there is no such request or batch
    */
   boolean error(int xid, SwitchError error) {
-    Optional<Pending<?>> refused = remove(xid);
+    Optional<PendingRequest<?>> refused = remove(xid);
     if (refused.isPresent()) {
       refused.get().refuse(error);
       return true;
     }
     // No other request has an ID between those of a batch and that of its barrier.
-    Map.Entry<Integer, Pending<?>> next = pending.higherEntry(xid);
+    Map.Entry<Integer, PendingRequest<?>> next = pending.higherEntry(xid);
     if (next != null
         && next.getValue() instanceof Batch batch
         && Integer.compareUnsigned(xid, batch.firstXid) >= 0) {

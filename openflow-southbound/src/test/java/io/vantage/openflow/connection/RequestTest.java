@@ -233,7 +233,7 @@ class RequestTest extends ServerTest {
       CompletableFuture<List<EntryCounters>> meters = channel.meterStatistics();
       int xid = peer.read(18).xid();
       byte[] part = RawSwitch.message(4, 19, xid, "0009 0001 00000000" + meter(0).repeat(1600));
-      for (int sent = 0; sent <= Transactions.MAX_REPLY_ITEMS; sent += 1600) {
+      for (int sent = 0; sent <= PendingRequest.MAX_REPLY_ITEMS; sent += 1600) {
         peer.raw(part);
       }
       assertThatThrownBy(() -> get(meters))

@@ -1,0 +1,82 @@
+package io.vantage.runtime.apps;
+
+import io.vantage.cluster.PartitionId;
+import io.vantage.concurrent.Async;
+import io.vantage.concurrent.WarningLimiter;
+import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
+import io.vantage.network.Receipt;
+import io.vantage.network.StateKey;
+import io.vantage.northbound.AppCounter;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/** Commits the changes of one app instance, for as long as it runs. Thread-safe. */
+final class AppCommits {
+  private final AppRuntime app;
+  private final Network network;
+  private final WarningLimiter log =
+      new WarningLimiter(LoggerFactory.getLogger(AppCommits.class), 1, Duration.ofMinutes(1));
+
+  AppCommits(AppRuntime app, Network network) {
+    this.app = app;
+    this.network = network;
+  }
+
+  CompletableFuture<Receipt> submit(NetworkCommand command) {
+    return logFailure(commit(command));
+  }
+
+  CompletableFuture<Receipt> commit(NetworkCommand command) {
+    return unlessStopped(() -> network.change(() -> command));
+  }
+
+  /**
+   * Makes a change unless the app has been stopped. A callback may still run after the stop, and
+   * must not recreate rules or state that have been deleted.
+   */
+  <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> change) {
+    return app.thread.isClosed()
+        ? CompletableFuture.failedFuture(new IllegalStateException("the app has been stopped"))
+        : change.get();
+  }
+
+  CompletableFuture<Collection<Receipt>> submit(List<? extends NetworkCommand> commands) {
+    List<CompletableFuture<Receipt>> commits = commands.stream().map(this::commit).toList();
+    return logFailure(
+        Async.allOf(commits)
+            .thenApply(done -> commits.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private <T> CompletableFuture<T> logFailure(CompletableFuture<T> commit) {
+    return app.forApp(
+        commit.whenComplete(
+            (done, error) -> {
+              if (error != null) {
+                log.warn("could not commit a change of app {}", app.name, error);
+              }
+            }));
+  }
+
+  AppCounter counter(String name) {
+    StateKey key = new StateKey(app.name, StateKey.COUNTERS, name);
+    return new AppCounter() {
+      @Override
+      public long get() {
+        return network.view().state(key).map(entry -> Long.parseLong(entry.value())).orElse(0L);
+      }
+
+      @Override
+      public CompletableFuture<Long> add(long delta) {
+        PartitionId partition = network.view().partitionOf(key);
+        return app.forApp(
+            commit(new NetworkCommand.AddToCounter(partition, key, delta))
+                .thenApply(Receipt::value));
+      }
+    };
+  }
+}
