@@ -70,7 +70,8 @@ def overload(vantage: Vantage, seconds: float) -> Figures:
 
 def _packet_ins(switches: int, window: int, seconds: float) -> float:
     options = {"switches": switches, "window": window, "seconds": seconds, "warm-up": seconds, "hosts": 100}
-    command = [CHECKOUT / "vantage", "bench", "--json", *(f"--{name}={value}" for name, value in options.items())]
+    command = [CHECKOUT / "scripts/devtools", "bench-packet-ins", "--json"]
+    command += [f"--{name}={value}" for name, value in options.items()]
     output = subprocess.run(command, check=True, stdout=subprocess.PIPE, timeout=2 * seconds + 120).stdout
     return json.loads(output)["responsesPerSecond"]
 

@@ -6,6 +6,7 @@ import io.vantage.devtools.damage.DamageSweepCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
 import io.vantage.devtools.faults.FindDefectsCommand;
+import io.vantage.devtools.load.BenchPacketInsCommand;
 import io.vantage.devtools.mutations.MutateCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,6 +25,7 @@ import picocli.CommandLine.ScopeType;
       FindDefectsCommand.class,
       ReferenceCommand.class,
       BenchFailoverCommand.class,
+      BenchPacketInsCommand.class,
       TaskCostsCommand.class
     })
 public final class Devtools {

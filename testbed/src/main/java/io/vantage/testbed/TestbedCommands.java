@@ -6,7 +6,6 @@ import io.vantage.testbed.demo.DemoCommand;
 import io.vantage.testbed.emulation.SimulateCommand;
 import io.vantage.testbed.experiment.ExperimentCommand;
 import io.vantage.testbed.experiment.PlacementCommand;
-import io.vantage.testbed.load.BenchCommand;
 import io.vantage.testbed.topology.LocationsCommand;
 import io.vantage.testbed.topology.SitesCommand;
 import io.vantage.testbed.wan.WanCommand;
@@ -25,7 +24,6 @@ public final class TestbedCommands implements CommandProvider {
               PlacementCommand.class,
               SitesCommand.class,
               WanCommand.class,
-              BenchCommand.class,
               LocationsCommand.class,
               SimulateCommand.class,
               WarmUpCommand.class);

@@ -1,4 +1,4 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** Holds the options of {@code vantage bench}. */
+/** Holds the options of {@code scripts/devtools bench-packet-ins}. */
 final class LoadOptions {
   /** The maximum number of address pairs per switch. */
   private static final int MAX_HOSTS = 65_536;

@@ -1,4 +1,4 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,18 +10,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Implements {@code vantage bench}, a packet-in benchmark for any OpenFlow controller. The exit
- * code is 1 if the run did not complete.
+ * Implements {@code scripts/devtools bench-packet-ins}, a packet-in benchmark for any OpenFlow
+ * controller. The exit code is 1 if the run did not complete.
  */
 @Command(
-    name = "bench",
+    name = "bench-packet-ins",
     description = {
       "Measures how fast a controller answers packet-ins.",
       "Like cbench, it connects many minimal switches, sends packet-ins, and counts the"
           + " flow-mods and packet-outs that come back. It works with any OpenFlow controller."
     },
-    footer = {"  vantage bench --target 127.0.0.1:6653 --switches 16"})
-public final class BenchCommand extends LocalCommand {
+    footer = {"  scripts/devtools bench-packet-ins --target 127.0.0.1:6653 --switches 16"})
+public final class BenchPacketInsCommand extends LocalCommand {
   @Mixin private LoadOptions load;
 
   @Option(names = "--json", description = "Prints the report as JSON.")

@@ -2,4 +2,4 @@
  * Generates packet-ins in the style of cbench. Each switch is only a socket, and one thread with
  * plain buffers serves all of them, so that the controller is the bottleneck.
  */
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;

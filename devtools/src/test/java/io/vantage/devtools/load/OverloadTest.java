@@ -1,4 +1,4 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import static io.vantage.Timeouts.TIMEOUT;
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;

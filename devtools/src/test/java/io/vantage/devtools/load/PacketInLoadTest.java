@@ -1,8 +1,8 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.testbed.load.ToyController.Answer;
+import io.vantage.devtools.load.ToyController.Answer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -144,7 +144,7 @@ class PacketInLoadTest {
 
   private static String run(String... arguments) {
     StringWriter text = new StringWriter();
-    CommandLine command = new CommandLine(new BenchCommand());
+    CommandLine command = new CommandLine(new BenchPacketInsCommand());
     command.setOut(new PrintWriter(text));
     command.setErr(new PrintWriter(text));
     int code = command.execute(arguments);

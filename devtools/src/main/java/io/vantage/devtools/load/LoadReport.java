@@ -1,4 +1,4 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import java.time.Duration;
 import java.util.Optional;

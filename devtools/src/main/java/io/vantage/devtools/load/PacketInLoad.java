@@ -1,4 +1,4 @@
-package io.vantage.testbed.load;
+package io.vantage.devtools.load;
 
 import com.google.common.primitives.Ints;
 import java.io.IOException;
