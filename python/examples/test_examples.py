@@ -38,3 +38,10 @@ def test_traffic_avoids_a_link_with_little_capacity():
         port = net.path(1, 2)[0].out_port
         net.request("PUT", f"configuration/link.{1:016x}.{port}.capacity-mbps", {"value": "1"})
         net.until(lambda: net.ping("h1", "h2") and any(flow.owner == "traffic" for flow in net.flows(3)))
+
+
+def test_port_alarms_names_a_port_that_flaps(capfd):
+    with Network("linear,2", HERE / "port_alarms.py") as net:
+        for up in (False, True, False, True):
+            net.link("s1", "s2", up=up)
+        net.until(lambda: "has changed 4 times" in capfd.readouterr().out)

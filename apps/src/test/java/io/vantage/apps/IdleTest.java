@@ -11,7 +11,6 @@ import io.vantage.apps.limits.Limits;
 import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.proxyarp.ProxyArp;
 import io.vantage.apps.segments.Segments;
-import io.vantage.apps.statistics.Statistics;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.rule.FlowRule;
@@ -38,7 +37,6 @@ class IdleTest {
             new Balancer(),
             new DhcpServer(),
             new ProxyArp(),
-            new Statistics(),
             new Forwarding())) {
       fabric.refuse(2, true);
       List<FakeHost> hosts = fabric.ring(3);

@@ -6,7 +6,6 @@
  *       switches.
  *   <li>{@link io.vantage.apps.support.Neighbours} learns hosts and answers ARP and IPv6 neighbour
  *       discovery.
- *   <li>{@link io.vantage.apps.support.PortPoller} measures the traffic of ports.
  *   <li>{@link io.vantage.apps.support.SettingLine} parses and validates settings.
  * </ul>
  */

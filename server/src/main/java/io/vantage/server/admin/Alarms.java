@@ -1,8 +1,6 @@
 package io.vantage.server.admin;
 
 import com.google.common.collect.Streams;
-import io.vantage.apps.statistics.Alarm;
-import io.vantage.apps.statistics.Statistics;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.ConnectPoint;
@@ -12,8 +10,6 @@ import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
-import io.vantage.network.StateEntry;
-import io.vantage.network.StateKey;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
@@ -150,25 +146,8 @@ public record Alarms(
   private Stream<AlarmResponse> ofPorts() {
     String flaps =
         "the port or its link flaps, and is not used until it is stable. Check the cable";
-    return Stream.concat(
-        DampedPort.all(state.view(), System.currentTimeMillis()).stream()
-            .map(damped -> alarm(damped.port(), AlarmKind.DAMPED, damped.sinceMillis(), flaps)),
-        state.view().states(Statistics.NAME, StateKey.ofMap(Statistics.MAP)).values().stream()
-            .flatMap(entry -> ofStatisticsApp(entry).stream()));
-  }
-
-  private static Optional<AlarmResponse> ofStatisticsApp(StateEntry entry) {
-    String key = entry.key().key();
-    return Alarm.kindOf(key)
-        .map(
-            kind -> {
-              Alarm stored = Alarm.parse(entry.value());
-              return alarm(
-                  Alarm.portOf(key),
-                  AlarmKind.valueOf(kind.name()),
-                  stored.sinceMillis(),
-                  stored.what());
-            });
+    return DampedPort.all(state.view(), System.currentTimeMillis()).stream()
+        .map(damped -> alarm(damped.port(), AlarmKind.DAMPED, damped.sinceMillis(), flaps));
   }
 
   private static AlarmResponse alarm(Optional<DatapathId> dpid, AlarmKind kind, String message) {

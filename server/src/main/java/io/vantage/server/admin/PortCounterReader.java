@@ -2,9 +2,9 @@ package io.vantage.server.admin;
 
 import static java.util.function.Predicate.not;
 
-import io.vantage.apps.support.PortSample;
 import io.vantage.model.DatapathId;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.counters.PortSample;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

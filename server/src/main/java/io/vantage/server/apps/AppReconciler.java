@@ -142,6 +142,9 @@ final class AppReconciler implements AutoCloseable {
                 DesiredApp.appOf(key)
                     .ifPresent(
                         name -> DesiredApp.parse(text).ifPresent(app -> all.put(name, app))));
+    // The stored state may name a built-in app of an earlier release.
+    all.entrySet()
+        .removeIf(app -> app.getValue().isBuiltIn() && !BuiltInApps.names().contains(app.getKey()));
     return all;
   }
 

@@ -176,10 +176,12 @@ final class Import {
 
   private void app(String name, JsonNode node) {
     DesiredApp app = current.apps().get(name);
-    if (app == null) {
+    AppSection request = appReader.apply(node);
+    if (app == null && !request.running && request.settings.isEmpty()) {
+      return; // An export lists all stopped apps, and this cluster may lack one of them.
+    } else if (app == null) {
       throw unknown("app", name, current.apps().keySet());
     }
-    AppSection request = appReader.apply(node);
     if (request.running != app.run()) {
       configuration.put(DesiredApp.key(name), app.next(request.running, "").text());
     }

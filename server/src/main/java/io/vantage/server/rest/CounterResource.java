@@ -3,12 +3,12 @@ package io.vantage.server.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.javalin.http.Context;
-import io.vantage.apps.support.PortRates;
-import io.vantage.apps.support.PortSample;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.counters.PortRates;
+import io.vantage.model.counters.PortSample;
 import io.vantage.model.counters.TableCounters;
 import io.vantage.network.topology.Topology;
 import io.vantage.server.admin.Await;

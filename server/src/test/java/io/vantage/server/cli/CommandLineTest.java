@@ -190,8 +190,7 @@ class CommandLineTest {
 
   @Test
   void shouldShowWhatPortsCountAndWhatIsWrongWithThem() {
-    api.raiseAlarm("flaps");
-    api.raiseAlarm("kind-of-another-release");
+    api.raiseAlarm();
 
     Run all = run("counters");
     assertThat(all.out())

@@ -104,7 +104,7 @@ class LocalReplicaTest {
   @Test
   void shouldWriteConfigurationsThatANodeAccepts() throws IOException {
     LocalClusterPlan plan =
-        new LocalClusterPlan(3, 8, List.of("forwarding", "statistics"), "json").withTimers(300, 50);
+        new LocalClusterPlan(3, 8, List.of("forwarding", "dhcp"), "json").withTimers(300, 50);
 
     List<LocalReplica> replicas = cluster().setUp(plan);
 
@@ -116,7 +116,7 @@ class LocalReplicaTest {
     assertThat(second.openflow().bind()).isEqualTo("127.0.0.2");
     assertThat(second.http().bind()).isEqualTo("127.0.0.2");
     assertThat(second.assignment()).isEqualTo(Assignment.HASH);
-    assertThat(second.apps()).containsExactly("forwarding", "statistics");
+    assertThat(second.apps()).containsExactly("forwarding", "dhcp");
     assertThat(cluster().sizeText()).contains(plan.sizeText());
     assertThat(plan.sizeText()).isNotEqualTo("3 replicas, 3 partitions");
   }

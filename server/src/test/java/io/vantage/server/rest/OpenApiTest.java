@@ -348,7 +348,7 @@ class OpenApiTest {
     api.submit(TestNetwork.connectCommand(third, 1));
     api.submit(new NetworkCommand.DisconnectSwitch(third));
     api.submit(TestNetwork.drainCommand("r1"));
-    api.raiseAlarm("flaps");
+    api.raiseAlarm();
     api.confirmAll();
     await().until(() -> api.get("/api/v1/seer").path("replicas").size() == 1);
 

@@ -34,6 +34,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.Assignment;
+import io.vantage.network.DampedPort;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AssignSwitch;
@@ -386,11 +387,9 @@ public final class TestApi implements AutoCloseable {
     network.submit(command).join();
   }
 
-  /** Raises an alarm like the statistics app, about port 2 of the first switch. */
-  public void raiseAlarm(String kind) {
-    StateKey key = new StateKey("statistics", "map.alarms", S1 + "/2/" + kind);
-    PartitionId partition = view.partitionOf(key);
-    submit(new PutState(partition, key, "1000 7 changes within 60 s", PutState.ANY_VERSION));
+  /** Raises an alarm about port 2 of the first switch. */
+  public void raiseAlarm() {
+    submit(new DampedPort(new ConnectPoint(S1, 2), 1000, System.currentTimeMillis()).put(view));
   }
 
   /** Sets the status of a stored intent like the intents app. */

@@ -8,12 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
-import io.vantage.server.api.PortNumber;
-import io.vantage.server.api.network.AlarmApi;
-import io.vantage.server.api.network.AlarmApi.AlarmKind;
-import io.vantage.server.api.network.AlarmApi.AlarmResponse;
 import io.vantage.server.api.network.CounterApi;
-import io.vantage.server.api.network.PortApi;
 import io.vantage.server.api.network.SwitchApi;
 import io.vantage.server.cli.Main;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -54,8 +49,8 @@ class HostServicesTest {
   @TempDir Path directory;
 
   @Test
-  void shouldKnowAddressesAndAlarmsAfterTheLeaderHasDied() throws Exception {
-    String[] apps = {"dhcp", "proxy-arp", "statistics", "learning-switch"};
+  void shouldKnowAddressesAfterTheLeaderHasDied() throws Exception {
+    String[] apps = {"dhcp", "proxy-arp", "learning-switch"};
     try (Laboratory lab = new Laboratory(directory, "linear,3", "OpenFlow13", apps)) {
       lab.awaitNetwork();
       configure(
@@ -65,16 +60,6 @@ class HostServicesTest {
           "last=10.20.0.99",
           "server=10.20.0.1",
           "leaseSeconds=600");
-      // No other alarms: a port that goes down drops packets.
-      configure(
-          "statistics",
-          "pollSeconds=1",
-          "flaps=4",
-          "flapSeconds=3600",
-          "errorsPerMinute=0",
-          "utilisationPercent=0");
-      flap(lab, 0, 1);
-      awaitAlarms(lab, 0, 1);
 
       String one = lease(lab, "h1");
       String two = lease(lab, "h2");
@@ -86,7 +71,7 @@ class HostServicesTest {
       awaitCountersAtEveryReplica(lab);
 
       int leader = leaderOf(lab, S1);
-      int survivor = (leader + 1) % 3;
+
       lab.cluster().kill(leader);
       assertThat(lease(lab, "h1")).isEqualTo(one);
       assertThat(lease(lab, "h2")).isEqualTo(two);
@@ -94,11 +79,6 @@ class HostServicesTest {
       assertThat(three).startsWith("10.20.").isNotIn(one, two);
       assertAnsweredWithoutFlooding(lab, one, two);
       awaitAnswer(lab, three);
-
-      flap(lab, survivor, 2);
-      awaitAlarms(lab, survivor, 1, 2);
-      configure("statistics", "flapSeconds=1");
-      awaitAlarms(lab, survivor);
     }
   }
 
@@ -115,37 +95,6 @@ class HostServicesTest {
     List<String> words = new ArrayList<>(List.of("app", "settings", app));
     words.addAll(List.of(settings));
     assertThat(Main.commandLine().execute(words.toArray(String[]::new))).isZero();
-  }
-
-  /** Four changes of a port of s1, each of which the replica has seen. */
-  private static void flap(Laboratory lab, int replica, int port) {
-    for (String state : List.of("down", "up", "down", "up")) {
-      ObjectNode change = command("ofctl");
-      change.withArray("args").add("mod-port").add("s1").add("" + port).add(state);
-      lab.network().run(change);
-      ClusterProcesses.await(
-          "port " + port + " to be " + state,
-          TIMEOUT,
-          () ->
-              lab.cluster().api(replica, PortApi.class).listPorts(Optional.of(S1)).stream()
-                  .anyMatch(
-                      each -> each.port().number() == port && each.up() == state.equals("up")));
-    }
-  }
-
-  /** About flapping, at these ports of s1 and at no others. */
-  private static void awaitAlarms(Laboratory lab, int replica, Integer... ports) {
-    ClusterProcesses.await(
-        "alarms about ports " + List.of(ports),
-        TIMEOUT,
-        () -> {
-          List<AlarmResponse> alarms =
-              lab.cluster().api(replica, AlarmApi.class).listAlarms(Optional.of(S1));
-          List<Integer> found =
-              alarms.stream().map(alarm -> alarm.port().map(PortNumber::number).orElse(0)).toList();
-          return found.equals(List.of(ports))
-              && alarms.stream().allMatch(alarm -> alarm.kind() == AlarmKind.FLAPS);
-        });
   }
 
   /** Whoever is the master of s1. */

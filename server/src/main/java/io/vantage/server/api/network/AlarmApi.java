@@ -13,9 +13,6 @@ import java.util.Optional;
 public interface AlarmApi {
   /** The kinds of alarms. */
   enum AlarmKind {
-    UTILISATION,
-    ERRORS,
-    FLAPS,
     DAMPED,
     UNREACHABLE,
     DUPLICATE_ID,
@@ -41,7 +38,7 @@ public interface AlarmApi {
       diagnostic = true,
       notes =
           "The alarm `damped` marks a port that is not used because it goes up and down"
-              + " too often. All other port alarms exist only while the app `statistics` runs.")
+              + " too often.")
   @Description("Lists the active alarms")
   List<AlarmResponse> listAlarms(Optional<DatapathId> dpid);
 }

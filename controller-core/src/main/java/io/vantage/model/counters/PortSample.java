@@ -1,6 +1,5 @@
-package io.vantage.apps.support;
+package io.vantage.model.counters;
 
-import io.vantage.model.counters.PortCounters;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
