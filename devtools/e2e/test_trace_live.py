@@ -188,7 +188,7 @@ def test_should_enforce_a_firewall_when_its_command_returns(net: Any) -> None:
         assert vantage("convergence")["pendingWork"] == []
         assert " 0 received" in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
         assert "put 'allow reply' first" in verdict()
-        assert re.search(r"ip_src=192\.168\.7\.20 +drop .* acl, line 900", run("flow", "list", "s2"))
+        assert re.search(r"ip_src=192\.168\.7\.20 +drop .* acl +line 900 of the firewall", run("flow", "list", "s2"))
     finally:
         run("app", "settings", "acl", "rules=[]")
 

@@ -183,6 +183,7 @@ class Client:
         goto_table: int | str | None = None,
         meter: int | None = None,
         cookie: int = 0,
+        purpose: str = "",
         ephemeral: bool = False,
     ) -> None:
         """Adds a rule, or replaces the one with the same table, priority and match.
@@ -197,6 +198,7 @@ class Client:
             table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
                 For a pipeline of your own, use tables 15 and up.
             cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
+            purpose: why a stored rule exists, in at most 200 characters. `vantage flow list` and `trace` show it.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
                 once. The rule is not stored: it is lost when the switch reconnects or gets another master.
         """
@@ -210,7 +212,8 @@ class Client:
         if goto_table is not None and goto_table <= rule["table"]:
             raise ValueError(f"goto_table must be above this rule's table, {rule['table']}. Number your tables from 15")
         optional = ("idleTimeoutSeconds", idle_timeout), ("hardTimeoutSeconds", hard_timeout), ("cookie", cookie)
-        rule.update(each for each in (*optional, ("gotoTable", goto_table), ("meter", meter)) if each[1])
+        further = ("gotoTable", goto_table), ("meter", meter), ("purpose", purpose)
+        rule.update(each for each in (*optional, *further) if each[1])
         if ephemeral:
             self._send({"type": "add-flow", **rule})
         else:

@@ -228,13 +228,15 @@ class Flow:
     cookie: int
     text: str
     """The whole rule in the syntax of `ovs-ofctl`."""
+    purpose: str
+    """Why the rule exists, for example `path to h2`. Empty if its owner has not said."""
 
     @staticmethod
     def from_json(json: Json) -> Flow:
         values = [json[key] for key in ("table", "priority", "match", "actions", "owner", "state")]
         values += [json.get(key, 0) for key in ("packets", "bytes", "ageSeconds")]
         cookie = int(json["cookie"], 16) % (1 << (64 if json.get("foreign") else 48))  # without Vantage's tag
-        values += [_seconds(json.get("readAt")), cookie, json["text"]]
+        values += [_seconds(json.get("readAt")), cookie, json["text"], json.get("purpose", "")]
         return Flow(int(json["dpid"], 16), *values)
 
 

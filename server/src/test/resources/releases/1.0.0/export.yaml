@@ -31,8 +31,6 @@ apps:
     running: false
   segments:
     running: false
-  statistics:
-    running: false
 intents:
   pair:
     type: host-to-host

@@ -9,7 +9,7 @@ import io.vantage.kit.FakeHost;
 import io.vantage.model.Host;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkCommand;
-import io.vantage.path.Paths;
+import io.vantage.path.SpanningTree;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -54,8 +54,8 @@ class SlowLearningTest {
   private static List<FakeHost> ring(Fabric fabric) {
     List<FakeHost> hosts = fabric.ring(SWITCHES);
     fabric.advance(Duration.ofSeconds(2));
-    assertThat(new Paths(fabric.network().view()::topology).spanningTree().leaves())
-        .containsOnly(Fabric.at(4, 2));
+    assertThat(new SpanningTree(fabric.network().view().topology(), Set.of(), List.of()).ports)
+        .doesNotContain(Fabric.at(4, 2));
     return hosts;
   }
 

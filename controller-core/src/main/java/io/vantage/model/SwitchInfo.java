@@ -15,8 +15,8 @@ public record SwitchInfo(
     SwitchDescription description,
     int tables,
     boolean connected) {
-  /** The hardware descriptions of the switches that can resubmit a frame to their tables. */
-  private static final Set<String> HARDWARE_WITH_RESUBMIT =
+  /** The hardware descriptions of the switches that have the extensions of Open vSwitch. */
+  private static final Set<String> HARDWARE_WITH_EXTENSIONS =
       Set.of("Open vSwitch", "Emulated switch");
 
   public SwitchInfo withConnected(boolean isConnected) {
@@ -24,53 +24,28 @@ public record SwitchInfo(
   }
 
   /**
-   * Returns whether the switch has a table for each {@link Stage} up to {@link Stage#FORWARDING}. A
-   * switch that speaks OpenFlow 1.0 or has fewer tables keeps all rules in table 0.
-   */
-  public boolean supportsPolicyTables() {
-    return version != OpenFlowVersion.OF_1_0 && tables > Stage.FORWARDING.ordinal();
-  }
-
-  /**
    * Returns whether the switch has a table for each {@link Stage}, and an egress table. Otherwise,
-   * the later stages share the table of {@link Stage#FORWARDING}.
+   * it keeps all rules in table 0.
    */
   public boolean hasAllTables() {
-    return supportsPolicyTables() && tables > Stage.EXTERNAL.ordinal() + 1;
+    return version != OpenFlowVersion.OF_1_0 && tables > Stage.EXTERNAL.ordinal() + 1;
   }
 
   /**
-   * Returns whether groups and packet-outs can set a frame's metadata and send it through the
-   * tables again. OpenFlow does not require this, but Open vSwitch and the emulated switch support
-   * it.
+   * Returns whether the switch has all tables, and the extensions of Open vSwitch, such as
+   * resubmitting and connection tracking. The policies and the router need them.
    */
-  public boolean canResubmit() {
-    return hasAllTables() && HARDWARE_WITH_RESUBMIT.contains(description.hardware());
-  }
-
-  /** Returns whether the switch tracks connections, as Open vSwitch and the emulated switch do. */
-  public boolean tracksConnections() {
-    return canResubmit();
+  public boolean hasOvsExtensions() {
+    return hasAllTables() && HARDWARE_WITH_EXTENSIONS.contains(description.hardware());
   }
 
   /** Returns the number of the flow table for a {@link Stage}. */
   public int table(Stage stage) {
-    if (hasAllTables()) {
-      return stage.ordinal();
-    }
-    return supportsPolicyTables() ? Math.min(stage.ordinal(), Stage.FORWARDING.ordinal()) : 0;
+    return hasAllTables() ? stage.ordinal() : 0;
   }
 
-  /**
-   * Returns the table that follows a stage, which must have a successor.
-   *
-   * <p>For a switch without {@linkplain #supportsPolicyTables policy tables}, this method returns a
-   * table that does not exist. The switch then rejects the rule, so the rule's state shows the user
-   * that it is not in force.
-   */
+  /** Returns the table that follows a stage, on a switch that {@link #hasAllTables}. */
   public int tableAfter(Stage stage) {
-    return supportsPolicyTables()
-        ? table(stage.successor().orElseThrow())
-        : Stage.FORWARDING.ordinal();
+    return table(stage.successor().orElseThrow());
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
@@ -41,9 +42,6 @@ import java.util.TreeSet;
  */
 public record Egress(int table, SortedSet<Integer> ports) {
   public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
-
-  /** The name of the app "mirror", whose rules bypass the egress table. */
-  public static final String MIRROR = "mirror";
 
   /** Matches frames on their way to the egress table. */
   public static final MatchField LEAVING =
@@ -110,7 +108,10 @@ public record Egress(int table, SortedSet<Integer> ports) {
     return port == (PortNumbers.LOCAL & 0xffff) ? PortNumbers.LOCAL : port;
   }
 
-  /** Returns the egress table of a switch that {@linkplain SwitchInfo#canResubmit can have one}. */
+  /**
+   * Returns the egress table of a switch that {@linkplain SwitchInfo#hasOvsExtensions can have
+   * one}.
+   */
   public static int tableOf(SwitchInfo sw) {
     return sw.tables() - 1;
   }
@@ -164,7 +165,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
 
   /** Returns a rule in the form in which it is sent to the switch. */
   public FlowRule apply(FlowRule rule) {
-    return ports.isEmpty() || rule.table() == table || rule.owner().equals(MIRROR)
+    return ports.isEmpty() || rule.table() == table || sendsCopies(rule)
         ? rule
         : rule.toBuilder().actions(apply(rule.actions())).build();
   }
@@ -176,5 +177,10 @@ public record Egress(int table, SortedSet<Integer> ports) {
             .map(each -> new Group.Bucket(each.weight(), each.watchPort(), apply(each.actions())))
             .toList();
     return new Group(group.dpid(), group.id(), group.type(), buckets, group.owner());
+  }
+
+  /** Returns whether a rule sends the copies of a mirror, which bypass the egress table. */
+  public static boolean sendsCopies(FlowRule rule) {
+    return rule.owner().equals(Stage.MIRRORS.owner());
   }
 }

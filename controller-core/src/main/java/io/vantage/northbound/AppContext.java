@@ -4,7 +4,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
-import io.vantage.model.LinkMedium;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.EntryCounters;
 import io.vantage.model.counters.FlowCounters;
@@ -21,6 +20,7 @@ import io.vantage.model.rule.Meter;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
+import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -54,8 +54,16 @@ public interface AppContext {
   /** Returns the network's state as applied on this replica. */
   NetworkView network();
 
-  /** Returns shortest paths and flood trees over the current topology. */
+  /** Returns shortest paths over the current topology. */
   Paths paths();
+
+  /** Returns the tree along which all apps flood frames. */
+  FloodTree floodTree();
+
+  /** Returns what this app has stored for the switches. */
+  default OwnRules rules() {
+    return new OwnRules(this);
+  }
 
   /**
    * Registers a handler for the packet-ins of the switches that this replica leads. Installed apps
@@ -151,9 +159,6 @@ public interface AppContext {
    * it. Always false for switches that this replica does not lead.
    */
   boolean isEdge(ConnectPoint port);
-
-  /** Returns what a port's links cross. Only the master of the port's switch knows that. */
-  LinkMedium medium(ConnectPoint port);
 
   /**
    * Returns whether link discovery has decided what is attached to a port, which takes a second.
@@ -274,6 +279,15 @@ public interface AppContext {
    * @param read converts such text back to the value
    */
   <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read);
+
+  /**
+   * Takes one step towards making these the facts of this app. A {@link FactPublisher} takes all
+   * steps.
+   *
+   * @return whether the step has changed anything. The future behaves like that of {@link
+   *     #addFlows}
+   */
+  CompletableFuture<Boolean> publish(Collection<? extends Record> facts);
 
   /** Returns a counter that all instances of this app share. */
   AppCounter counter(String name);

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import com.google.common.collect.FluentIterable;
 import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
@@ -12,10 +13,9 @@ import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.MeterEntry;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,8 +50,12 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
    * such as access control.
    */
   public static FlowRule.Builder rule(
-      SwitchInfo sw, Stage stage, int priority, Match match, String owner) {
-    return FlowRule.on(sw.id()).table(sw.table(stage)).priority(priority).match(match).owner(owner);
+      SwitchInfo sw, Stage stage, int priority, Match match, Purpose purpose) {
+    return FlowRule.on(sw.id())
+        .table(sw.table(stage))
+        .priority(priority)
+        .match(match)
+        .purpose(purpose);
   }
 
   /**
@@ -59,14 +63,18 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
    * installed, pending or failed. Those that are being removed are left out.
    */
   public static DesiredRules requestedBy(NetworkView view, DatapathId dpid, String owner) {
+    return of(view, dpid, owner, entry -> entry.state() != FlowState.PENDING_REMOVE);
+  }
+
+  /** Returns those of an app's rules, meters and groups whose state passes a filter. */
+  static DesiredRules of(
+      NetworkView view, DatapathId dpid, String owner, Predicate<DesiredEntry> filter) {
+    FluentIterable<DesiredEntry> all =
+        FluentIterable.from(entries(view, dpid, owner).filter(filter).toList());
     return new DesiredRules(
-        rulesOn(view, dpid, rule -> rule.owner().equals(owner)).toList(),
-        requested(view.meters(dpid), MeterEntry::meter)
-            .filter(meter -> meter.owner().equals(owner))
-            .toList(),
-        requested(view.groups(dpid), GroupEntry::group)
-            .filter(group -> group.owner().equals(owner))
-            .toList());
+        all.filter(FlowEntry.class).transform(FlowEntry::rule).toList(),
+        all.filter(MeterEntry.class).transform(MeterEntry::meter).toList(),
+        all.filter(GroupEntry.class).transform(GroupEntry::group).toList());
   }
 
   /** Returns the rules of all owners on a switch, except those that are being removed. */
@@ -80,52 +88,11 @@ public record DesiredRules(List<FlowRule> rules, List<Meter> meters, List<Group>
    */
   public static Stream<FlowRule> rulesOn(
       NetworkView view, DatapathId dpid, Predicate<FlowRule> filter) {
-    return requested(view.flows(dpid, entry -> filter.test(entry.rule())), FlowEntry::rule);
-  }
-
-  private static <E extends DesiredEntry, T> Stream<T> requested(
-      List<E> entries, Function<E, T> what) {
-    return entries.stream().filter(entry -> entry.state() != FlowState.PENDING_REMOVE).map(what);
-  }
-
-  /** Returns those of an app's rules, meters and groups that a switch has not answered yet. */
-  static DesiredRules pendingOf(NetworkView view, DatapathId dpid, String owner) {
-    return new DesiredRules(
-        view.flows(dpid, entry -> entry.isPending() && entry.rule().owner().equals(owner)).stream()
-            .map(FlowEntry::rule)
-            .toList(),
-        view.meters(dpid).stream()
-            .filter(MeterEntry::isPending)
-            .map(MeterEntry::meter)
-            .filter(meter -> meter.owner().equals(owner))
-            .toList(),
-        view.groups(dpid).stream()
-            .filter(GroupEntry::isPending)
-            .map(GroupEntry::group)
-            .filter(group -> group.owner().equals(owner))
-            .toList());
-  }
-
-  DesiredRules withoutRules() {
-    return new DesiredRules(List.of(), meters, groups);
-  }
-
-  /** Adds everything in this set concurrently. The future completes when all is committed. */
-  public CompletableFuture<Void> put(AppContext context) {
-    List<CompletableFuture<?>> commits = new ArrayList<>();
-    meters.forEach(meter -> commits.add(context.putMeter(meter)));
-    groups.forEach(group -> commits.add(context.putGroup(group)));
-    commits.add(context.addFlows(rules));
-    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
-  }
-
-  /** Deletes everything in this set concurrently. The future completes when all is committed. */
-  public CompletableFuture<Void> remove(AppContext context) {
-    List<CompletableFuture<?>> commits = new ArrayList<>();
-    commits.add(context.removeFlows(rules.stream().map(FlowRule::key).toList()));
-    meters.forEach(meter -> commits.add(context.removeMeter(meter.dpid(), meter.id())));
-    groups.forEach(group -> commits.add(context.removeGroup(group.dpid(), group.id())));
-    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new));
+    return view
+        .flows(
+            dpid, entry -> filter.test(entry.rule()) && entry.state() != FlowState.PENDING_REMOVE)
+        .stream()
+        .map(FlowEntry::rule);
   }
 
   /** Returns the entries of an app's rules, meters and groups on a switch, in any state. */

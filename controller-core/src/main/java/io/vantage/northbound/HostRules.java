@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.model.DatapathId;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.topology.HostKey;
@@ -26,10 +27,15 @@ public interface HostRules {
       };
 
   /**
-   * Is called before each round of computations, to update what they share. Its requests count for
-   * that round.
+   * Is called before each round of computations, and once a second, to update what they share. The
+   * polled inputs are read afterwards.
    */
   default void prepare() {}
+
+  /** Returns false if no host needs rules on a switch, so that changes of hosts can skip it. */
+  default boolean mayHaveHosts(DatapathId dpid) {
+    return true;
+  }
 
   /** Returns all hosts that may need rules on a switch. */
   Collection<HostKey> hostsOn(SwitchInfo sw);

@@ -43,9 +43,4 @@ public interface PacketInterceptor {
   default List<Action> copies(DatapathId dpid, byte[] frame) {
     return List.of();
   }
-
-  /** Returns whether {@link #onPacketOut} may now remove outputs that bypass the egress table. */
-  default boolean filtersOutput() {
-    return false;
-  }
 }

@@ -1,11 +1,10 @@
 package io.vantage.northbound;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Port;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkEvent;
@@ -14,6 +13,7 @@ import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +21,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Keeps all rules, meters and groups of an app as a function says that they should be. It adds what
@@ -33,16 +34,18 @@ import java.util.function.Predicate;
  *
  * <pre>{@code
  * Match telnet = Match.of(MatchField.IPV4, MatchField.TCP, Field.TCP_DST.is(23));
- * RuleReconciler.onLeader(context, CoalescingTask::isTopologyChange).setDesired(
+ * RuleReconciler.onLeader(context).setDesired(
  *     (sw, topology) -> DesiredRules.of(List.of(FlowRule.on(sw.id()).match(telnet).build())));
  * }</pre>
  *
+ * <p>If the function reads more than its switch, declare that with {@link #dependsOn}.
+ *
  * <p>It is a work queue whose keys are the switches. A switch gets its next change only after it
  * has confirmed the previous one, because the safe order of {@link RuleChanges} holds only within
- * one change. A periodic audit computes everything again, in case an event was missed. The function
+ * one change. A periodic audit computes everything again, in case an input is missing. The function
  * is called on the app's thread. All methods are thread-safe.
  */
-public final class RuleReconciler {
+public final class RuleReconciler implements Recomputation {
   private static final Duration DEBOUNCE_DELAY = Duration.ofMillis(100);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -59,7 +62,10 @@ public final class RuleReconciler {
   private final HostRules hostRules;
   private final CoalescingTask reconcileTask;
   private final CoalescingTask retryTask;
-  private final AtomicBoolean allRequested = new AtomicBoolean();
+  private final CoalescingTask reconcileAllTask;
+  private final List<Runnable> polls = new CopyOnWriteArrayList<>();
+  private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
+
   private final Set<Request> requests = ConcurrentHashMap.newKeySet();
   private final Set<Request> retries = ConcurrentHashMap.newKeySet();
 
@@ -73,48 +79,34 @@ public final class RuleReconciler {
 
   // Used on the app's thread only.
   private final Map<DatapathId, SwitchRules> switches = new HashMap<>();
+  private boolean isAllOutdated;
+  private Optional<Goal> lastGoal = Optional.empty();
   private long nextAuditNanos;
   private boolean wasLeader;
+  private Topology lastTopology;
 
-  private record Goal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {}
+  /** The function gets a switch, and what is stored for it. */
+  private record Goal(BiFunction<SwitchInfo, DesiredRules, DesiredRules> rules, Runnable reached) {}
 
-  /** Names the rules to compute again. An empty component stands for all switches or all rules. */
-  private record Request(Optional<DatapathId> dpid, Optional<HostKey> host) {}
+  /** Names the rules of a switch to compute again: those for one host, or else all. */
+  private record Request(DatapathId dpid, Optional<HostKey> host) {}
 
   /**
    * Returns a reconciler that works on the leader of the system partition, which is sure to know
    * the latest settings. It also stores rules for disconnected switches, so it suits policies. The
    * rules stay as they are until {@link #setDesired} is called.
-   *
-   * @param isRelevant whether an event may change the desired rules
    */
-  public static RuleReconciler onLeader(AppContext context, Predicate<NetworkEvent> isRelevant) {
-    RuleReconciler reconciler = new RuleReconciler(context, /* isOnLeader= */ true, HostRules.NONE);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (isRelevant.test(event)) {
-            reconciler.request();
-          }
-        });
-    return reconciler;
+  public static RuleReconciler onLeader(AppContext context) {
+    return new RuleReconciler(context, /* isOnLeader= */ true, HostRules.NONE);
   }
 
   /**
    * Returns a reconciler that works on the master of each switch. It reacts without delay, and
-   * leaves the rules of a disconnected switch alone, so it suits forwarding. The app must
-   * {@linkplain #request(DatapathId) request} the updates that its events need.
+   * leaves the rules of a disconnected switch alone, so it suits forwarding.
    */
   public static RuleReconciler onMasters(AppContext context, HostRules hostRules) {
     RuleReconciler reconciler = new RuleReconciler(context, /* isOnLeader= */ false, hostRules);
     context.onMastered(reconciler::request);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.SwitchChanged changed) {
-            reconciler.request(changed.sw().id());
-          } else if (event instanceof NetworkEvent.PartitionRestored) {
-            reconciler.request();
-          }
-        });
     return reconciler;
   }
 
@@ -123,8 +115,11 @@ public final class RuleReconciler {
     this.isOnLeader = isOnLeader;
     this.hostRules = hostRules;
 
-    this.reconcileTask =
-        CoalescingTask.paced(context, isOnLeader ? DEBOUNCE_DELAY : Duration.ZERO, this::reconcile);
+    this.reconcileTask = CoalescingTask.paced(context, Duration.ZERO, this::reconcile);
+    this.reconcileAllTask =
+        CoalescingTask.paced(
+            context, isOnLeader ? DEBOUNCE_DELAY : Duration.ZERO, this::reconcileAll);
+    this.lastTopology = context.network().topology();
     this.retryTask = new CoalescingTask(context, RETRY_DELAY, () -> drain(retries, this::request));
     this.nextAuditNanos = context.nanoTime() + MIN_AUDIT_INTERVAL.toNanos();
     context.every(CHECK_INTERVAL, this::auditIfDue);
@@ -133,8 +128,18 @@ public final class RuleReconciler {
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.FlowChanged changed && isRemovedByOthers(changed)) {
             request(changed.entry().rule().dpid());
+          } else if (event instanceof NetworkEvent.SwitchChanged changed) {
+            request(changed.sw().id());
+          } else if (event instanceof NetworkEvent.PartitionRestored) {
+            request();
           }
         });
+  }
+
+  /** Declares what the rules depend on, so that they are computed again when it changes. */
+  public RuleReconciler dependsOn(Input... inputs) {
+    Stream.of(inputs).forEach(input -> input.watch(context, this));
+    return this;
   }
 
   private boolean isRemovedByOthers(NetworkEvent.FlowChanged changed) {
@@ -145,17 +150,14 @@ public final class RuleReconciler {
         && !busy.contains(rule.dpid());
   }
 
-  /** Returns the rules, meters and groups that the app has requested for a switch. */
-  public DesiredRules requested(SwitchInfo sw, Topology topology) {
-    return DesiredRules.requestedBy(context.network(), sw.id(), context.name());
-  }
-
   /**
    * Sets the function that computes the desired rules of a switch, apart from its {@link
    * HostRules}.
    */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
-    goal = Optional.of(new Goal(rules, () -> {}));
+    goal =
+        Optional.of(
+            new Goal((sw, stored) -> rules.apply(sw, context.network().topology()), () -> {}));
     request();
   }
 
@@ -167,30 +169,54 @@ public final class RuleReconciler {
    *     have confirmed these rules, or have not done so within 30 s
    */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
-    goal = Optional.of(new Goal(rules, reached));
-    allRequested.set(true);
-    context.schedule(Duration.ZERO, this::reconcile);
+    goal =
+        Optional.of(
+            new Goal((sw, stored) -> rules.apply(sw, context.network().topology()), reached));
+    context.schedule(Duration.ZERO, this::reconcileAll);
   }
 
-  /** Requests an update of all rules. */
+  /**
+   * Desires the stored rules that are not outdated. It is for an app that adds its rules itself,
+   * when packets arrive.
+   */
+  public void removeIf(Predicate<FlowRule> isOutdated) {
+    goal =
+        Optional.of(
+            new Goal(
+                (sw, stored) ->
+                    new DesiredRules(
+                        stored.rules().stream().filter(isOutdated.negate()).toList(),
+                        stored.meters(),
+                        stored.groups()),
+                () -> {}));
+    request();
+  }
+
+  @Override
   public void request() {
-    allRequested.set(true);
+    reconcileAllTask.request();
+  }
+
+  @Override
+  public void request(DatapathId dpid) {
+    request(new Request(dpid, Optional.empty()));
+  }
+
+  @Override
+  public void request(HostKey host) {
+    changedHosts.add(host);
     reconcileTask.request();
   }
 
-  /** Requests an update of all rules of one switch. */
-  public void request(DatapathId dpid) {
-    request(new Request(Optional.of(dpid), Optional.empty()));
-  }
-
-  /** Requests an update of the rules for one host, on all switches. */
-  public void request(HostKey host) {
-    request(new Request(Optional.empty(), Optional.of(host)));
-  }
-
-  /** Requests an update of the rules for one host on one switch. */
+  @Override
   public void request(DatapathId dpid, HostKey host) {
-    request(new Request(Optional.of(dpid), Optional.of(host)));
+    request(new Request(dpid, Optional.of(host)));
+  }
+
+  /** The check also runs before each round of computations. */
+  @Override
+  public void poll(Runnable check) {
+    polls.add(check);
   }
 
   private void request(Request request) {
@@ -204,7 +230,7 @@ public final class RuleReconciler {
    * @param host the host whose rules wait, or empty for all rules of the switch
    */
   public void retry(DatapathId dpid, Optional<HostKey> host) {
-    retries.add(new Request(Optional.of(dpid), host));
+    retries.add(new Request(dpid, host));
     retryTask.request();
   }
 
@@ -221,14 +247,25 @@ public final class RuleReconciler {
     long start = context.nanoTime();
     if (leads != wasLeader || start - nextAuditNanos >= 0) {
       wasLeader = leads;
-      allRequested.set(true);
-      reconcile();
+      reconcileAll();
       long pause = AUDIT_PAUSE_FACTOR * (context.nanoTime() - start);
       nextAuditNanos =
           start
               + Longs.constrainToRange(
                   pause, MIN_AUDIT_INTERVAL.toNanos(), MAX_AUDIT_INTERVAL.toNanos());
+    } else if (isResponsible()) {
+      readInputs();
     }
+  }
+
+  private void readInputs() {
+    hostRules.prepare();
+    polls.forEach(Runnable::run);
+  }
+
+  private void reconcileAll() {
+    isAllOutdated = true;
+    reconcile();
   }
 
   private boolean isResponsible() {
@@ -237,7 +274,10 @@ public final class RuleReconciler {
 
   private boolean hasPendingWork() {
     return isResponsible()
-        && (allRequested.get()
+        && (isAllOutdated
+            || reconcileAllTask.isRequested()
+            || !changedHosts.isEmpty()
+            || !finished.isEmpty()
             || !requests.isEmpty()
             || !retries.isEmpty()
             || !Collections.disjoint(context.network().topology().connected(), busy));
@@ -246,16 +286,21 @@ public final class RuleReconciler {
   private void reconcile() {
     if (!isResponsible()) {
       requests.clear();
+      changedHosts.clear();
+      isAllOutdated = true;
       drain(finished, busy::remove);
       switches.clear();
       wasLeader = false;
       return;
     }
     Goal current = goal.get();
-    hostRules.prepare();
+    isAllOutdated |= !lastGoal.equals(Optional.of(current));
+    lastGoal = Optional.of(current);
+    readInputs();
     Set<DatapathId> due = takeRequests();
     due.forEach(dpid -> reconcile(dpid, current));
     if (isOnLeader
+        && !reconcileAllTask.isRequested()
         && context.network().topology().connected().stream().allMatch(this::isUpToDate)) {
       current.reached.run();
     }
@@ -270,29 +315,58 @@ public final class RuleReconciler {
     Set<DatapathId> due = new TreeSet<>();
     drain(finished, due::add);
     busy.removeAll(due);
-    // On the leader, the next step of a change may depend on what any switch has confirmed.
-    if (allRequested.getAndSet(false) || isOnLeader) {
-      switches.values().forEach(state -> state.isOutdated = true);
+    if (isAllOutdated) {
       due.addAll(switches.keySet());
       due.addAll(context.network().topology().switches().keySet());
     }
+    // On the leader, the next step of a change may depend on what the switch has confirmed.
+    if (isAllOutdated || isOnLeader) {
+      due.forEach(dpid -> markOutdated(new Request(dpid, Optional.empty())));
+    }
+    isAllOutdated = false;
     drain(
         requests,
         request -> {
-          for (DatapathId dpid : request.dpid.map(Set::of).orElseGet(switches::keySet)) {
-            due.add(dpid);
-            SwitchRules state = switches.get(dpid);
-            if (state != null) {
-              request.host.ifPresentOrElse(state.outdatedHosts::add, () -> state.isOutdated = true);
-            }
-          }
+          due.add(request.dpid);
+          markOutdated(request);
         });
+    Set<HostKey> hosts = takeChangedHosts();
+    if (!hosts.isEmpty()) {
+      Maps.filterKeys(switches, hostRules::mayHaveHosts)
+          .forEach(
+              (dpid, state) -> {
+                due.add(dpid);
+                state.outdatedHosts.addAll(hosts);
+                state.isOutdated |= hostRules == HostRules.NONE;
+              });
+    }
     return due;
   }
 
+  private void markOutdated(Request request) {
+    SwitchRules state = switches.get(request.dpid);
+    if (state != null) {
+      request.host.ifPresentOrElse(state.outdatedHosts::add, () -> state.isOutdated = true);
+    }
+  }
+
+  /** A rule may pass between two hosts that claim an address, so they must change together. */
+  private Set<HostKey> takeChangedHosts() {
+    Set<HostKey> hosts = new LinkedHashSet<>();
+    drain(changedHosts, hosts::add);
+    Topology before = lastTopology;
+    lastTopology = context.network().topology();
+    List.copyOf(hosts).stream()
+        .flatMap(key -> Stream.concat(before.host(key).stream(), lastTopology.host(key).stream()))
+        .flatMap(host -> host.addresses().stream())
+        .distinct()
+        .flatMap(address -> lastTopology.hostsWith(address).stream())
+        .forEach(rival -> hosts.add(HostKey.of(rival)));
+    return hosts;
+  }
+
   private void reconcile(DatapathId dpid, Goal current) {
-    Topology topology = context.network().topology();
-    SwitchInfo sw = topology.switches().get(dpid);
+    SwitchInfo sw = context.network().topology().switches().get(dpid);
     if (sw == null || !(isOnLeader || (sw.connected() && context.isMasterOf(dpid)))) {
       switches.remove(dpid);
       if (sw != null && context.switchOf(dpid).isPresent()) {
@@ -303,7 +377,7 @@ public final class RuleReconciler {
     SwitchRules state = switches.computeIfAbsent(dpid, this::takeOver);
     if (!busy.contains(dpid)) {
       RuleChanges changes =
-          state.update(context, sw, () -> current.rules.apply(sw, topology), hostRules);
+          state.update(context, sw, stored -> current.rules.apply(sw, stored), hostRules);
       if (!changes.isEmpty()) {
         await(
             dpid,
@@ -316,7 +390,8 @@ public final class RuleReconciler {
   /** Starts to maintain a switch, whose last change by another replica may be unconfirmed. */
   private SwitchRules takeOver(DatapathId dpid) {
 
-    DesiredRules pending = DesiredRules.pendingOf(context.network(), dpid, context.name());
+    DesiredRules pending =
+        DesiredRules.of(context.network(), dpid, context.name(), DesiredEntry::isPending);
     if (!busy.contains(dpid) && !pending.equals(DesiredRules.NOTHING)) {
       await(dpid, CompletableFuture.completedFuture(true), pending);
     }
@@ -336,22 +411,5 @@ public final class RuleReconciler {
                   }
                   reconcileTask.request();
                 });
-  }
-
-  /**
-   * Returns whether hosts may be attached to a switch: it has a port without a link, or a link
-   * through an unmanaged switch with hosts.
-   *
-   * @param filter selects the ports to consider, such as {@code Port::up}
-   */
-  public static boolean isAtEdge(
-      AppContext context, SwitchInfo sw, Topology topology, Predicate<Port> filter) {
-    return topology.portsOf(sw.id()).stream()
-        .filter(port -> filter.test(port) && PortNumbers.mayHaveHost(port.number()))
-        .map(port -> new ConnectPoint(sw.id(), port.number()))
-        .anyMatch(
-            port ->
-                context.paths().isEdge(port)
-                    || !topology.hostsAt(context.paths().designatedPort(port)).isEmpty());
   }
 }

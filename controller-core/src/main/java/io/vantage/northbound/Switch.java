@@ -51,12 +51,6 @@ public interface Switch {
   boolean flood(PacketIn packet);
 
   /**
-   * Returns whether a rule may flood out of an edge port. It must not while the controller has to
-   * filter the port's frames, because the switch cannot keep segments apart there.
-   */
-  boolean mayFloodByRule(int port);
-
-  /**
    * Installs a rule immediately, on this switch only. It is <em>ephemeral</em>: the rule is neither
    * replicated nor reinstalled if it gets lost. It is removed when the switch reconnects or the
    * leader changes, unless it expires sooner.

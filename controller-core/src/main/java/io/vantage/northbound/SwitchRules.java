@@ -4,7 +4,6 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.FlowState;
 import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What a {@link RuleReconciler} remembers of one switch. Confined to the app's thread. */
 final class SwitchRules {
@@ -28,7 +27,10 @@ final class SwitchRules {
 
   /** Computes the outdated rules, and returns how the replicated state differs from them. */
   RuleChanges update(
-      AppContext context, SwitchInfo sw, Supplier<DesiredRules> ofSwitch, HostRules hostRules) {
+      AppContext context,
+      SwitchInfo sw,
+      UnaryOperator<DesiredRules> ofSwitch,
+      HostRules hostRules) {
     boolean isComplete = isOutdated;
     if (isComplete) {
       outdatedHosts.addAll(hostRules.hostsOn(sw));
@@ -39,7 +41,8 @@ final class SwitchRules {
     if (isComplete) {
       keysByHost.clear();
     }
-    DesiredRules common = isComplete ? ofSwitch.get() : DesiredRules.NOTHING;
+    DesiredRules stored = isComplete ? context.rules().on(sw.id()) : DesiredRules.NOTHING;
+    DesiredRules common = isComplete ? ofSwitch.apply(stored) : DesiredRules.NOTHING;
     List<FlowRule> rules = new ArrayList<>(common.rules());
     Set<FlowKey> affected = new LinkedHashSet<>();
     for (HostKey host : hosts) {
@@ -56,19 +59,15 @@ final class SwitchRules {
     rules.replaceAll(
         rule -> rule.owner().equals(owner) ? rule : rule.toBuilder().owner(owner).build());
     return RuleChanges.between(
-        isComplete
-            ? DesiredRules.requestedBy(context.network(), sw.id(), owner)
-            : requested(context, affected),
+        isComplete ? stored : requested(context, affected),
         new DesiredRules(rules, common.meters(), common.groups()));
   }
 
   private static DesiredRules requested(AppContext context, Set<FlowKey> keys) {
     return DesiredRules.of(
         keys.stream()
-            .flatMap(key -> context.network().flow(key).stream())
-            .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
+            .flatMap(key -> context.rules().get(key).stream())
             .map(FlowEntry::rule)
-            .filter(rule -> rule.owner().equals(context.name()))
             .toList());
   }
 }

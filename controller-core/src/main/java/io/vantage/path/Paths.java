@@ -4,25 +4,22 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.Link;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.topology.Topology;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jgrapht.alg.util.UnionFind;
 
 /**
- * Finds shortest paths and flood trees in the current topology. A shortest path has the fewest
- * links, and ties are broken by the smallest ports, so that every replica finds the same path. They
- * are computed on first use, and cached until a switch or link changes. Thread-safe.
+ * Finds shortest paths in the current topology. A shortest path has the fewest links, and ties are
+ * broken by the smallest ports, so that every replica finds the same path. They are computed on
+ * first use, and cached until a switch or link changes. Thread-safe.
  */
 public final class Paths {
   private final Supplier<Topology> topology;
@@ -78,41 +75,6 @@ public final class Paths {
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
-  /** Returns the path that a flooded frame takes between two ports, if it gets there. */
-  public Optional<Path> flooded(ConnectPoint from, ConnectPoint to) {
-    return routes().floodMesh.get().shortest(from, to);
-  }
-
-  /**
-   * Returns whether flooded frames may arrive at a port: it has no link, or one of the spanning
-   * tree.
-   */
-  public boolean receivesFloods(ConnectPoint port) {
-    SpanningTree tree = spanningTree();
-    return isEntry(port) || (tree.ports().contains(port) && !tree.leaves().contains(port));
-  }
-
-  /**
-   * Returns the port by which a flooded frame continues towards its receiver, or empty if this copy
-   * is on another branch of the tree. That is needed if the receiver is learned during the flood,
-   * and the shortest path leads back to where the frame came from.
-   */
-  public Optional<ConnectPoint> restOfFlood(ConnectPoint arrival, ConnectPoint receiver) {
-    return flooded(arrival, receiver)
-        .map(Path::firstOutput)
-        .filter(output -> !isEntry(arrival) && receivesFloods(arrival) && !output.equals(arrival));
-  }
-
-  /** Returns the link ports that carry floods, as the same instance until the topology changes. */
-  public SpanningTree spanningTree() {
-    return routes().spanningTree.get();
-  }
-
-  /** Returns the spanning tree of a snapshot of the topology. */
-  public SpanningTree spanningTree(Topology snapshot) {
-    return routes(snapshot).spanningTree.get();
-  }
-
   /**
    * Returns whether there is a path between two switches, so that their hosts share a broadcast
    * domain.
@@ -138,10 +100,7 @@ public final class Paths {
   }
 
   Routes routes() {
-    return routes(topology.get());
-  }
-
-  private Routes routes(Topology current) {
+    Topology current = topology.get();
     Routes known = newest;
     if (known != null && known.isValidFor(current)) {
       return known;
@@ -153,11 +112,8 @@ public final class Paths {
 
   /** The paths of one topology. */
   static final class Routes {
-    private final Topology topology;
+    final Topology topology;
     private final Supplier<Mesh> mesh = Suppliers.memoize(this::mesh);
-    private final Supplier<List<Link>> floodLinks = Suppliers.memoize(this::floodLinks);
-    private final Supplier<Mesh> floodMesh = Suppliers.memoize(this::floodMesh);
-    private final Supplier<SpanningTree> spanningTree = Suppliers.memoize(this::spanningTree);
 
     /** Maps each switch with a link to one representative switch of its connected component. */
     private final Supplier<Map<DatapathId, DatapathId>> components =
@@ -184,54 +140,6 @@ public final class Paths {
       UnionFind<DatapathId> components = new UnionFind<>(linked);
       topology.links().forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
       return Maps.toMap(linked, components::find);
-    }
-
-    /**
-     * Builds the spanning tree. A link to a disconnected switch gets no port in {@link
-     * SpanningTree#leaves}, because that switch may still flood.
-     */
-    private SpanningTree spanningTree() {
-      Set<ConnectPoint> ports = new HashSet<>();
-      floodLinks.get().forEach(link -> Collections.addAll(ports, link.from(), link.to()));
-      Set<ConnectPoint> leaves = new HashSet<>();
-      for (Link link : topology.links()) {
-        for (ConnectPoint port : List.of(link.from(), link.to())) {
-          if (!ports.contains(port) && isLeaf(port, ports)) {
-            leaves.add(port);
-          }
-        }
-      }
-      ports.addAll(leaves);
-      return new SpanningTree(
-          Collections.unmodifiableSet(ports), Collections.unmodifiableSet(leaves));
-    }
-
-    /**
-     * Returns whether the port is the first of several managed ones on a LAN that the tree does not
-     * reach.
-     */
-    private boolean isLeaf(ConnectPoint port, Set<ConnectPoint> tree) {
-      SortedSet<ConnectPoint> lanPorts = topology.portAndNeighbours(port);
-      List<ConnectPoint> managed =
-          lanPorts.stream().filter(each -> mesh.get().has(each.dpid())).toList();
-      return managed.size() > 1
-          && managed.get(0).equals(port)
-          && Collections.disjoint(tree, lanPorts);
-    }
-
-    /**
-     * Returns one direction of each link that carries floods. They form a spanning tree of each
-     * connected component, built breadth first from its smallest datapath ID. Only links that are
-     * known in both directions are used.
-     */
-    private List<Link> floodLinks() {
-      return mesh.get().spanningForest(link -> topology.links().contains(link.reversed()));
-    }
-
-    private Mesh floodMesh() {
-      SortedSet<Link> links = new TreeSet<>();
-      floodLinks.get().forEach(link -> Collections.addAll(links, link, link.reversed()));
-      return new Mesh(topology.connected(), links);
     }
   }
 }

@@ -15,7 +15,6 @@ import io.vantage.runtime.apps.AppRuntime;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.flooding.Edges;
-import io.vantage.runtime.flooding.FloodTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,21 +46,17 @@ public final class Convergence {
   private final NetworkView view;
   private final MasteredSwitches switches;
   private final Edges edges;
-  private final FloodTree floodTree;
+
   private final Apps apps;
 
   Convergence(
-      Cluster cluster,
-      NetworkView view,
-      MasteredSwitches switches,
-      Edges edges,
-      FloodTree floodTree,
-      Apps apps) {
+      Cluster cluster, NetworkView view, MasteredSwitches switches, Edges edges, Apps apps) {
+
     this.cluster = cluster;
     this.view = view;
     this.switches = switches;
     this.edges = edges;
-    this.floodTree = floodTree;
+
     this.apps = apps;
   }
 
@@ -124,7 +119,8 @@ public final class Convergence {
         .findFirst()
         .or(
             () ->
-                Optional.of("the spanning tree is changing").filter(any -> floodTree.isChanging()));
+                Optional.of("the spanning tree is changing")
+                    .filter(any -> edges.floodTree().isChanging()));
   }
 
   private Optional<String> workOn(DatapathId dpid) {

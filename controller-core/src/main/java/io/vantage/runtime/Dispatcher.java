@@ -24,9 +24,11 @@ import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.network.SharedPorts;
 import io.vantage.northbound.App;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
+import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
 import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.AppSettingsReader;
@@ -43,7 +45,6 @@ import io.vantage.runtime.delivery.PacketRouter;
 import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.runtime.flooding.DiscoveredPorts;
 import io.vantage.runtime.flooding.Edges;
-import io.vantage.runtime.flooding.FloodTree;
 import io.vantage.runtime.flooding.PortLists;
 import io.vantage.runtime.hosts.HostAging;
 import io.vantage.runtime.hosts.HostLearning;
@@ -81,7 +82,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   private static final int SWITCHES_PER_TICK = 500;
 
-  /** A change must be noticed well before {@link FloodTree#FORWARD_DELAY} has passed. */
+  /** A change must be noticed well before the forward delay of the {@link FloodTree} has passed. */
   private static final int MAX_TICKS_PER_TREE = 3;
 
   @VisibleForTesting final MasteredSwitches switches;
@@ -92,7 +93,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final NetworkView view;
   private final LongSupplier nanoTime;
   private final Edges edges;
-  private final FloodTree floodTree;
+  private final SharedPorts sharedPorts;
   private final PacketRouter router;
   private final Confirmations confirmations;
   private final HostProbes probes;
@@ -124,11 +125,17 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.view = network.view();
     this.nanoTime = time.nanoTime();
     this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
-    this.edges = new Edges(view::topology, paths, discovery);
+    this.sharedPorts = new SharedPorts(network);
+    this.edges =
+        new Edges(
+            view::topology,
+            paths,
+            discovery,
+            new FloodTree(view::topology, sharedPorts::all, this::areAllPartitionsLed, nanoTime));
     this.switches = new MasteredSwitches(new Masters(cluster, view));
-    this.floodTree = new FloodTree(paths::spanningTree, this::areAllPartitionsLed, nanoTime);
+
     ConflictDetection conflicts = new ConflictDetection(nanoTime);
-    this.router = new PacketRouter(cluster, switches, edges, floodTree, conflicts, nanoTime);
+    this.router = new PacketRouter(cluster, switches, edges, conflicts, nanoTime);
     this.confirmations = new Confirmations(view);
     this.probes =
         new HostProbes(
@@ -164,7 +171,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
                     settings,
                     confirmations,
                     timer));
-    this.convergence = new Convergence(cluster, view, switches, edges, floodTree, apps);
+    this.convergence = new Convergence(cluster, view, switches, edges, apps);
   }
 
   private void onProbeResult(Host host, boolean answered) {
@@ -203,12 +210,13 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private void tick() {
     if (ticks % Math.min(MAX_TICKS_PER_TREE, 1 + view.assignments().size() / SWITCHES_PER_TICK)
         == 0) {
-      attempt("follow the spanning tree", this::updateSpanningTree);
+      attempt("follow the spanning tree", edges.floodTree()::openPorts);
     }
     attempt("deliver waiting packets", router::retry);
     attempt("check the memory", this::checkMemory);
     attempt("release the packets of late apps", apps::releaseLatePackets);
     if (++ticks % TICKS_PER_SECOND == 0) {
+      attempt("record unmanaged switches", () -> sharedPorts.check(edges.discovery()::medium));
       attempt("age out hosts", aging::tick);
       attempt("limit the number of hosts per port", hosts::enforceHostLimit);
     }
@@ -217,10 +225,6 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private boolean areAllPartitionsLed() {
     return cluster.partitions().values().stream()
         .allMatch(log -> log.leadership().leader().isPresent());
-  }
-
-  private void updateSpanningTree() {
-    var unused = floodTree.openPorts();
   }
 
   private void onEvent(NetworkEvent event) {
@@ -323,7 +327,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
         channel,
         () -> partition.leadsIn(confirmed.term()),
         view,
-        new PortLists(channel.dpid(), edges, floodTree::openPorts),
+        new PortLists(channel.dpid(), edges),
         new SenderFilter(edges, nanoTime, this::offer)::filter,
         router,
         interceptors,

@@ -23,6 +23,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.TestNetwork;
 import io.vantage.southbound.Cookies;
 import io.vantage.southbound.SwitchChannel;
@@ -105,7 +106,7 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
                 .actions(new Action.PopVlan())
                 .gotoTable(table + 1)
                 .build())
-        .filter(rule -> description().supportsPolicyTables());
+        .filter(rule -> description().hasAllTables());
   }
 
   private FlowRule probeReplyRule() {
@@ -117,7 +118,11 @@ final class FakeSwitch implements SwitchChannel, Datapath.Outlet {
   }
 
   private FlowRule.Builder baseRule(int table) {
-    return FlowRule.on(id).table(table).priority(0).owner("core");
+    return FlowRule.on(id)
+        .table(table)
+        .priority(0)
+        .owner("core")
+        .purpose(Purpose.plumbing("table miss"));
   }
 
   Collection<FlowRule> rules() {

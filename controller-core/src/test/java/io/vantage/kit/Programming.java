@@ -54,6 +54,15 @@ final class Programming {
       refusing.add(dpid);
     } else {
       refusing.remove(dpid);
+      // A real master sends a rule again that has failed for lack of room.
+      for (FlowEntry entry :
+          network.view().flows(dpid, each -> each.cause() == FailureCause.REJECTED_TEMPORARILY)) {
+        follow(
+            new NetworkEvent.FlowChanged(
+                NetworkEvent.Change.PUT,
+                new FlowEntry(
+                    entry.rule(), FlowState.PENDING_ADD, FailureCause.NONE, "", entry.revision())));
+      }
     }
   }
 

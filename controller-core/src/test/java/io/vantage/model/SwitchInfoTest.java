@@ -22,12 +22,9 @@ class SwitchInfoTest {
 
   @Test
   void shouldHaveATableForEachStage() {
-    SwitchInfo sw = switchInfo(OpenFlowVersion.OF_1_3, 6);
+    SwitchInfo sw = switchInfo(OpenFlowVersion.OF_1_3, 17);
 
-    assertThat(Arrays.stream(Stage.values()).map(sw::table))
-        .containsExactly(0, 1, 2, 3, 4, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5);
-    assertThat(Stage.values())
-        .allMatch(stage -> switchInfo(OpenFlowVersion.OF_1_3, 17).table(stage) == stage.ordinal());
+    assertThat(Stage.values()).allMatch(stage -> sw.table(stage) == stage.ordinal());
     assertThat(sw.tableAfter(Stage.ACCESS)).isEqualTo(sw.table(Stage.LIMITS));
     assertThat(sw.tableAfter(Stage.SERVICES)).isEqualTo(sw.table(Stage.FORWARDING));
   }
@@ -36,11 +33,10 @@ class SwitchInfoTest {
   void shouldKeepOneTableWhereThereAreTooFew() {
     for (SwitchInfo sw :
         new SwitchInfo[] {
-          switchInfo(OpenFlowVersion.OF_1_3, 5), switchInfo(OpenFlowVersion.OF_1_0, 254)
+          switchInfo(OpenFlowVersion.OF_1_3, 16), switchInfo(OpenFlowVersion.OF_1_0, 254)
         }) {
-      assertThat(sw.supportsPolicyTables()).isFalse();
+      assertThat(sw.hasAllTables()).isFalse();
       assertThat(Arrays.stream(Stage.values()).map(sw::table)).containsOnly(0);
-      assertThat(sw.tableAfter(Stage.ACCESS)).as("a table it cannot have").isEqualTo(5);
     }
   }
 }

@@ -178,7 +178,8 @@ class PathsTest {
       assertThat(arrivals.values()).containsOnly(1);
       for (DatapathId end : topology.switches().keySet()) {
         Optional<Path> way =
-            paths.flooded(new ConnectPoint(start, HOST_PORT), new ConnectPoint(end, HOST_PORT));
+            treeOf(paths)
+                .path(new ConnectPoint(start, HOST_PORT), new ConnectPoint(end, HOST_PORT));
         assertThat(way.isPresent()).isEqualTo(arrivals.containsKey(end));
         way.ifPresent(path -> assertConnected(path, topology));
         assertThat(way.stream().flatMap(path -> path.links().stream()))
@@ -257,14 +258,16 @@ class PathsTest {
     return builder.build();
   }
 
-  /** Returns the port for hosts and the ports of the spanning tree, without its leaves. */
+  /** Returns the port for hosts and the ports of the spanning tree. */
   private static Set<Integer> floodPorts(Paths paths, DatapathId dpid) {
-    SpanningTree tree = paths.spanningTree();
+    SpanningTree tree = treeOf(paths);
     return Stream.concat(
             Stream.of(HOST_PORT),
-            tree.ports().stream()
-                .filter(port -> port.dpid().equals(dpid) && !tree.leaves().contains(port))
-                .map(ConnectPoint::port))
+            tree.ports.stream().filter(port -> port.dpid().equals(dpid)).map(ConnectPoint::port))
         .collect(Collectors.toSet());
+  }
+
+  private static SpanningTree treeOf(Paths paths) {
+    return new SpanningTree(paths.routes().topology, Set.of(), List.of());
   }
 }

@@ -27,6 +27,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.vantage.apps.policy.Findings;
+import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
 import io.vantage.openflow.gateway.GatewaySwitch;
@@ -117,6 +119,40 @@ class ArchitectureTest {
               "com.fasterxml.jackson..",
               "org.slf4j..",
               "java..");
+
+  /** The tracer and the shared packages must not know an app either. */
+  @ArchTest
+  static final ArchRule SHOULD_LET_APPS_KNOW_EACH_OTHER_ONLY_BY_FACTS =
+      slices()
+          .matching("io.vantage.apps.(*)..")
+          .should()
+          .notDependOnEachOther()
+          .ignoreDependency(
+              DescribedPredicate.alwaysTrue(),
+              resideInAnyPackage("..apps.facts", "..apps.support", "..apps.policy"));
+
+  /**
+   * An app reads rules through {@code AppContext.rules()}. The exceptions treat all owners alike.
+   */
+  @ArchTest
+  static final ArchRule SHOULD_LET_APPS_READ_ONLY_THEIR_OWN_RULES =
+      noClasses()
+          .that()
+          .resideInAPackage("io.vantage.apps..")
+          .and()
+          .resideOutsideOfPackages("..verification", "..fragments")
+          .and()
+          .doNotBelongToAnyOf(Findings.class, RuleConflicts.class)
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "it shows the rules of other apps",
+                  access ->
+                      access
+                          .getTarget()
+                          .getFullName()
+                          .matches(
+                              ".*\\b(NetworkView\\.flows?|DesiredRules\\.(rulesOn|requestedBy|entries)|FlowChanged\\.entry|(FlowRule|Stage)\\.owner)\\(.*")));
 
   @ArchTest
   static final ArchRule SHOULD_WIRE_THE_ENGINE_IN_THE_COMPOSITION_ROOT_ONLY =

@@ -8,10 +8,7 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.apps.support.Tracking;
-import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.Match;
-import io.vantage.model.rule.MatchField;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -41,40 +38,13 @@ record AccessRule(boolean allow, boolean onlyReplies, TrafficSelector traffic, l
         RuleList.cookie(action + traffic.identity()));
   }
 
-  /**
-   * Returns the matches of this rule on a switch. If the switch cannot match all conditions, as
-   * OpenFlow 1.0 cannot for IPv6, a deny rule matches more packets than it should, and an allow
-   * rule fewer.
-   */
-  List<Match> matches(SwitchInfo sw, NamedHosts hosts) {
-    TrafficSelector supported = sw.canResubmit() ? traffic : traffic.withoutExtensions();
-    if (allow && !supported.equals(traffic)) {
-      return List.of();
-    }
-    List<Match> matches = supported.matches(hosts, /* strict= */ allow);
-    if (onlyReplies) {
-      return sw.tracksConnections()
-          ? matches.stream()
-              .flatMap(match -> Stream.of(match.and(Tracking.REPLY), match.and(Tracking.RELATED)))
-              .toList()
-          : List.of();
-    } else if (sw.version() != OpenFlowVersion.OF_1_0) {
-      return matches;
-    }
-    return matches.stream()
-        .filter(match -> !allow || withoutIpv6Fields(match).equals(match))
-        .map(AccessRule::withoutIpv6Fields)
-        .distinct()
-        .toList();
-  }
-
-  private static Match withoutIpv6Fields(Match match) {
-    return match.fields().contains(MatchField.IPV6)
-        ? new Match(
-            match.fields().stream()
-                .filter(each -> !each.field().protocol().isAboveEthernet())
-                .toList())
-        : match;
+  List<Match> matches(NamedHosts hosts) {
+    List<Match> matches = traffic.matches(hosts, /* strict= */ allow);
+    return onlyReplies
+        ? matches.stream()
+            .flatMap(match -> Stream.of(match.and(Tracking.REPLY), match.and(Tracking.RELATED)))
+            .toList()
+        : matches;
   }
 
   /** Returns whether this rule decides about all packets that a later one selects. */

@@ -4,11 +4,12 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
-import io.vantage.model.OpenFlowVersion;
+import io.vantage.model.Host;
 import io.vantage.model.layout.Stage;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
@@ -17,13 +18,14 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Facts;
+import io.vantage.northbound.Input;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * Drops IP traffic on the switches according to an access control list (ACL). The first matching
@@ -35,9 +37,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * with such a rule is applied only where a packet enters the network. Later switches just remember
  * the connection, so the two directions may take different paths.
  *
- * <p>A switch with a single flow table cannot pass an allowed packet on to a next table. On such a
- * switch, a packet that matches an allow rule and also a later deny rule is forwarded by the
- * controller.
+ * <p>A switch that cannot enforce the denials forwards nothing.
  */
 @AutoService(App.class)
 public final class Acl implements App {
@@ -66,16 +66,6 @@ public final class Acl implements App {
       rules = List.copyOf(rules);
     }
 
-    /** Returns the number of each line, counted from 1, by the cookie of its flow rules. */
-    public Map<Long, Integer> lineNumbers() {
-      Map<Long, Integer> byCookie = new HashMap<>();
-      int number = 1;
-      for (AccessRule rule : parse(rules)) {
-        byCookie.putIfAbsent(rule.cookie(), number++);
-      }
-      return byCookie;
-    }
-
     private static List<AccessRule> parse(List<String> rules) {
       return SettingLine.parseAll("rules", rules, MAX_RULES, AccessRule::parse);
     }
@@ -101,18 +91,13 @@ public final class Acl implements App {
             }
             earlier.add(rule);
           });
-      if (parse(rules).stream().dropWhile(rule -> !rule.allow()).anyMatch(rule -> !rule.allow())) {
+      if (!parse(rules).stream().allMatch(AccessRule::allow)) {
         findings.checkSwitches(
-            sw -> !sw.supportsPolicyTables(),
-            "allowed packets that a later deny matches go through the controller, which is slow");
+            switches.equals(ALL)
+                ? "Nothing is forwarded there"
+                : "Nothing is forwarded there, unless all ports have links");
       }
-      findings.checkSwitches(
-          sw -> sw.version() == OpenFlowVersion.OF_1_0,
-          "a deny ignores the addresses, protocol and ports of IPv6 packets, so it may drop all of them");
-      if (parse(rules).stream().anyMatch(AccessRule::onlyReplies)) {
-        findings.requireConnectionTracking("allow reply");
-      }
-      findings.checkBypasses(Stage.ACCESS);
+      findings.checkOtherRules(Stage.ACCESS);
       return findings.finish(NAME);
     }
   }
@@ -129,32 +114,40 @@ public final class Acl implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = RuleReconciler.onLeader(context, RuleList::isAffectedBy);
-    NamedHosts hosts = new NamedHosts(context, reconciler::request);
+    Policy policy = new Policy(context, "the firewall");
     AtomicReference<List<AccessRule>> current = new AtomicReference<>(List.of());
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.HostChanged changed
-              && current.get().stream()
-                  .flatMap(AccessRule::deniedReceivers)
-                  .anyMatch(to -> to.includes(changed.host()))) {
-            reconciler.request();
-          }
-        });
+    Facts<FilteredPort> filtered = new Facts<>(context, FilteredPort.class);
+    Predicate<Host> isOrWasDenied =
+        host ->
+            filtered.all().contains(new FilteredPort(host.location()))
+                || current.get().stream()
+                    .flatMap(AccessRule::deniedReceivers)
+                    .anyMatch(to -> to.includes(host));
+    Input receivers =
+        Input.events(
+            event ->
+                event instanceof NetworkEvent.HostChanged changed
+                    && isOrWasDenied.test(changed.host()));
+    policy.reconciler.dependsOn(receivers);
+    FactPublisher facts = new FactPublisher(context, Input.WIRING, receivers);
     context.intercept(new ReceiverGuard(context));
     context.configure(
         Settings.DEFAULT,
         settings -> {
           List<AccessRule> rules = Settings.parse(settings.rules);
           current.set(rules);
-          hosts.track(rules.stream().map(AccessRule::traffic));
+          policy.setLines(
+              settings.rules,
+              Lists.transform(rules, AccessRule::cookie),
+              rules.stream().map(AccessRule::traffic));
+          facts.setDesired(() -> ReceiverRules.facts(rules, context.network().topology()));
           boolean everywhere = settings.switches.equals(ALL);
           // A switch also counts as an edge switch if its edge ports are down, because the rules
           // must be in place before a host sends its first packet.
-          reconciler.setDesired(
+          policy.reconciler.setDesired(
               (sw, topology) ->
-                  everywhere || RuleReconciler.isAtEdge(context, sw, topology, port -> true)
-                      ? new AclRules(context.network(), sw, rules, hosts).all()
+                  everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
+                      ? new AclRules(topology, sw, rules, policy).all()
                       : DesiredRules.NOTHING);
         });
   }

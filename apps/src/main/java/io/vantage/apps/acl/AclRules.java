@@ -2,13 +2,12 @@ package io.vantage.apps.acl;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
-import io.vantage.apps.policy.NamedHosts;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.Tracking;
 import io.vantage.apps.support.Tracking.Zone;
-import io.vantage.model.PortNumbers;
+import io.vantage.model.MacAddress;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
@@ -17,54 +16,66 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
-import io.vantage.network.NetworkView;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Computes the flow rules of an access list on one switch. Runs on the app's thread. */
-record AclRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
   static final int EXEMPT = TRACK + 2;
 
-  private static final MatchField TO_ROUTER = Field.ETH_DST.is(RouterLayout.MAC);
-  private static final MatchField FROM_ROUTER = Field.ETH_SRC.is(RouterLayout.MAC);
+  private static final Purpose TRACKING = Purpose.plumbing("connection tracking for 'allow reply'");
+  static final Purpose DISCOVERY =
+      Purpose.plumbing("neighbour discovery, which the firewall always allows");
 
   DesiredRules all() {
-    Set<FlowRule> all = new LinkedHashSet<>(lines().rules(view));
+    if (!sw.hasOvsExtensions()) {
+      return denies() ? Policy.block(sw, Stage.ACCESS, Acl.NAME) : DesiredRules.NOTHING;
+    }
+    Optional<MatchField> routed = policy.hosts.gatewayMac().map(Field.ETH_SRC::is);
+    Set<FlowRule> all = new LinkedHashSet<>(lines().rules());
     if (isStateful()) {
       Stream.of(MatchField.IPV4, MatchField.IPV6)
           .flatMap(family -> trackingRules(Match.of(family)))
           .forEach(rule -> all.add(rule.build()));
-    } else if (denies() && sw.supportsPolicyTables() && hosts.hasRouter()) {
+    } else if (denies() && routed.isPresent()) {
       // The first switch has checked these. Now they have the MAC address of their next hop, which
       // is not their receiver.
-      fromLinks().forEach(link -> all.add(pass(EXEMPT, Match.of(link, FROM_ROUTER)).build()));
+      fromLinks()
+          .forEach(
+              link ->
+                  all.add(
+                      pass(EXEMPT, Match.of(link, routed.get()))
+                          .purpose(
+                              Purpose.plumbing(
+                                  "routed packets that their first switch has checked"))
+                          .build()));
     }
-    if (sw.supportsPolicyTables() && (isStateful() || dropsNeighbourDiscovery(all))) {
-      Neighbours.DISCOVERY.forEach(match -> all.add(pass(EXEMPT, match).build()));
+    if (isStateful() || dropsNeighbourDiscovery(all)) {
+      Neighbours.DISCOVERY.forEach(
+          match -> all.add(pass(EXEMPT, match).purpose(DISCOVERY).build()));
     }
-    if (sw.canResubmit()) {
-      all.addAll(new ReceiverRules(view, sw, rules, hosts).all());
-    }
+    all.addAll(new ReceiverRules(topology, sw, rules, policy).all());
     return DesiredRules.of(List.copyOf(all));
   }
 
   private static boolean dropsNeighbourDiscovery(Set<FlowRule> flows) {
     return flows.stream()
-        .filter(flow -> flow.actions().isEmpty() && flow.gotoTable().isEmpty())
+        .filter(FlowRule::drops)
         .filter(flow -> flow.match().get(Field.METADATA).isEmpty()) // not a fragment rule
         .anyMatch(flow -> Neighbours.DISCOVERY.stream().anyMatch(flow.match()::overlaps));
   }
 
   private boolean isStateful() {
-    return sw.tracksConnections() && rules.stream().anyMatch(AccessRule::onlyReplies);
+    return rules.stream().anyMatch(AccessRule::onlyReplies);
   }
 
   private boolean denies() {
@@ -80,25 +91,27 @@ record AclRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHo
         fromLinks().map(link -> pass(EXEMPT, ip.and(link)).actions(Tracking.REMEMBER)),
         Stream.of(lookUp(TRACK, ip, Zone.ALLOWED), pass(1, ip).actions(Tracking.REMEMBER)),
         remember(EXEMPT, ip, List.of(Zone.ALLOWED)),
-        hosts.hasRouter() ? routedTrackingRules(ip) : Stream.empty());
+        policy.hosts.gatewayMac().stream().flatMap(gateway -> routedTrackingRules(ip, gateway)));
   }
 
   /**
    * A packet to the router is a reply only if the router has passed its request. Otherwise, a host
    * could open the firewall by sending itself a request in the name of another subnet.
    */
-  private Stream<FlowRule.Builder> routedTrackingRules(Match ip) {
+  private Stream<FlowRule.Builder> routedTrackingRules(Match ip, MacAddress gateway) {
+    MatchField routed = Field.ETH_SRC.is(gateway);
     return Streams.concat(
-        Stream.of(lookUp(TRACK + 1, ip.and(TO_ROUTER), Zone.ROUTED)),
-        remember(EXEMPT + 3, ip.and(FROM_ROUTER), List.of(Zone.ALLOWED, Zone.ROUTED)),
-        view.topology().portsOf(sw.id()).stream()
-            .filter(port -> !view.topology().hasLinkTo(port.connectPoint()))
+        Stream.of(lookUp(TRACK + 1, ip.and(Field.ETH_DST.is(gateway)), Zone.ROUTED)),
+        remember(EXEMPT + 3, ip.and(routed), List.of(Zone.ALLOWED, Zone.ROUTED)),
+        topology.portsOf(sw.id()).stream()
+            .filter(port -> !topology.hasLinkTo(port.connectPoint()))
             .map(
                 port ->
                     rule(
-                        Stage.ACCESS,
-                        TableLayout.EVASION_PRIORITY,
-                        Match.of(Field.IN_PORT.is(port.number()), FROM_ROUTER))));
+                            Stage.ACCESS,
+                            TableLayout.EVASION_PRIORITY,
+                            Match.of(Field.IN_PORT.is(port.number()), routed))
+                        .purpose(Purpose.internal("hosts that spoof a gateway's MAC address"))));
   }
 
   private FlowRule.Builder lookUp(int priority, Match packets, Zone zone) {
@@ -124,7 +137,7 @@ record AclRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHo
 
   /** Selects the ports whose packets have passed another switch of ours. */
   private Stream<MatchField> fromLinks() {
-    Topology topology = view.topology();
+
     return topology.linksTo(sw.id()).stream()
         .filter(
             link ->
@@ -138,35 +151,22 @@ record AclRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHo
   }
 
   private FlowRule.Builder rule(Stage stage, int priority, Match match) {
-    return DesiredRules.rule(sw, stage, priority, match, Acl.NAME);
+    return DesiredRules.rule(sw, stage, priority, match, TRACKING);
   }
 
   private RuleList lines() {
     List<Action> onAllow = isStateful() ? List.of(Tracking.REMEMBER) : List.of();
-    RuleList list = new RuleList(sw, Stage.ACCESS, Acl.NAME);
-    List<List<Match>> matches = rules.stream().map(rule -> rule.matches(sw, hosts)).toList();
-    for (int index = 0; index < rules.size(); index++) {
-      AccessRule rule = rules.get(index);
-      if (!rule.allow()) {
-        list.add(rule.cookie(), matches.get(index), drop -> {});
-      } else if (sw.supportsPolicyTables()) {
-        list.add(
-            rule.cookie(),
-            matches.get(index),
-            pass -> pass.actions(onAllow).gotoTable(sw.tableAfter(Stage.ACCESS)));
-      } else {
-        List<Match> denied =
-            IntStream.range(index, rules.size())
-                .filter(later -> !rules.get(later).allow())
-                .boxed()
-                .flatMap(later -> matches.get(later).stream())
-                .toList();
-        List<Match> exceptions =
-            matches.get(index).stream()
-                .filter(match -> denied.stream().anyMatch(match::overlaps))
-                .toList();
-        list.add(rule.cookie(), exceptions, pass -> pass.output(PortNumbers.CONTROLLER));
-      }
+    RuleList list = new RuleList(sw, Stage.ACCESS, policy);
+    for (AccessRule rule : rules) {
+      list.add(
+          rule.cookie(),
+          policy.purposeOf(rule.cookie()),
+          rule.matches(policy.hosts),
+          flow -> {
+            if (rule.allow()) {
+              flow.actions(onAllow).gotoTable(sw.tableAfter(Stage.ACCESS));
+            }
+          });
     }
     if (denies()) {
       list.dropDoubleTags();

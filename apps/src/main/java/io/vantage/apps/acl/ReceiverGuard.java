@@ -1,6 +1,5 @@
 package io.vantage.apps.acl;
 
-import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetHeader;
@@ -10,36 +9,23 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Egress;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** Applies the {@link ReceiverRules} to the frames of hosts that an app floods. Thread-safe. */
 final class ReceiverGuard implements PacketInterceptor {
-  private final NetworkView view;
 
   /** The rules of each switch, by descending priority. */
-  private final Map<DatapathId, List<FlowRule>> cache = new ConcurrentHashMap<>();
+  private final Function<DatapathId, List<FlowRule>> filters;
 
   ReceiverGuard(AppContext context) {
-    view = context.network();
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged changed) {
-            FlowRule rule = changed.entry().rule();
-            ForwardingLayout.guardedPort(rule).ifPresent(port -> cache.remove(rule.dpid()));
-          } else if (event instanceof NetworkEvent.SwitchChanged
-              || event instanceof NetworkEvent.PartitionRestored
-              || event instanceof NetworkEvent.MoveEnded) {
-            cache.clear();
-          }
-        });
+    OwnRules own = context.rules();
+    filters =
+        own.cache(ReceiverRules::isFilter, dpid -> own.on(dpid, ReceiverRules::isFilter).toList());
   }
 
   @Override
@@ -54,13 +40,7 @@ final class ReceiverGuard implements PacketInterceptor {
         || Frames.isOwn(new MacAddress(EthernetHeader.src(frame)))) {
       return actions;
     }
-    List<FlowRule> rules =
-        cache.computeIfAbsent(
-            dpid,
-            id ->
-                DesiredRules.rulesOn(
-                        view, id, rule -> ForwardingLayout.guardedPort(rule).isPresent())
-                    .toList());
+    List<FlowRule> rules = filters.apply(dpid);
     return rules.isEmpty()
         ? actions
         : actions.stream()

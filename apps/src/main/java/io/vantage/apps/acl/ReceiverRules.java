@@ -1,9 +1,9 @@
 package io.vantage.apps.acl;
 
+import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.policy.Endpoint;
-import io.vantage.apps.policy.NamedHosts;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
-import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -15,9 +15,11 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
-import io.vantage.network.NetworkView;
+import io.vantage.model.rule.Purpose;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,34 +27,55 @@ import java.util.stream.Stream;
 /**
  * Stops broadcasts and multicasts from reaching the hosts that the access list protects. Such a
  * frame does not name its receivers, so the list is applied once more at their ports, as if the
- * frame were addressed to the hosts there. The app "forwarding" sends its floods through these
- * rules, and {@link ReceiverGuard} applies them to packet-outs.
+ * frame were addressed to the hosts there. Each {@link FilteredPort} leads the floods of the
+ * switches through these rules, and {@link ReceiverGuard} applies them to packet-outs.
  */
-record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, NamedHosts hosts) {
+record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   /** All multicast addresses, and the two broadcast addresses of IPv4. */
   private static final List<IpPrefix> MULTICAST_AND_BROADCAST =
       List.of(IpPrefix.parse("224.0.0.0/3"), IpPrefix.parse("0.0.0.0"), IpPrefix.parse("ff00::/8"));
 
+  static Stream<FilteredPort> facts(List<AccessRule> rules, Topology topology) {
+    return filtered(topology.ports().values(), denied(rules), topology).map(FilteredPort::new);
+  }
+
+  private static List<Endpoint> denied(List<AccessRule> rules) {
+    return rules.stream().flatMap(AccessRule::deniedReceivers).distinct().toList();
+  }
+
+  private static Stream<ConnectPoint> filtered(
+      Collection<Port> ports, List<Endpoint> denied, Topology topology) {
+    return ports.stream()
+        .map(Port::connectPoint)
+        .filter(port -> !topology.hasLinkFrom(port))
+        .filter(
+            port ->
+                topology.hostsAt(port).stream()
+                    .anyMatch(host -> denied.stream().anyMatch(to -> to.includes(host))));
+  }
+
+  /** Returns whether a rule of this app filters the floods to a port. */
+  static boolean isFilter(FlowRule rule) {
+    return rule.table() == Stage.RECEIVERS.ordinal() && rule.match().get(Field.IN_PORT).isPresent();
+  }
+
   List<FlowRule> all() {
-    List<Endpoint> denied = rules.stream().flatMap(AccessRule::deniedReceivers).distinct().toList();
+    List<Endpoint> denied = denied(rules);
     List<ConnectPoint> portsWithDeniedReceivers =
-        view.topology().portsOf(sw.id()).stream()
-            .map(Port::connectPoint)
-            .filter(port -> !view.topology().hasLinkFrom(port))
-            .filter(port -> denied.stream().anyMatch(to -> hostsAt(port).anyMatch(to::includes)))
-            .toList();
-    RuleList list = new RuleList(sw, Stage.RECEIVERS, Acl.NAME);
+        filtered(topology.portsOf(sw.id()), denied, topology).toList();
+    RuleList list = new RuleList(sw, Stage.RECEIVERS, policy);
     for (AccessRule rule : rules) {
       list.add(
           rule.cookie(),
+          Purpose.internal("floods for " + policy.purposeOf(rule.cookie()).text()),
           portsWithDeniedReceivers.stream().flatMap(port -> matches(rule, port)).toList(),
           flow -> {
             if (rule.allow()) {
-              flow.output(ForwardingLayout.guardedPort(flow.build()).orElseThrow());
+              flow.output(flow.build().match().get(Field.IN_PORT).orElseThrow().number());
             }
           });
     }
-    List<FlowRule> all = new ArrayList<>(list.rules(view));
+    List<FlowRule> all = new ArrayList<>(list.rules());
     for (ConnectPoint port : portsWithDeniedReceivers) {
       Neighbours.DISCOVERY.forEach(
           match ->
@@ -77,7 +100,7 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
                 destinationAt(port, direction.dst(), rule)
                     .map(to -> direction.between(direction.src(), to))
                     .stream())
-        .flatMap(direction -> direction.matches(hosts, /* strict= */ rule.allow()).stream())
+        .flatMap(direction -> direction.matches(policy.hosts, /* strict= */ rule.allow()).stream())
         .distinct()
         .map(match -> match.and(Field.IN_PORT.is(port.port())));
   }
@@ -115,14 +138,15 @@ record ReceiverRules(NetworkView view, SwitchInfo sw, List<AccessRule> rules, Na
                 Field.ETH_DST.is(host.mac()),
                 groups.isV4() ? MatchField.IPV4 : MatchField.IPV6,
                 Field.IP_DST.is(groups)))
+        .purpose(Purpose.internal("IP multicasts in frames to " + host.mac()))
         .build();
   }
 
   private FlowRule.Builder ruleAboveTheList(Stage stage, Match match) {
-    return DesiredRules.rule(sw, stage, AclRules.EXEMPT + 1, match, Acl.NAME);
+    return DesiredRules.rule(sw, stage, AclRules.EXEMPT + 1, match, AclRules.DISCOVERY);
   }
 
   private Stream<Host> hostsAt(ConnectPoint port) {
-    return view.topology().hostsAt(port).stream();
+    return topology.hostsAt(port).stream();
   }
 }

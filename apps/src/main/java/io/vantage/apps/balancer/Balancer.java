@@ -18,9 +18,8 @@ import java.util.Optional;
  * group, and rewrites the destination of the packets. From there on they are forwarded like any
  * other packets. The backend's switch restores the virtual address in the replies.
  *
- * <p>If the client's switch can send a packet through its tables again, rewritten packets take a
- * {@link SecondPass} through its tables, so that the access list, rate limits and mirrors apply to
- * the real address.
+ * <p>Rewritten packets take a {@link SecondPass} through the tables, so that the access list, rate
+ * limits and mirrors apply to the real address.
  */
 @AutoService(App.class)
 public final class Balancer implements App {
@@ -62,9 +61,7 @@ public final class Balancer implements App {
       }
       Findings findings = new Findings(network, "services");
       findings.forEachLine(services, Service::parse, service -> service.check(findings));
-      findings.checkSwitches(
-          sw -> !sw.supportsPolicyTables(),
-          "hosts there can neither use services nor provide them");
+      findings.checkSwitches("Hosts there can neither use services nor provide them");
       return findings.finish(NAME);
     }
   }

@@ -47,20 +47,15 @@ final class HealthChecks {
    * Has an entry for each healthy server. A server is a backend's address and, for a TCP service,
    * its TCP port, such as {@code 10.0.0.1:80}. The values are unused.
    */
-  private final AppMap<String> healthy;
+  final AppMap<String> healthy;
 
   private final ConcurrentMap<String, Integer> unansweredProbes = new ConcurrentHashMap<>();
   private final ExpiringSet<String> recentlySearched;
 
-  /**
-   * Creates the health checks.
-   *
-   * @param onChange is called when a backend becomes healthy or unhealthy
-   */
-  HealthChecks(AppContext context, Runnable onChange) {
+  HealthChecks(AppContext context) {
     this.context = context;
     this.healthy = context.map("serving", Function.identity(), Function.identity());
-    healthy.onChange((server, value) -> onChange.run());
+
     this.recentlySearched = new ExpiringSet<>(MAX_SEARCHED, SEARCH_INTERVAL, context::nanoTime);
   }
 

@@ -1,8 +1,8 @@
 package io.vantage.apps.balancer;
 
-import com.google.common.collect.Lists;
+import io.vantage.apps.facts.ServiceAddress;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.SecondPass;
-import io.vantage.apps.support.AddressResponder;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -25,13 +25,14 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
-import io.vantage.path.Path;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ final class LoadBalancer {
   private final AppContext context;
   private final HealthChecks checks;
   private final RuleReconciler reconciler;
+  private final FactPublisher facts;
   private final Neighbours neighbours;
   private volatile long nextCheckNanos;
   private volatile long settingsChangedNanos;
@@ -68,8 +70,10 @@ final class LoadBalancer {
   LoadBalancer(AppContext context) {
     this.context = context;
     neighbours = new Neighbours(context);
-    reconciler = RuleReconciler.onLeader(context, CoalescingTask::isTopologyChange);
-    checks = new HealthChecks(context, reconciler::request);
+    checks = new HealthChecks(context);
+    facts = new FactPublisher(context);
+    reconciler =
+        RuleReconciler.onLeader(context).dependsOn(Input.TOPOLOGY, Input.map(checks.healthy));
   }
 
   void start() {
@@ -84,6 +88,12 @@ final class LoadBalancer {
     nextCheckNanos = context.nanoTime();
     services = Balancer.Settings.parse(changed.services());
     settingsChangedNanos = context.nanoTime();
+    facts.setDesired(
+        () ->
+            services.stream()
+                .flatMap(
+                    each ->
+                        Stream.of(new ServiceAddress(each.address()), each.responder().fact())));
     reconciler.setDesired(this::desiredRules);
     context.schedule(FIRST_CHECK_TIMEOUT, reconciler::request);
     if (context.leadsCluster()) {
@@ -112,19 +122,19 @@ final class LoadBalancer {
   }
 
   private DesiredRules desiredRules(SwitchInfo sw, Topology topology) {
-    if (!sw.supportsPolicyTables()) {
+    if (!sw.hasOvsExtensions()) {
       return DesiredRules.NOTHING;
     }
     // Keep the current rules. No path from a disconnected switch is known, so new rules cannot be
     // computed, but the current ones may still work.
     if (!sw.connected() || awaitsFirstCheck()) {
-      return DesiredRules.requestedBy(context.network(), sw.id(), Balancer.NAME);
+      return context.rules().on(sw.id());
     }
-    boolean isEdgeSwitch = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
+    boolean isEdgeSwitch = Policy.isAtEdge(context, sw, topology, Port::up);
     List<FlowRule> rules = new ArrayList<>();
     List<Group> groups = new ArrayList<>();
-    if (isEdgeSwitch && sw.canResubmit() && !services.isEmpty()) {
-      rules.addAll(SecondPass.rules(sw, Balancer.NAME));
+    if (isEdgeSwitch && !services.isEmpty()) {
+      rules.addAll(SecondPass.rules(sw));
     }
     for (Service service : services) {
       Map<Backend, Group.Bucket> bucketByBackend = new HashMap<>();
@@ -133,18 +143,23 @@ final class LoadBalancer {
             backend
                 .host(topology)
                 .filter(found -> Neighbours.isReachable(found, topology, context.paths()))
-                // Table 0 means that the backend's switch has no table for services.
-                .filter(found -> topology.table(found.location().dpid(), Stage.SERVICES) > 0);
+                .filter(
+                    found -> topology.switches().get(found.location().dpid()).hasOvsExtensions());
         if (host.filter(found -> found.location().dpid().equals(sw.id())).isPresent()) {
           rules.add(replyRule(service, backend, sw));
         }
         host.filter(known -> checks.isHealthy(service, backend))
-            .flatMap(known -> bucketFor(sw, backend, known))
-            .ifPresent(bucket -> bucketByBackend.put(backend, bucket));
+            .filter(
+                known ->
+                    context
+                        .paths()
+                        .toHost(new ConnectPoint(sw.id(), 0), known.location())
+                        .isPresent())
+            .ifPresent(known -> bucketByBackend.put(backend, bucketFor(backend, known)));
       }
       if (isEdgeSwitch) {
-        rules.addAll(requestRules(service, sw));
-        rules.addAll(arpRules(service, sw));
+        rules.addAll(requestRules(service, sw, !bucketByBackend.isEmpty()));
+        rules.addAll(service.responder().rules(sw));
         List<Group.Bucket> buckets =
             BucketAssignment.of(service.backends(), bucketByBackend::containsKey).stream()
                 .map(bucketByBackend::get)
@@ -154,11 +169,11 @@ final class LoadBalancer {
                 sw.id(),
                 service.group(),
                 Group.Type.SELECT,
-                withStableHash(buckets, sw),
+                withStableHash(buckets),
                 Balancer.NAME));
       }
     }
-    return new DesiredRules(rules.stream().distinct().toList(), List.of(), groups);
+    return new DesiredRules(rules, List.of(), groups);
   }
 
   /**
@@ -178,37 +193,13 @@ final class LoadBalancer {
                     service.backends().stream().noneMatch(each -> checks.isHealthy(service, each)));
   }
 
-  /**
-   * Returns a bucket that sets the backend's addresses as the destination of a packet, and sends
-   * the packet towards the backend.
-   */
-  private Optional<Group.Bucket> bucketFor(SwitchInfo from, Backend backend, Host host) {
-    return context
-        .paths()
-        .toHost(new ConnectPoint(from.id(), 0), host.location())
-        .map(Path::firstOutput)
-        .map(
-            out -> {
-              List<Action> actions = new ArrayList<>();
-              actions.add(new Action.SetField(Field.ETH_DST.is(host.mac())));
-              actions.add(new Action.SetField(Field.IP_DST.is(IpPrefix.of(backend.address()))));
-              actions.addAll(
-                  from.canResubmit()
-                      ? SecondPass.START_ACTIONS
-                      : List.of(new Action.Output(out.port())));
-              return new Group.Bucket(1, PortNumbers.ANY, actions);
-            });
-  }
-
-  /**
-   * The switch answers ARP for a virtual address if it can, so that the service needs no
-   * controller.
-   */
-  private static List<FlowRule> arpRules(Service service, SwitchInfo sw) {
-    List<FlowRule> rules = new AddressResponder(Balancer.MAC, service.address(), 0).rules(sw);
-    return sw.canResubmit()
-        ? rules
-        : Lists.transform(rules, rule -> rule.toBuilder().output(PortNumbers.CONTROLLER).build());
+  /** Returns a bucket that sets the backend's addresses as the destination of a packet. */
+  private static Group.Bucket bucketFor(Backend backend, Host host) {
+    List<Action> actions = new ArrayList<>();
+    actions.add(new Action.SetField(Field.ETH_DST.is(host.mac())));
+    actions.add(new Action.SetField(Field.IP_DST.is(IpPrefix.of(backend.address()))));
+    actions.addAll(SecondPass.START_ACTIONS);
+    return new Group.Bucket(1, PortNumbers.ANY, actions);
   }
 
   /**
@@ -217,10 +208,7 @@ final class LoadBalancer {
    * weights need more than 256 hash values (ovs-ofctl(8), selection_method). So we add a bucket
    * whose share is negligible.
    */
-  private static List<Group.Bucket> withStableHash(List<Group.Bucket> buckets, SwitchInfo sw) {
-    if (!sw.canResubmit()) {
-      return buckets;
-    }
+  private static List<Group.Bucket> withStableHash(List<Group.Bucket> buckets) {
     return Stream.concat(
             buckets.stream()
                 .map(each -> new Group.Bucket(BUCKET_WEIGHT, each.watchPort(), each.actions())),
@@ -232,11 +220,15 @@ final class LoadBalancer {
    * The hash of Open vSwitch covers MAC addresses, but no UDP ports. So we copy the client's port
    * into the destination's MAC address, which the bucket overwrites anyway.
    */
-  private List<FlowRule> requestRules(Service service, SwitchInfo sw) {
+  private List<FlowRule> requestRules(Service service, SwitchInfo sw, boolean hasBackend) {
+    Purpose purpose =
+        hasBackend
+            ? Purpose.internal("service " + service.name())
+            : Purpose.rejection("no backend of the service answers its checks");
     Match requests = service.requestMatch();
     Action balance = new Action.ToGroup(service.group());
-    FlowRule plain = rule(sw, requests).actions(balance).build();
-    if (!sw.canResubmit() || !requests.overlaps(Match.of(MatchField.IPV4, MatchField.UDP))) {
+    FlowRule plain = rule(sw, requests, purpose).actions(balance).build();
+    if (!requests.overlaps(Match.of(MatchField.IPV4, MatchField.UDP))) {
       return List.of(plain);
     }
     FlowRule.Builder udp =
@@ -253,15 +245,17 @@ final class LoadBalancer {
   }
 
   private FlowRule replyRule(Service service, Backend backend, SwitchInfo sw) {
-    return rule(sw, service.replyMatch(backend))
+    return rule(
+            sw,
+            service.replyMatch(backend),
+            Purpose.internal("replies of the service " + service.name()))
         .actions(new Action.SetField(Field.IP_SRC.is(IpPrefix.of(service.address()))))
         .gotoTable(sw.tableAfter(Stage.SERVICES))
         .build();
   }
 
-  private FlowRule.Builder rule(SwitchInfo sw, Match match) {
-    return DesiredRules.rule(
-        sw, Stage.SERVICES, TableLayout.SERVICE_PRIORITY, match, Balancer.NAME);
+  private FlowRule.Builder rule(SwitchInfo sw, Match match, Purpose purpose) {
+    return DesiredRules.rule(sw, Stage.SERVICES, TableLayout.SERVICE_PRIORITY, match, purpose);
   }
 
   /**

@@ -117,6 +117,10 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
     return one.isEmpty() || other.isEmpty() || one.equals(other);
   }
 
+  AddressResponder responder() {
+    return new AddressResponder(Balancer.MAC, address(), 0);
+  }
+
   InetAddress address() {
     return traffic.dst().prefix().orElseThrow().address();
   }
@@ -161,8 +165,7 @@ record Service(String name, TrafficSelector traffic, List<Backend> backends) {
 
   /** Checks the service against the network. */
   void check(Findings findings) {
-    findings.requireAddressUnclaimed(
-        new AddressResponder(Balancer.MAC, address(), 0), Balancer.NAME);
+    findings.requireAddressUnclaimed(address(), 0, Balancer.NAME);
     Topology topology = findings.topology();
     topology.hostsWith(address()).stream()
         .filter(host -> host.vlan() == 0 && topology.isUp(host.location()))

@@ -6,20 +6,20 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
+import io.vantage.path.SpanningTree;
 import java.util.Map;
 import java.util.Optional;
 
 /** Holds the {@link ForwardingGraph}, and builds a new one when it is out of date. Thread-safe. */
 final class CurrentGraph {
   private final AppContext context;
-  private final UnmanagedSwitches unmanaged;
+
   private volatile Optional<ForwardingGraph> latest = Optional.empty();
   private Map<Link, Long> costs = Map.of();
   private Metric metric = Metric.HOPS;
 
-  CurrentGraph(AppContext context, UnmanagedSwitches unmanaged) {
+  CurrentGraph(AppContext context) {
     this.context = context;
-    this.unmanaged = unmanaged;
   }
 
   ForwardingGraph get() {
@@ -27,28 +27,23 @@ final class CurrentGraph {
   }
 
   private Optional<ForwardingGraph> ifCurrent() {
-    return latest.filter(graph -> graph.isFor(context.network().topology()));
+    return latest.filter(graph -> graph.tree == context.floodTree().current());
   }
 
   private synchronized ForwardingGraph rebuild() {
     if (ifCurrent().isEmpty()) {
-      Topology topology = context.network().topology();
-      costs = costs(topology);
-      latest =
-          Optional.of(new ForwardingGraph(context, topology, unmanaged.ports(topology), costs));
+      SpanningTree tree = context.floodTree().current();
+      costs = costs(tree.topology);
+      latest = Optional.of(new ForwardingGraph(tree, costs));
     }
     return latest.orElseThrow();
-  }
-
-  synchronized void invalidate() {
-    latest = Optional.empty();
   }
 
   /** Reads the costs of the links again. */
   synchronized void updateCosts(Metric newMetric) {
     metric = newMetric;
     if (!costs(context.network().topology()).equals(costs)) {
-      invalidate();
+      latest = Optional.empty();
     }
   }
 

@@ -1,8 +1,6 @@
 package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Lists;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -16,6 +14,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.HostKey;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
@@ -43,6 +42,7 @@ final class DestinationRules {
   private static final int MAX_DRAINING = 65_536;
 
   volatile boolean multipath;
+  final Guards guards;
 
   private final AppContext context;
   private final BiConsumer<DatapathId, HostKey> retry;
@@ -59,11 +59,14 @@ final class DestinationRules {
     this.retry = retry;
     this.draining = new ExpiringSet<>(MAX_DRAINING, DRAIN_TIME, context::nanoTime);
     this.linksChangedNanos = context.nanoTime();
-  }
-
-  /** Notes that a rule towards a host has changed on some switch. Thread-safe. */
-  void ruleChanged(HostKey host) {
-    draining.renew(host);
+    this.guards = new Guards(context);
+    context.onEvent(
+        (partition, index, event) ->
+            context
+                .rules()
+                .changedBy(event)
+                .flatMap(entry -> ForwardingLayout.destinationOf(entry.rule()))
+                .ifPresent(draining::renew));
   }
 
   /** Notes a change of links, to which the policies need a moment to adapt too. Thread-safe. */
@@ -80,7 +83,7 @@ final class DestinationRules {
       return List.of();
     }
     List<Integer> all = graph.ports(sw.id(), host.location());
-    return all.isEmpty() || (multipath && sw.canResubmit()) ? all : all.subList(0, 1);
+    return all.isEmpty() || (multipath && sw.hasOvsExtensions()) ? all : all.subList(0, 1);
   }
 
   /**
@@ -104,7 +107,11 @@ final class DestinationRules {
             Field.ETH_DST.parse("00:00:00:00:00:00/01:00:00:00:00:00"),
             MatchField.IPV6);
     return DesiredRules.rule(
-            sw, Stage.DESTINATIONS, ForwardingLayout.EXCEPTION, labelled, Forwarding.NAME)
+            sw,
+            Stage.DESTINATIONS,
+            ForwardingLayout.EXCEPTION,
+            labelled,
+            Purpose.plumbing("IPv6 fragments that must share a path"))
         .output(PortNumbers.CONTROLLER)
         .build();
   }
@@ -113,11 +120,7 @@ final class DestinationRules {
   Optional<FlowRule.Builder> of(SwitchInfo sw, Host host, ForwardingGraph graph) {
     HostKey key = HostKey.of(host);
     List<Integer> ports = ports(sw, host, graph);
-    if (ports.isEmpty()) {
-      return Optional.empty();
-    }
-    if (host.location().dpid().equals(sw.id()) && RouterLayout.awaitsNat(context.network(), host)) {
-      retry.accept(sw.id(), key);
+    if (ports.isEmpty() || (guards.packets(sw.id(), host).isPresent() && !guards.isInPlace(host))) {
       return Optional.empty();
     }
     List<Integer> old = stored(sw, host).map(DestinationRules::portsOf).orElse(ports);
@@ -128,7 +131,10 @@ final class DestinationRules {
       retry.accept(sw.id(), key);
       ports = old;
     }
-    return Optional.of(ForwardingLayout.ruleTo(sw, key).actions(output(sw.id(), ports)));
+    return Optional.of(
+        ForwardingLayout.ruleTo(sw, key)
+            .purpose(Purpose.internal("path to " + host.mac()))
+            .actions(output(sw.id(), ports)));
   }
 
   private boolean hasDrained(HostKey host) {
@@ -163,7 +169,7 @@ final class DestinationRules {
       // Beyond an unmanaged switch, the way does not depend on the port that leads there.
       outputs.removeIf(
           port ->
-              graph.shared.contains(port)
+              graph.tree.shared.contains(port)
                   && graph.ports(port.dpid(), host.location()).contains(port.port()));
       if (outputs.isEmpty()) {
         return !ports.isEmpty();
@@ -195,7 +201,7 @@ final class DestinationRules {
   }
 
   private Optional<FlowEntry> stored(SwitchInfo sw, Host host) {
-    return ForwardingLayout.storedRuleTo(context.network(), sw, HostKey.of(host));
+    return ForwardingLayout.storedRuleTo(context.rules(), sw, HostKey.of(host));
   }
 
   private static List<Integer> portsOf(FlowEntry entry) {

@@ -1,6 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
@@ -9,7 +8,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.network.NetworkView;
+import io.vantage.northbound.AppContext;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -29,17 +28,15 @@ record FloodPort(ConnectPoint port, boolean isOpen, boolean hadLink, int identit
     this(port.connectPoint(), isOpen, hadLink, (int) port.mac().value());
   }
 
-  static boolean isStoredIn(FlowEntry entry) {
-    FlowRule rule = entry.rule();
+  static boolean isStoredIn(FlowRule rule) {
     return rule.priority() == ForwardingLayout.FLOOD_FROM_PORT
         && rule.table() != Stage.SOURCES.ordinal()
-        && rule.owner().equals(Forwarding.NAME)
         && rule.match().get(Field.IN_PORT).isPresent();
   }
 
   /** Returns whether a rule stores a port that is open, or whose closing is not confirmed yet. */
   static boolean mayBeOpen(FlowEntry entry) {
-    return isStoredIn(entry) && (entry.isPending() || of(entry).isOpen);
+    return isStoredIn(entry.rule()) && (entry.isPending() || of(entry).isOpen);
   }
 
   static FloodPort of(FlowEntry entry) {
@@ -52,11 +49,11 @@ record FloodPort(ConnectPoint port, boolean isOpen, boolean hadLink, int identit
   }
 
   /** Returns the stored states of a switch's present ports, by port number. */
-  static SortedMap<Integer, FloodPort> stored(NetworkView view, DatapathId dpid) {
+  static SortedMap<Integer, FloodPort> stored(AppContext context, DatapathId dpid) {
     SortedMap<Integer, FloodPort> states = new TreeMap<>();
-    for (FlowEntry entry : view.flows(dpid, FloodPort::isStoredIn)) {
+    for (FlowEntry entry : context.rules().entries(dpid, each -> isStoredIn(each.rule()))) {
       FloodPort state = of(entry);
-      Port port = view.topology().ports().get(state.port);
+      Port port = context.network().topology().ports().get(state.port);
       if (entry.state() != FlowState.PENDING_REMOVE
           && port != null
           && (int) port.mac().value() == state.identity) {

@@ -1,6 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
@@ -11,6 +10,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;
@@ -36,6 +36,8 @@ final class FloodRules {
   /** Bridges never forward frames to these addresses (IEEE 802.1Q, section 8.6.3). */
   private static final MatchField LINK_LOCAL =
       Field.ETH_DST.parse("01:80:c2:00:00:00/ff:ff:ff:ff:ff:f0");
+
+  private static final Purpose PURPOSE = Purpose.plumbing("broadcasts and multicasts");
 
   private FloodRules() {}
 
@@ -71,7 +73,10 @@ final class FloodRules {
               .build());
     }
     if (hasMasks) {
-      rules.add(exception(sw, LINK_LOCAL).build());
+      rules.add(
+          exception(sw, LINK_LOCAL)
+              .purpose(Purpose.plumbing("frames that must stay on their link"))
+              .build());
     }
     if (sw.hasAllTables()) {
       // Its priority makes it the first of a change, so a port's confirmed rule implies this one.
@@ -85,8 +90,11 @@ final class FloodRules {
                   Stage.DESTINATIONS,
                   ForwardingLayout.FLOOD_FROM_PORT,
                   Match.of(from, hasMasks ? MULTICAST : BROADCAST),
-                  Forwarding.NAME)
+                  PURPOSE)
               .cookie(port.cookie());
+      if (!port.isOpen()) {
+        rule.purpose(Purpose.plumbing("floods from outside the spanning tree"));
+      }
       if (!port.isOpen() && !sw.hasAllTables()) {
         rules.add(copyArp(sw, from, List.of()));
       } else if (port.isOpen() && sw.hasAllTables()) {
@@ -124,6 +132,6 @@ final class FloodRules {
 
   private static FlowRule.Builder exception(SwitchInfo sw, MatchField... match) {
     return DesiredRules.rule(
-        sw, Stage.DESTINATIONS, ForwardingLayout.EXCEPTION, Match.of(match), Forwarding.NAME);
+        sw, Stage.DESTINATIONS, ForwardingLayout.EXCEPTION, Match.of(match), PURPOSE);
   }
 }

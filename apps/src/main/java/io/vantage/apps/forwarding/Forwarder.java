@@ -1,57 +1,53 @@
 package io.vantage.apps.forwarding;
 
-import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.HeldPackets;
-import io.vantage.apps.support.Neighbours;
+import io.vantage.apps.facts.FilteredPort;
+import io.vantage.apps.facts.RuleLimit;
+import io.vantage.apps.facts.SegmentVlan;
+import io.vantage.apps.facts.VirtualAddress;
+import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
+import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.EthernetHeader;
-import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.model.rule.FailureCause;
-import io.vantage.model.rule.Field;
-import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.SharedPorts;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Facts;
 import io.vantage.northbound.HostRules;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.PortRateLimiter;
+import io.vantage.northbound.Recomputation;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
+import io.vantage.path.SpanningTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Runs the {@link Forwarding} app on one replica. It learns hosts, and tells a {@link
- * RuleReconciler} which rules each change of the network affects.
+ * Runs the {@link Forwarding} app on one replica. It declares the rules, and what they depend on.
  */
 final class Forwarder implements HostRules {
-  /**
-   * New hosts are gathered for this long per known host and switch, so that they share their
-   * commits. The controller forwards for them meanwhile.
-   */
-  private static final Duration DELAY_PER_NODE = Duration.ofMillis(3);
-
-  private static final Duration MAX_DELAY = Duration.ofSeconds(2);
-
-  /** The time that the ports need to follow a new tree. */
-  private static final Duration TREE_CHANGE_TIME = Duration.ofSeconds(1);
 
   /**
    * A larger network gets its first rules only when it is complete or has a host, because its tree
@@ -61,70 +57,105 @@ final class Forwarder implements HostRules {
 
   private static final Duration QUIET_TIME = Duration.ofSeconds(3);
 
+  private static final Duration COST_INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_NEEDS = 65_536;
+
   private final AppContext context;
   private final RuleReconciler reconciler;
-  private final UnmanagedSwitches unmanaged;
+  private final FactPublisher publisher;
   private final CurrentGraph graph;
-  private final FloodPorts floodPorts;
+  private final UnmanagedSwitches unmanaged;
+  private final PortStates portStates;
   private final DestinationRules destinations;
   private final RuleDemand demand;
   private final MissedPackets missed;
-  private final Neighbours neighbours;
-
-  /** The copies from ports that discovery is still probing. Their senders may never speak again. */
-  private final HeldPackets earlyCopies;
-
-  private final CoalescingTask hostTask;
-  private final CoalescingTask teachTask;
-  private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
-  private final Set<HostKey> updatedHosts = ConcurrentHashMap.newKeySet();
+  private final HostLearner learner;
+  private final Facts<FilteredPort> filteredPorts;
+  private final Facts<SegmentVlan> segments;
+  private final Facts<VirtualAddress> virtualAddresses;
+  private final ExpiringSet<Need> needs;
+  private final PortRateLimiter needLimiter;
   private volatile Forwarding.Settings settings = Forwarding.Settings.DEFAULT;
 
   /** The graph for which rules are computed. Written on the app's thread only. */
   private volatile ForwardingGraph followed;
 
-  private volatile long switchesChangedNanos;
+  private Map<DatapathId, SwitchInfo> switches = Map.of();
+  private long switchesChangedNanos;
   private boolean isForming;
+
+  /** A packet has just missed the rules of a host that a switch gets only on demand. */
+  private record Need(DatapathId dpid, HostKey host) {}
 
   Forwarder(AppContext context) {
     this.context = context;
-    switchesChangedNanos = context.nanoTime();
-    neighbours = new Neighbours(context);
-    earlyCopies = new HeldPackets(context);
-    demand = new RuleDemand(context);
-
-    hostTask = new CoalescingTask(context, this::hostDelay, this::followHosts);
-    unmanaged = new UnmanagedSwitches(context);
-    graph = new CurrentGraph(context, unmanaged);
-    followed = graph.get();
-    teachTask = new CoalescingTask(context, TREE_CHANGE_TIME, () -> unmanaged.teach(graph.get()));
+    filteredPorts = new Facts<>(context, FilteredPort.class);
+    segments = new Facts<>(context, SegmentVlan.class);
+    virtualAddresses = new Facts<>(context, VirtualAddress.class);
+    needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(2), context::nanoTime);
+    needLimiter =
+        new PortRateLimiter("rules on demand", 200, Duration.ofMillis(20), context::nanoTime);
+    learner = new HostLearner(context);
+    demand = new RuleDemand(context, () -> settings.maxRules());
+    publisher = new FactPublisher(context);
     reconciler = RuleReconciler.onMasters(context, this);
-    floodPorts = new FloodPorts(context, dpid -> reconciler.retry(dpid, Optional.empty()));
+    portStates = new PortStates(context, dpid -> reconciler.retry(dpid, Optional.empty()));
+    graph = new CurrentGraph(context);
+    followed = graph.get();
+    unmanaged = new UnmanagedSwitches(context, graph);
     destinations =
         new DestinationRules(context, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
     missed = new MissedPackets(context, graph, destinations, this::need);
   }
 
   void start() {
-    context.onEvent((partition, index, event) -> onEvent(event));
-    unmanaged.onChange(
-        () -> {
-          graph.invalidate();
-          reconciler.request();
-        });
+    // What the rules of each switch depend on.
+    reconciler.dependsOn(
+        Input.PORTS,
+        Input.EGRESS,
+        Input.events(SharedPorts::isChangedBy),
+        Input.events(this::hostAtClosedPort),
+        Input.value(() -> followed.tree, SpanningTree::differences),
+        Input.value(() -> isForming),
+        filteredPorts.affecting((fact, rules) -> rules.request(fact.port().dpid())),
+        segments,
+        virtualAddresses);
+    // What the rules for each host depend on.
+    reconciler.dependsOn(
+        new GatheredHosts(demand),
+        Input.PORTS_OF_HOSTS,
+        demand,
+        Input.value(() -> followed, (before, now) -> switchesWithPaths()),
+        destinations.guards);
     context.configure(Forwarding.Settings.DEFAULT, this::applySettings);
     context.onPacketIn(this::onMiss);
     context.onPacketIn(PacketKind.COPY, this::onCopy);
-    context.every(UnmanagedSwitches.CHECK_INTERVAL, this::checkLinks);
-    context.reportPendingWork(() -> isForming || !changedHosts.isEmpty());
+    context.every(COST_INTERVAL, () -> graph.updateCosts(settings.pathMetric()));
+    context.reportPendingWork(() -> isForming);
+  }
+
+  private void hostAtClosedPort(NetworkEvent event, Recomputation rules) {
+    if (event instanceof NetworkEvent.HostChanged changed
+        && missed.isClosed(changed.host().location())) {
+      rules.request(changed.host().location().dpid());
+    }
+  }
+
+  private Set<DatapathId> switchesWithPaths() {
+    return context.network().topology().hosts().isEmpty()
+        ? Set.of()
+        : Sets.filter(followed.topology.switches().keySet(), demand::mayHaveHosts);
   }
 
   private void applySettings(Forwarding.Settings changed) {
     settings = changed;
     destinations.multipath = changed.multipath();
     graph.updateCosts(changed.pathMetric());
-    demand.update(changed.maxRules());
     reconciler.setDesired(this::commonRules);
+    publisher.setDesired(
+        () ->
+            Stream.of(new RuleLimit(changed.maxRules()))
+                .filter(limit -> !limit.equals(RuleLimit.DEFAULT)));
   }
 
   // ---- rules
@@ -132,180 +163,91 @@ final class Forwarder implements HostRules {
   @Override
   public void prepare() {
     Topology topology = context.network().topology();
-    followRivals(topology);
-    boolean wasForming = isForming;
+    if (topology.switches() != switches) {
+      switches = topology.switches();
+      switchesChangedNanos = context.nanoTime();
+    }
     isForming =
         topology.hosts().isEmpty()
-            && topology.switches().size() > MANY_SWITCHES
+            && switches.size() > MANY_SWITCHES
             && context.nanoTime() - switchesChangedNanos < QUIET_TIME.toNanos();
     if (!isForming) {
-      followGraph();
-    }
-    if (demand.update(settings.maxRules()) || (wasForming && !isForming)) {
-      reconciler.request();
+      ForwardingGraph before = followed;
+      followed = graph.get();
+      portStates.follow(followed);
+      if (followed != before) {
+        destinations.linksChanged();
+        unmanaged.follow(before.tree, followed.tree);
+      }
     }
   }
 
   private DesiredRules commonRules(SwitchInfo sw, Topology topology) {
     if (isForming) {
-      return reconciler.requested(sw, topology);
+      return context.rules().on(sw.id());
     }
+    Set<Integer> filtered =
+        topology.portsOf(sw.id()).stream()
+            .filter(
+                port ->
+                    sw.hasOvsExtensions()
+                        && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
+            .map(Port::number)
+            .collect(Collectors.toSet());
+    Set<Integer> withEgress = Egress.of(context.network(), sw.id()).ports();
     List<FlowRule> rules =
         new ArrayList<>(
             FloodRules.of(
                 sw,
-                floodPorts.of(sw, topology, followed),
-                guardedPorts(sw),
-                port ->
-                    context
-                        .switchOf(sw.id())
-                        .map(master -> master.mayFloodByRule(port))
-                        .orElse(true)));
+                portStates.of(sw, topology, followed),
+                filtered,
+                port -> segments.all().isEmpty() || withEgress.contains(port)));
     if (!rules.isEmpty()) {
-      rules.addAll(new SourceRules(sw).common(topology, followed));
-      if (settings.multipath() && sw.canResubmit()) {
+      rules.addAll(new SourceRules(sw).common(topology, followed, virtualAddresses.all()));
+      if (settings.multipath() && sw.hasOvsExtensions()) {
         rules.add(DestinationRules.fragmentsToController(sw));
       }
     }
     return DesiredRules.of(rules);
   }
 
-  private Set<Integer> guardedPorts(SwitchInfo sw) {
-    return DesiredRules.rulesOn(
-            context.network(), sw.id(), rule -> rule.table() == Stage.RECEIVERS.ordinal())
-        .flatMap(rule -> ForwardingLayout.guardedPort(rule).stream())
-        .collect(Collectors.toSet());
+  @Override
+  public boolean mayHaveHosts(DatapathId dpid) {
+    return demand.mayHaveHosts(dpid);
   }
 
   @Override
   public Collection<HostKey> hostsOn(SwitchInfo sw) {
-    return demand.hostsOn(sw);
+    return demand.isTooLarge()
+        ? context
+            .rules()
+            .on(sw.id(), FlowRule::hasTimeout)
+            .flatMap(rule -> ForwardingLayout.destinationOf(rule).stream())
+            .toList()
+        : Lists.transform(context.network().topology().hosts(), HostKey::of);
   }
 
   @Override
   public List<FlowRule> rulesFor(SwitchInfo sw, HostKey key) {
+    Topology topology = context.network().topology();
     Optional<Host> host =
-        context.network().topology().host(key).filter(known -> demand.wants(sw, known));
+        topology
+            .host(key)
+            .filter(
+                known ->
+                    demand.wants(
+                        ForwardingLayout.ruleTo(sw, key).build().key(),
+                        known,
+                        needs.contains(new Need(sw.id(), key))));
     if (host.isEmpty()) {
       return List.of();
     }
-    int timeout = demand.isOnDemand(sw.id(), host.get()) ? RuleDemand.IDLE_TIMEOUT_SECONDS : 0;
-    List<FlowRule> rules =
-        new ArrayList<>(new SourceRules(sw).of(host.get(), context.network().topology()));
+    int timeout = demand.timeoutSeconds(sw.id(), host.get());
+    List<FlowRule> rules = new ArrayList<>(new SourceRules(sw).of(host.get(), topology));
     destinations
         .of(sw, host.get(), followed)
         .ifPresent(rule -> rules.add(rule.idleTimeoutSeconds(timeout).build()));
     return rules;
-  }
-
-  // ---- changes of the network
-
-  private void onEvent(NetworkEvent event) {
-    event.switchesWithChangedPorts().forEach(reconciler::request);
-    Egress.changedBy(event).ifPresent(reconciler::request);
-    if (event instanceof NetworkEvent.FlowChanged flow) {
-      onRuleChanged(flow.entry());
-    } else if (event instanceof NetworkEvent.HostChanged changed) {
-      onHostChanged(changed);
-    } else if (event instanceof NetworkEvent.PortChanged changed) {
-      ConnectPoint port = changed.port().connectPoint();
-      context.network().topology().hostsAt(port).forEach(host -> update(HostKey.of(host)));
-    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
-      switchesChangedNanos = context.nanoTime();
-      demand.setFull(changed.sw().id(), false);
-    }
-  }
-
-  private void onRuleChanged(FlowEntry entry) {
-    FlowRule rule = entry.rule();
-    Optional<HostKey> destination = ForwardingLayout.destinationOf(rule);
-    destination.ifPresent(destinations::ruleChanged);
-    boolean isFull =
-        rule.owner().equals(Forwarding.NAME) && entry.cause() == FailureCause.REJECTED_TEMPORARILY;
-    if ((isFull && demand.setFull(rule.dpid(), true))
-        || rule.owner().equals(Stage.SEGMENTS.owner())
-        || ForwardingLayout.guardedPort(rule).isPresent()) {
-      reconciler.request(rule.dpid());
-    }
-  }
-
-  /** A host that has rules may lose packets until they are updated, so only a new host waits. */
-  private void onHostChanged(NetworkEvent.HostChanged changed) {
-    HostKey key = HostKey.of(changed.host());
-    SwitchInfo sw = followed.topology.switches().get(changed.host().location().dpid());
-    if (changed.change() == NetworkEvent.Change.REMOVED
-        || !changed.before().equals(changed.host().location())
-        || (sw != null && ForwardingLayout.storedRuleTo(context.network(), sw, key).isPresent())) {
-      update(key);
-    } else if (!demand.isTooLarge()) {
-      changedHosts.add(key);
-      hostTask.request();
-    }
-    if (missed.isClosed(changed.host().location())) {
-      reconciler.request(changed.host().location().dpid());
-    }
-  }
-
-  /** Requests the rules of the hosts whose addresses an updated host claims too. */
-  private void followRivals(Topology topology) {
-    for (HostKey key : List.copyOf(updatedHosts)) {
-      updatedHosts.remove(key);
-      topology.host(key).stream()
-          .flatMap(
-              host ->
-                  host.addresses().stream()
-                      .flatMap(address -> SourceRules.rivals(host, address, topology).stream()))
-          .forEach(rival -> reconciler.request(rival.location().dpid(), HostKey.of(rival)));
-    }
-  }
-
-  private void update(HostKey host) {
-    updatedHosts.add(host);
-    if (demand.isTooLarge()) {
-      demand.switches().forEach(dpid -> reconciler.request(dpid, host));
-      hostTask.request();
-    } else {
-      reconciler.request(host);
-    }
-  }
-
-  private Duration hostDelay() {
-    return Comparators.min(
-        MAX_DELAY,
-        DELAY_PER_NODE.multipliedBy(demand.hostCount() + followed.topology.switches().size()));
-  }
-
-  private void followHosts() {
-    prepare();
-    for (HostKey host : List.copyOf(changedHosts)) {
-      changedHosts.remove(host);
-      update(host);
-    }
-  }
-
-  private void checkLinks() {
-    unmanaged.check();
-    graph.updateCosts(settings.pathMetric());
-    prepare();
-  }
-
-  /** Requests the rules that depend on the paths or on the tree, if those have changed. */
-  private void followGraph() {
-    ForwardingGraph before = followed;
-    followed = graph.get();
-    floodPorts.follow(followed);
-    if (followed != before) {
-      destinations.linksChanged();
-      demand.switches().forEach(reconciler::request);
-      Sets.union(
-              Sets.symmetricDifference(before.tree, followed.tree),
-              Sets.symmetricDifference(before.shared, followed.shared))
-          .forEach(
-              port -> {
-                reconciler.request(port.dpid());
-                teachTask.request();
-              });
-    }
   }
 
   // ---- packets, on the event loop of their switch
@@ -315,7 +257,7 @@ final class Forwarder implements HostRules {
         .filter(frame -> !EthernetHeader.isLinkLocal(frame.dst().value()))
         .ifPresent(
             frame -> {
-              learn(frame, packet.receivedAt(), from);
+              learner.learn(frame, packet.receivedAt(), from);
               missed.handle(frame, packet, from);
             });
     return true;
@@ -332,41 +274,18 @@ final class Forwarder implements HostRules {
                   .host(frame.src(), frame.vlan())
                   .filter(host -> host.location().equals(port))
                   .ifPresent(host -> need(port, host));
-              earlyCopies.sendOrHold(
-                  packet,
-                  isUrgent -> {
-                    boolean isSettled = context.isSettled(port);
-                    if (isSettled) {
-                      learn(frame, port, from);
-                    }
-                    return isSettled;
-                  });
+              learner.learnWhenSettled(frame, packet, from);
             });
     return true;
   }
 
-  private void learn(EthernetFrame frame, ConnectPoint port, Switch from) {
-    if (!Frames.isOwn(frame.src()) && (context.isEdge(port) || followed.shared.contains(port))) {
-      neighbours.learnSender(frame, port, () -> mute(frame, from));
-    }
-  }
-
-  private void mute(EthernetFrame frame, Switch from) {
-    Topology topology = context.network().topology();
-    SwitchInfo sw = topology.switches().get(from.id());
-    topology
-        .host(frame.src(), frame.vlan())
-        .filter(host -> host.location().dpid().equals(from.id()) && sw.hasAllTables())
-        .ifPresent(
-            host ->
-                SourceRules.unknownFamilies(host).stream()
-                    .filter(family -> family.fields().contains(Field.ETH_TYPE.is(frame.ethType())))
-                    .forEach(family -> from.installEphemeral(new SourceRules(sw).mute(family))));
-  }
-
   private void need(ConnectPoint port, Host host) {
-    if (demand.add(port, host)) {
-      reconciler.request(port.dpid(), HostKey.of(host));
+    Need need = new Need(port.dpid(), HostKey.of(host));
+    if (demand.isOnDemand(port.dpid(), host)
+        && !needs.contains(need)
+        && needLimiter.tryAcquire(port)
+        && needs.add(need)) {
+      reconciler.request(need.dpid, need.host);
     }
   }
 }

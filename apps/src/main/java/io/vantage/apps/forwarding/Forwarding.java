@@ -3,6 +3,7 @@ package io.vantage.apps.forwarding;
 import static io.vantage.northbound.InvalidSettingException.checkSetting;
 
 import com.google.auto.service.AutoService;
+import io.vantage.apps.facts.RuleLimit;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -31,7 +32,7 @@ public final class Forwarding implements App {
    *     hosts that it needs
    */
   public record Settings(boolean multipath, String metric, int maxRules) {
-    public static final Settings DEFAULT = new Settings(true, "hops", 20_000);
+    public static final Settings DEFAULT = new Settings(true, "hops", RuleLimit.DEFAULT.maxRules());
 
     public Settings {
       checkSetting(

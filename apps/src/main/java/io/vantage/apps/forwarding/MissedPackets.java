@@ -1,18 +1,18 @@
 package io.vantage.apps.forwarding;
 
 import io.vantage.apps.support.HeldPackets;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Fragment;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.Action;
-import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Forwards the packets for which a switch has no rule, as the rule would. A packet leaves the
@@ -50,7 +50,7 @@ final class MissedPackets {
 
   private final ExpiringSet<HostKey> probed;
   private final PortRateLimiter probeLimiter;
-  private final Map<DatapathId, Map<Integer, FloodPort>> floodPorts = new ConcurrentHashMap<>();
+  private final Function<DatapathId, Map<Integer, FloodPort>> floodPorts;
 
   /**
    * Creates the handler.
@@ -73,17 +73,8 @@ final class MissedPackets {
     this.probeLimiter =
         new PortRateLimiter(
             "searches for unknown receivers", 200, Duration.ofMillis(50), context::nanoTime);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged changed
-              && FloodPort.isStoredIn(changed.entry())) {
-            floodPorts.remove(changed.entry().rule().dpid());
-          } else if (event instanceof NetworkEvent.SwitchChanged
-              || event instanceof NetworkEvent.PartitionRestored
-              || event instanceof NetworkEvent.MoveEnded) {
-            floodPorts.clear();
-          }
-        });
+    this.floodPorts =
+        context.rules().cache(FloodPort::isStoredIn, dpid -> FloodPort.stored(context, dpid));
   }
 
   void handle(EthernetFrame frame, PacketIn packet, Switch from) {
@@ -109,21 +100,20 @@ final class MissedPackets {
       return Frames.isOwn(frame.dst()) || searchOrFlood(frame, packet, from, isUrgent);
     }
     onMiss.accept(packet.receivedAt(), receiver.get());
-    if (RouterLayout.needsNat(context.network(), packet.dpid(), frame, receiver.get())) {
-      return context
-          .network()
-          .flow(RouterLayout.translation(receiver.get()))
-          .filter(nat -> from.packetOut(packet, nat.rule().actions()))
-          .isPresent();
+    if (destinations
+        .guards
+        .packets(sw.id(), receiver.get())
+        .filter(guarded -> new PacketFields(packet).meets(guarded))
+        .isPresent()) {
+      return destinations.guards.isInPlace(receiver.get())
+          && from.packetOut(packet, List.of(new Action.Resubmit(sw.table(Stage.DESTINATIONS))));
     }
     if (Fragment.of(frame, packet.data()).isPresent()) {
       ports = ports.subList(0, 1);
     }
     if (ports.contains(packet.inPort())) {
       ports =
-          context.paths().restOfFlood(packet.receivedAt(), receiver.get().location()).stream()
-              .filter(
-                  any -> graph.get().shared.isEmpty()) // Unmanaged switches make our tree differ.
+          context.floodTree().restOfFlood(packet.receivedAt(), receiver.get().location()).stream()
               .map(ConnectPoint::port)
               .toList();
     }
@@ -136,12 +126,12 @@ final class MissedPackets {
 
   /**
    * A packet from a link outside the tree is not a flooded copy. Its receiver is known to another
-   * replica, so it waits. So does a routed packet.
+   * replica, so it waits. So does a frame that an app has sent.
    */
   private boolean searchOrFlood(
       EthernetFrame frame, PacketIn packet, Switch from, boolean isUrgent) {
-    FloodPort ingress = portsOf(packet.dpid()).get(packet.inPort());
-    if (ingress == null || !ingress.isOpen() || frame.src().equals(RouterLayout.MAC)) {
+    FloodPort ingress = floodPorts.apply(packet.dpid()).get(packet.inPort());
+    if (ingress == null || !ingress.isOpen() || Frames.isOwn(frame.src())) {
       return false;
     }
     HostKey receiver = new HostKey(frame.dst(), frame.vlan());
@@ -179,7 +169,7 @@ final class MissedPackets {
 
   /** Returns false if the packet must wait until the state of its port is known. */
   private boolean flood(PacketIn packet, Switch from) {
-    Map<Integer, FloodPort> ports = portsOf(packet.dpid());
+    Map<Integer, FloodPort> ports = floodPorts.apply(packet.dpid());
     FloodPort ingress = ports.get(packet.inPort());
     if (ingress != null && ingress.isOpen()) {
       List<Integer> outputs =
@@ -198,13 +188,9 @@ final class MissedPackets {
     context.send(new ConnectPoint(packet.dpid(), port), packet.data());
   }
 
-  private Map<Integer, FloodPort> portsOf(DatapathId dpid) {
-    return floodPorts.computeIfAbsent(dpid, id -> FloodPort.stored(context.network(), id));
-  }
-
   /** Returns whether a port is known to drop flooded frames. */
   boolean isClosed(ConnectPoint port) {
-    FloodPort state = portsOf(port.dpid()).get(port.port());
+    FloodPort state = floodPorts.apply(port.dpid()).get(port.port());
     return state != null && !state.isOpen();
   }
 }

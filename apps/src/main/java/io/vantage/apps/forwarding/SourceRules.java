@@ -1,13 +1,14 @@
 package io.vantage.apps.forwarding;
 
-import static io.vantage.apps.support.ForwardingLayout.FROM_BLOCKED_LAN;
-import static io.vantage.apps.support.ForwardingLayout.FROM_LINK;
-import static io.vantage.apps.support.ForwardingLayout.KNOWN_ADDRESS;
-import static io.vantage.apps.support.ForwardingLayout.KNOWN_SOURCE;
-import static io.vantage.apps.support.ForwardingLayout.PROBES;
-import static io.vantage.apps.support.ForwardingLayout.UNKNOWN_ADDRESS;
-import static io.vantage.apps.support.ForwardingLayout.UNKNOWN_SOURCE;
+import static io.vantage.apps.forwarding.ForwardingLayout.FROM_BLOCKED_LAN;
+import static io.vantage.apps.forwarding.ForwardingLayout.FROM_LINK;
+import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_ADDRESS;
+import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_SOURCE;
+import static io.vantage.apps.forwarding.ForwardingLayout.PROBES;
+import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_ADDRESS;
+import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_SOURCE;
 
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -20,6 +21,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
@@ -27,6 +29,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Builds the table of sources of a switch. It sends the controller a copy of each frame that shows
@@ -44,20 +47,23 @@ record SourceRules(SwitchInfo sw) {
   };
 
   /** Returns the rules that do not depend on hosts. */
-  List<FlowRule> common(Topology topology, ForwardingGraph graph) {
+  List<FlowRule> common(Topology topology, ForwardingGraph graph, Set<VirtualAddress> ofApps) {
     List<FlowRule> rules = new ArrayList<>();
     // A probe for a host must not travel on if its port turns out to have a link.
-    rules.add(rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER))).build());
+    rules.add(
+        rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER)), "stray probes for hosts")
+            .build());
     for (Port port : topology.portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
       Match from = Match.of(Field.IN_PORT.is(port.number()));
-      if (graph.isBlocked(at)) {
-        rules.add(rule(FROM_BLOCKED_LAN, from).build());
+      if (graph.tree.isBlocked(at)) {
+        rules.add(rule(FROM_BLOCKED_LAN, from, "blocked port to an unmanaged switch").build());
       } else if (sw.hasAllTables() && graph.hasLink(at)) {
-        rules.add(pass(graph.shared.contains(at) ? KNOWN_SOURCE : FROM_LINK, from));
+        rules.add(pass(graph.tree.shared.contains(at) ? KNOWN_SOURCE : FROM_LINK, from));
       }
     }
     if (sw.hasAllTables()) {
+      ofApps.forEach(each -> rules.add(pass(FROM_LINK, Match.of(Field.ETH_SRC.is(each.mac())))));
       rules.add(copy(UNKNOWN_SOURCE, Match.ANY));
       rules.add(copy(UNKNOWN_ADDRESS, Match.of(MatchField.ARP)));
       rules.add(copy(UNKNOWN_ADDRESS, Match.of(SOLICITATION)));
@@ -77,7 +83,8 @@ record SourceRules(SwitchInfo sw) {
     Match from = from(host);
     List<FlowRule> rules = new ArrayList<>(List.of(pass(KNOWN_SOURCE, from)));
     for (InetAddress address : host.addresses()) {
-      if (!rivals(host, address, topology).isEmpty()) {
+      if (topology.hostsWith(address).stream()
+          .anyMatch(other -> other.vlan() == host.vlan() && !other.mac().equals(host.mac()))) {
         continue;
       }
       IpPrefix own = IpPrefix.of(address);
@@ -90,13 +97,6 @@ record SourceRules(SwitchInfo sw) {
     }
     unknownFamilies(host).forEach(family -> rules.add(copy(UNKNOWN_ADDRESS, family)));
     return rules;
-  }
-
-  /** Returns the other hosts of a host's VLAN that have one of its addresses. */
-  static List<Host> rivals(Host host, InetAddress address, Topology topology) {
-    return topology.hostsWith(address).stream()
-        .filter(other -> other.vlan() == host.vlan() && !other.mac().equals(host.mac()))
-        .toList();
   }
 
   /**
@@ -133,17 +133,18 @@ record SourceRules(SwitchInfo sw) {
   }
 
   private FlowRule pass(int priority, Match match) {
-    return rule(priority, match).gotoTable(sw.tableAfter(Stage.SOURCES)).build();
+    return rule(priority, match, "known sender").gotoTable(sw.tableAfter(Stage.SOURCES)).build();
   }
 
   private FlowRule copy(int priority, Match match) {
     return pass(priority, match).toBuilder()
         .cookie(PacketKind.COPY_COOKIE)
+        .purpose(Purpose.plumbing("learning of hosts"))
         .output(PortNumbers.CONTROLLER)
         .build();
   }
 
-  private FlowRule.Builder rule(int priority, Match match) {
-    return DesiredRules.rule(sw, Stage.SOURCES, priority, match, Forwarding.NAME);
+  private FlowRule.Builder rule(int priority, Match match, String purpose) {
+    return DesiredRules.rule(sw, Stage.SOURCES, priority, match, Purpose.plumbing(purpose));
   }
 }

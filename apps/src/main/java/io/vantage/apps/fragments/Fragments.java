@@ -11,13 +11,13 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketInterceptor;
-import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import java.util.List;
@@ -43,7 +43,12 @@ public final class Fragments implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler.onLeader(context, event -> isRelevant(event, context.network()))
+    RuleReconciler.onLeader(context)
+        .dependsOn(
+            Input.events(
+                event ->
+                    event instanceof NetworkEvent.FlowChanged changed
+                        && needsFragmentRule(changed.entry())))
         .setDesired(
             (sw, topology) -> {
               if (context.network().flows(sw.id(), Fragments::needsFragmentRule).isEmpty()) {
@@ -54,8 +59,7 @@ public final class Fragments implements App {
                       .map(FlowEntry::rule)
                       .filter(rule -> !rule.owner().equals(NAME) && isCovered(rule))
                       .toList();
-              return DesiredRules.of(
-                  new FragmentRules(sw, Stage.FORWARDING, NAME).forRules(others));
+              return DesiredRules.of(new FragmentRules(sw, Stage.FORWARDING).forRules(others));
             });
     FragmentTracker datagrams = new FragmentTracker(context::nanoTime);
     context.intercept((packet, from) -> labelAndSendBack(packet, from, datagrams));
@@ -69,26 +73,13 @@ public final class Fragments implements App {
     return entry.state() == FlowState.ADDED || entry.state() == FlowState.PENDING_ADD;
   }
 
-  private static boolean isRelevant(NetworkEvent event, NetworkView view) {
-    return (event instanceof NetworkEvent.SwitchChanged sw
-            && !view.flows(sw.sw().id(), Fragments::needsFragmentRule).isEmpty())
-        || event instanceof NetworkEvent.PartitionRestored
-        || (event instanceof NetworkEvent.FlowChanged changed
-            && needsFragmentRule(changed.entry()));
-  }
-
   private static boolean needsFragmentRule(FlowEntry entry) {
     return FragmentRules.needsFragmentRule(entry.rule().match()) && isCovered(entry.rule());
   }
 
-  /**
-   * Policies bring their own fragment rules, and the firewall's connection tracking reassembles
-   * fragments.
-   */
+  /** Policies bring their own fragment rules, and plumbing needs none. */
   private static boolean isCovered(FlowRule rule) {
-    return !RuleList.isPolicyRule(rule)
-        && !rule.owner().equals(Stage.CONNECTIONS.owner())
-        && rule.cookie() != PacketKind.REQUEST_COOKIE;
+    return !RuleList.isPolicyRule(rule) && rule.purpose().kind() != Purpose.Kind.PLUMBING;
   }
 
   /**

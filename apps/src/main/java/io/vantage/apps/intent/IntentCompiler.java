@@ -48,6 +48,7 @@ import java.util.stream.Stream;
  */
 public final class IntentCompiler {
 
+  private final String name;
   private final Intent intent;
   private final List<Route> previousRoutes;
   private final Topology topology;
@@ -61,11 +62,13 @@ public final class IntentCompiler {
   private Reservations reservations = Reservations.NONE;
 
   private IntentCompiler(
+      String name,
       Intent intent,
       List<Route> previousRoutes,
       Topology topology,
       LinkMetrics metrics,
       Reservations reservedByOthers) {
+    this.name = name;
     this.intent = intent;
     this.previousRoutes = previousRoutes;
     this.topology = topology;
@@ -76,18 +79,20 @@ public final class IntentCompiler {
   /**
    * Returns the rules for an intent, or why there can be none.
    *
+   * @param name the name that the user has chosen
    * @param previousRoutes the intent's previous routes, which are kept if they still meet its
    *     constraints
    * @param reservedByOthers the bandwidth that all other intents have reserved
    */
   public static Compilation compile(
+      String name,
       Intent intent,
       List<Route> previousRoutes,
       Topology topology,
       LinkMetrics metrics,
       Reservations reservedByOthers) {
     IntentCompiler compiler =
-        new IntentCompiler(intent, previousRoutes, topology, metrics, reservedByOthers);
+        new IntentCompiler(name, intent, previousRoutes, topology, metrics, reservedByOthers);
     if (intent instanceof Intent.PointToPoint pair) {
       return compiler.connect(pair.ingress(), pair.egress());
     }
@@ -363,6 +368,7 @@ public final class IntentCompiler {
         .actions(actions)
         .cookie(intent.id().number())
         .owner(Intent.OWNER)
+        .purpose("intent " + name)
         .build();
   }
 

@@ -1,5 +1,6 @@
 package io.vantage.apps.intent;
 
+import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
@@ -11,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Runs the {@link Intents} app on one replica. While this replica leads the system partition, it
- * runs an {@link IntentReconciler} on the app's thread. Events that arrive during a run are handled
+ * runs an {@link IntentPlanner} on the app's thread. Events that arrive during a run are handled
  * together in the next one.
  */
 final class IntentWorker {
@@ -19,22 +20,26 @@ final class IntentWorker {
   /** How often this replica checks whether it has become the leader of the system partition. */
   private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofMillis(50);
 
+  private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
+
   /** The delay after an exception, so that a bug cannot keep the processor busy. */
   private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(5);
 
   private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
   private final AppContext context;
-  private final CoalescingTask reconcileTask;
+  private final IntentRules rules;
+  private final CoalescingTask planTask;
   private final AppMap<Optional<Intent>> intents;
   private final AppMap<IntentStatus> statuses;
 
   // Used on the app's thread only.
-  private Optional<IntentReconciler> reconciler = Optional.empty();
+  private Optional<IntentPlanner> planner = Optional.empty();
   private long nextTryNanos;
 
   IntentWorker(AppContext context) {
     this.context = context;
-    reconcileTask = new CoalescingTask(context, Duration.ZERO, this::reconcile);
+    rules = new IntentRules(context);
+    planTask = CoalescingTask.paced(context, Duration.ZERO, this::plan);
     nextTryNanos = context.nanoTime();
     intents =
         context.map(
@@ -52,15 +57,28 @@ final class IntentWorker {
     intents.onChange(
         (key, intent) -> {
           changedKeys.add(key);
-          reconcileTask.request();
+          planTask.request();
         });
-    reconcileTask.runOn(event -> CoalescingTask.isTopologyChange(event) && context.leadsCluster());
-    context.every(LEADERSHIP_CHECK_INTERVAL, this::reconcile);
+    planTask.runOn(
+        event ->
+            (CoalescingTask.isTopologyChange(event)
+                    || event instanceof NetworkEvent.GroupChanged
+                    || context.rules().changedBy(event).isPresent())
+                && context.leadsCluster());
+    context.every(TIMEOUT_CHECK_INTERVAL, this::plan);
+    context.every(
+        LEADERSHIP_CHECK_INTERVAL,
+        () -> {
+          if (context.leadsCluster() != planner.isPresent()) {
+            plan();
+          }
+        });
   }
 
-  private void reconcile() {
+  private void plan() {
     if (!context.leadsCluster()) {
-      reconciler = Optional.empty();
+      rules.handOver();
+      planner = Optional.empty();
       changedKeys.clear();
       return;
     }
@@ -68,16 +86,16 @@ final class IntentWorker {
     if (now - nextTryNanos < 0) {
       return;
     }
-    Optional<IntentReconciler> before = reconciler;
-    reconciler = Optional.empty();
+    Optional<IntentPlanner> before = planner;
+    planner = Optional.empty();
     nextTryNanos = now + FAILURE_BACKOFF.toNanos(); // stays in effect if the code below throws
     Set<String> keys = new HashSet<>(changedKeys);
     changedKeys.removeAll(keys);
-    IntentReconciler current =
+    IntentPlanner current =
         before.orElseGet(
-            () -> new IntentReconciler(context, intents, statuses, reconcileTask::request, now));
-    current.reconcile(keys, now);
-    reconciler = Optional.of(current);
+            () -> new IntentPlanner(context, intents, statuses, rules, planTask::request));
+    current.update(keys);
+    planner = Optional.of(current);
     nextTryNanos = now;
   }
 }

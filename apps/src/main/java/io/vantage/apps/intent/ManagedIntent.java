@@ -4,22 +4,17 @@ import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
-import io.vantage.concurrent.Backoff;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppMap.Versioned;
-import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Reservations;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Holds the state of one intent while this replica maintains it. Not thread-safe. */
 final class ManagedIntent {
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   final String key;
   final Installation installation;
@@ -43,10 +38,6 @@ final class ManagedIntent {
 
   private State state = State.INSTALLING;
   private String reason = "";
-  private final Backoff backoff = new Backoff(FIRST_BACKOFF, MAX_BACKOFF);
-  private long retryAtNanos;
-  private boolean waitingForRetry;
-  private long doneAtNanos;
 
   ManagedIntent(String key, Versioned<Intent> entry, Installation installation) {
     this.key = key;
@@ -94,15 +85,14 @@ final class ManagedIntent {
    */
   boolean setCompilation(Compilation next, Topology topology) {
     compilation = next;
-    waitingForRetry = false;
-    backoff.reset();
+
     if (next instanceof Failed failed) {
       state = State.FAILED;
       reason = failed.reason();
       if (rulesAreOfThisVersion
           && areIntact(lastRoutes, topology)
           && oldRulesMayReachMore(topology)) {
-        installation.cancelRemainingSteps();
+
         return false;
       }
     } else {
@@ -155,7 +145,7 @@ final class ManagedIntent {
    */
   void withdraw() {
     compilation = Installable.NOTHING;
-    waitingForRetry = false;
+
     installation.setTarget(Installable.NOTHING);
   }
 
@@ -171,43 +161,18 @@ final class ManagedIntent {
     return !target().layers().isEmpty();
   }
 
-  void markInstallationDone(long nowNanos) {
-    doneAtNanos = nowNanos;
-    rulesAreOfThisVersion = needsRules();
-    backoff.reset();
+  /** Continues the installation, and returns whether it is complete. */
+  boolean advance() {
+    Installation.Progress progress = installation.advance();
     if (compilation instanceof Installable) {
-      state = State.INSTALLED;
-      reason = "";
+      state = progress.state();
+      reason = progress.reason();
     }
-  }
-
-  /** Schedules a retry with exponential back-off. */
-  void scheduleRetry(Installation.Progress.Stuck why, long nowNanos) {
-    waitingForRetry = true;
-    retryAtNanos = nowNanos + backoff.next().toNanos();
-    if (compilation instanceof Installable) {
-      state = why.refused() ? State.FAILED : State.INSTALLING;
-      reason = why.reason();
+    boolean isDone = progress.equals(Installation.Progress.DONE);
+    if (isDone) {
+      rulesAreOfThisVersion = needsRules();
     }
-  }
-
-  boolean isWaitingForRetry() {
-    return waitingForRetry;
-  }
-
-  boolean isDue(long nowNanos) {
-    return !waitingForRetry || nowNanos - retryAtNanos >= 0;
-  }
-
-  /** Restarts the installation from the rules that the view shows. */
-  void resume(DesiredRules stored, long nowNanos) {
-    waitingForRetry = false;
-    installation.resetTo(stored);
-    installation.setTarget(target());
-  }
-
-  boolean hasBeenDoneFor(Duration time, long nowNanos) {
-    return nowNanos - doneAtNanos >= time.toNanos();
+    return isDone;
   }
 
   Reservations reservations() {

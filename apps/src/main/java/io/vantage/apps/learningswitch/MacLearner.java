@@ -15,6 +15,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.SharedPorts;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.MacTable;
@@ -83,7 +84,7 @@ final class MacLearner {
           // although its links stay.
           if (event instanceof NetworkEvent.LinkChanged
               || event instanceof NetworkEvent.SwitchChanged
-              || event instanceof NetworkEvent.PartitionRestored) {
+              || SharedPorts.isChangedBy(event)) {
             topologyVersion.incrementAndGet();
             flushTask.request();
           }
@@ -159,7 +160,8 @@ final class MacLearner {
     if (ports.get(key) == MacTable.UNKNOWN) {
       Neighbours.reachable(
               new MacAddress(host), vlan, context.network().topology(), context.paths())
-          .flatMap(known -> context.paths().flooded(packet.receivedAt(), known.location()))
+          .flatMap(
+              known -> context.floodTree().current().path(packet.receivedAt(), known.location()))
           .map(Path::firstOutput)
           .filter(next -> next.port() != packet.inPort())
           .ifPresent(next -> ports.put(key, next.port()));
@@ -188,7 +190,7 @@ final class MacLearner {
    */
   private boolean isOnSpanningTree(PacketIn packet) {
     ConnectPoint port = packet.receivedAt();
-    return context.paths().isEdge(port) || context.paths().spanningTree().ports().contains(port);
+    return context.paths().isEdge(port) || context.floodTree().current().ports.contains(port);
   }
 
   private SwitchTable switchTableOf(Switch from) {

@@ -3,8 +3,9 @@ package io.vantage.apps.limits;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
+import com.google.common.collect.Lists;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.NamedHosts;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.policy.TrafficSelector;
 import io.vantage.apps.support.SettingLine;
@@ -21,7 +22,6 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.RuleReconciler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -92,8 +92,8 @@ public final class Limits implements App {
               findings.warn("an earlier line selects the same traffic, so this one has no effect");
             }
           });
-      findings.checkSwitches(sw -> !sw.supportsPolicyTables(), "nothing is limited there");
-      findings.checkBypasses(Stage.LIMITS);
+      findings.checkSwitches("Nothing is limited there");
+      findings.checkOtherRules(Stage.LIMITS);
       return findings.finish(NAME);
     }
   }
@@ -140,35 +140,36 @@ public final class Limits implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = RuleReconciler.onLeader(context, RuleList::isAffectedBy);
-    NamedHosts hosts = new NamedHosts(context, reconciler::request);
+    Policy policy = new Policy(context, "the limits");
     context.configure(
         Settings.DEFAULT,
         settings -> {
           List<Limit> limits = Settings.parse(settings.limits);
-          hosts.track(limits.stream().map(Limit::traffic));
-          reconciler.setDesired(
+          policy.setLines(
+              settings.limits,
+              Lists.transform(limits, Limit::cookie),
+              limits.stream().map(Limit::traffic));
+          policy.reconciler.setDesired(
               (sw, topology) -> {
-                boolean isEdgeSwitch = RuleReconciler.isAtEdge(context, sw, topology, Port::up);
+                boolean isEdgeSwitch = Policy.isAtEdge(context, sw, topology, Port::up);
                 Predicate<Limit> applies =
                     limit ->
                         limit
                             .traffic
                             .host()
-                            .map(host -> hosts.switchesOf(host).contains(sw.id()))
+                            .map(host -> policy.hosts.switchesOf(host).contains(sw.id()))
                             .orElse(isEdgeSwitch);
-                return desiredRules(
-                    context.network(), sw, limits.stream().filter(applies).toList(), hosts);
+                return desiredRules(context, sw, limits.stream().filter(applies).toList(), policy);
               });
         });
   }
 
   private static DesiredRules desiredRules(
-      NetworkView view, SwitchInfo sw, List<Limit> limits, NamedHosts hosts) {
-    if (limits.isEmpty() || !sw.supportsPolicyTables()) {
+      AppContext context, SwitchInfo sw, List<Limit> limits, Policy policy) {
+    if (limits.isEmpty() || !sw.hasOvsExtensions()) {
       return DesiredRules.NOTHING;
     }
-    DesiredRules before = DesiredRules.requestedBy(view, sw.id(), NAME);
+    DesiredRules before = context.rules().on(sw.id());
     Map<Long, Set<Integer>> meterIdsByCookie = new HashMap<>();
     for (FlowRule rule : before.rules()) {
       rule.meter()
@@ -178,16 +179,18 @@ public final class Limits implements App {
     }
     Set<Meter> ownMeters = new HashSet<>(before.meters());
     Set<Integer> allMeterIds =
-        view.meters(sw.id()).stream().map(entry -> entry.meter().id()).collect(Collectors.toSet());
+        context.network().meters(sw.id()).stream()
+            .map(entry -> entry.meter().id())
+            .collect(Collectors.toSet());
     PrimitiveIterator.OfInt freeMeterIds =
         IntStream.iterate(TableLayout.LIMIT_METERS, id -> id + 1)
             .filter(id -> !allMeterIds.contains(id))
             .iterator();
-    RuleList list = new RuleList(sw, Stage.LIMITS, NAME);
+    RuleList list = new RuleList(sw, Stage.LIMITS, policy);
     list.dropDoubleTags();
     Map<Long, Meter> meters = new LinkedHashMap<>();
     for (Limit limit : limits) {
-      List<Match> matches = limit.traffic.matches(hosts, /* strict= */ false);
+      List<Match> matches = limit.traffic.matches(policy.hosts, /* strict= */ false);
       if (!matches.isEmpty() && !meters.containsKey(limit.cookie)) {
         // Reuse the limit's meter if its rate and burst size have not changed.
         int id =
@@ -197,9 +200,12 @@ public final class Limits implements App {
                 .orElseGet(freeMeterIds::nextInt);
         meters.put(limit.cookie, limit.meter(sw, id));
         list.add(
-            limit.cookie, matches, rule -> rule.meter(id).gotoTable(sw.tableAfter(Stage.LIMITS)));
+            limit.cookie,
+            policy.purposeOf(limit.cookie),
+            matches,
+            rule -> rule.meter(id).gotoTable(sw.tableAfter(Stage.LIMITS)));
       }
     }
-    return new DesiredRules(list.rules(view), List.copyOf(meters.values()), List.of());
+    return new DesiredRules(list.rules(), List.copyOf(meters.values()), List.of());
   }
 }

@@ -1,20 +1,18 @@
 package io.vantage.apps.mirror;
 
 import com.google.auto.service.AutoService;
+import com.google.common.collect.Lists;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.policy.NamedHosts;
-import io.vantage.apps.policy.RuleList;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.layout.Stage;
-import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.RuleReconciler;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 @AutoService(App.class)
 public final class Mirror implements App {
-  static final String NAME = Egress.MIRROR;
+  static final String NAME = "mirror";
   private static final int MAX_MIRRORS = 500;
 
   /**
@@ -58,7 +56,8 @@ public final class Mirror implements App {
       Set<ConnectPoint> remoteAnalysers = MirrorRules.assignPcpValues(parse(mirrors)).keySet();
       findings.forEachLine(
           mirrors, MirrorSpec::parse, spec -> check(spec, remoteAnalysers, findings));
-      findings.checkBypasses(Stage.MIRRORS);
+      findings.checkSwitches("Copies are neither made nor carried there");
+      findings.checkOtherRules(Stage.MIRRORS);
       return findings.finish(NAME);
     }
 
@@ -88,11 +87,7 @@ public final class Mirror implements App {
                 + to
                 + ", and would get every packet twice. Nothing is copied");
       }
-      boolean mirrorsHost = !spec.mirroredHosts().isEmpty();
-      findings.checkSwitches(
-          sw -> !sw.supportsPolicyTables() && (mirrorsHost || sw.id().equals(to.dpid())),
-          mirrorsHost ? "copies are neither made nor carried there" : "nothing is copied");
-      if (mirrorsHost && !remoteAnalysers.contains(to)) {
+      if (!spec.mirroredHosts().isEmpty() && !remoteAnalysers.contains(to)) {
         findings.warn(
             "only "
                 + MirrorRules.MAX_REMOTE
@@ -113,22 +108,24 @@ public final class Mirror implements App {
 
   @Override
   public void start(AppContext context) {
-    RuleReconciler reconciler = RuleReconciler.onLeader(context, RuleList::isAffectedBy);
-    NamedHosts hosts = new NamedHosts(context, reconciler::request);
+    Policy policy = new Policy(context, "the mirrors");
     context.configure(
         Settings.DEFAULT,
         settings -> {
           List<MirrorSpec> mirrors = Settings.parse(settings.mirrors);
-          hosts.track(mirrors.stream().flatMap(spec -> spec.traffic().stream()));
+          policy.setLines(
+              settings.mirrors,
+              Lists.transform(mirrors, MirrorSpec::cookie),
+              mirrors.stream().flatMap(spec -> spec.traffic().stream()));
           // The rules of all switches depend on the same paths, so the paths are computed once per
           // topology.
           AtomicReference<MirrorRules> cached = new AtomicReference<>();
-          reconciler.setDesired(
+          policy.reconciler.setDesired(
               (sw, topology) -> {
                 if (cached.get() == null || !cached.get().isFor(topology)) {
-                  cached.set(new MirrorRules(mirrors, hosts, topology));
+                  cached.set(new MirrorRules(mirrors, policy, topology));
                 }
-                return DesiredRules.of(cached.get().rulesFor(sw, context.network()));
+                return DesiredRules.of(cached.get().rulesFor(sw));
               });
         });
     context.intercept(new PacketOutCopies(context));

@@ -1,6 +1,6 @@
 package io.vantage.apps.mirror;
 
-import io.vantage.apps.policy.NamedHosts;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.policy.RuleList;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -14,7 +14,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
-import io.vantage.network.NetworkView;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
@@ -40,7 +40,7 @@ final class MirrorRules {
   private static final MatchField MIRROR_VLAN = Field.VLAN_VID.is(4095);
 
   private final List<MirrorSpec> mirrors;
-  private final NamedHosts hosts;
+  private final Policy policy;
   private final Topology topology;
   private final Paths paths;
   private final Map<ConnectPoint, Integer> pcpByRemoteAnalyser;
@@ -51,14 +51,14 @@ final class MirrorRules {
    * @param all all configured mirrors. A mirror is left out if its analyser port has a link, or is
    *     the port of the mirrored host, because the receiver would get every packet twice
    */
-  MirrorRules(List<MirrorSpec> all, NamedHosts hosts, Topology topology) {
+  MirrorRules(List<MirrorSpec> all, Policy policy, Topology topology) {
     Paths allPaths = new Paths(() -> topology);
     this.mirrors =
         all.stream()
             .filter(spec -> allPaths.isEdge(spec.to()) && !spec.isAnalyserAMirroredHost(topology))
             .toList();
 
-    this.hosts = hosts;
+    this.policy = policy;
     this.topology = topology;
     this.paths = transitPaths(topology);
     this.pcpByRemoteAnalyser = topology.links().isEmpty() ? Map.of() : assignPcpValues(mirrors);
@@ -70,7 +70,8 @@ final class MirrorRules {
 
   /** Returns the paths over the switches that can carry copies. */
   private static Paths transitPaths(Topology topology) {
-    Predicate<ConnectPoint> hasMirrorTable = end -> topology.table(end.dpid(), Stage.MIRRORS) > 0;
+    Predicate<ConnectPoint> hasMirrorTable =
+        end -> topology.switches().get(end.dpid()).hasOvsExtensions();
     Topology usable =
         topology.filterLinks(
             link -> hasMirrorTable.test(link.from()) && hasMirrorTable.test(link.to()));
@@ -100,21 +101,18 @@ final class MirrorRules {
     return pcpValues;
   }
 
-  /**
-   * Returns the mirror rules of a switch. A switch that keeps all rules in one table gets none,
-   * because it cannot both copy a packet and pass it on to the forwarding rules.
-   */
-  List<FlowRule> rulesFor(SwitchInfo sw, NetworkView view) {
-    if (!sw.supportsPolicyTables()) {
+  /** Returns the mirror rules of a switch. */
+  List<FlowRule> rulesFor(SwitchInfo sw) {
+    if (!sw.hasOvsExtensions()) {
       return List.of();
     }
-    RuleList list = new RuleList(sw, Stage.MIRRORS, Mirror.NAME);
+    RuleList list = new RuleList(sw, Stage.MIRRORS, policy);
     for (MirrorSpec spec : mirrors) {
       if (copyingSwitches(spec).contains(sw.id())) {
         add(spec, sw, list);
       }
     }
-    List<FlowRule> rules = new ArrayList<>(list.rules(view));
+    List<FlowRule> rules = new ArrayList<>(list.rules());
     if (!pcpByRemoteAnalyser.isEmpty()) {
       addTransitRules(sw, rules);
     }
@@ -124,17 +122,22 @@ final class MirrorRules {
   /** Returns the switches that make the copies. */
   private Set<DatapathId> copyingSwitches(MirrorSpec spec) {
     return spec.mirroredHosts().stream()
-        .map(hosts::switchesOf)
+        .map(policy.hosts::switchesOf)
         .filter(switches -> !switches.isEmpty() && pcpByRemoteAnalyser.containsKey(spec.to()))
         .findFirst()
         .orElse(Set.of(spec.to().dpid()));
   }
 
   private void add(MirrorSpec spec, SwitchInfo sw, RuleList list) {
-    List<Match> matches = spec.matches(hosts);
+    List<Match> matches = spec.matches(policy.hosts);
+    Purpose purpose = policy.purposeOf(spec.cookie());
     int nextTable = sw.tableAfter(Stage.MIRRORS);
     if (sw.id().equals(spec.to().dpid())) {
-      list.add(spec.cookie(), matches, rule -> rule.output(spec.to().port()).gotoTable(nextTable));
+      list.add(
+          spec.cookie(),
+          purpose,
+          matches,
+          rule -> rule.output(spec.to().port()).gotoTable(nextTable));
       return;
     }
     nextHop(sw.id(), spec.to())
@@ -150,12 +153,14 @@ final class MirrorRules {
               long inPortCookie = spec.cookie() ^ 1;
               list.add(
                   inPortCookie,
+                  purpose,
                   fromNextHop,
                   rule ->
                       rule.actions(outputWithMirrorTag(spec, PortNumbers.IN_PORT))
                           .gotoTable(nextTable));
               list.add(
                   spec.cookie(),
+                  purpose,
                   matches,
                   rule -> rule.actions(outputWithMirrorTag(spec, port)).gotoTable(nextTable));
             });
@@ -212,6 +217,7 @@ final class MirrorRules {
   }
 
   private static FlowRule.Builder rule(SwitchInfo sw, Stage stage, int priority, Match match) {
-    return DesiredRules.rule(sw, stage, priority, match, Mirror.NAME);
+    return DesiredRules.rule(
+        sw, stage, priority, match, Purpose.internal("copies on their way to an analyser"));
   }
 }

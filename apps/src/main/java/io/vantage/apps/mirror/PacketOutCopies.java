@@ -7,18 +7,15 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
-import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.Switch;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Applies the mirrors of a switch to packet-outs whose frames have not passed that switch's tables,
@@ -30,42 +27,25 @@ final class PacketOutCopies implements PacketInterceptor {
   /** How long a packet-in is remembered. This is longer than any packet waits in the controller. */
   private static final Duration SEEN_LIFETIME = Duration.ofSeconds(4);
 
-  private final NetworkView view;
   private final ExpiringSet<SeenFrame> recentPacketIns;
 
   /** Caches the mirror rules of each switch, sorted by descending priority. */
-  private final Map<DatapathId, List<FlowRule>> rules = new ConcurrentHashMap<>();
+  private final Function<DatapathId, List<FlowRule>> rules;
 
   /** A frame that came from a switch as a packet-in, so that switch has already mirrored it. */
   private record SeenFrame(DatapathId dpid, int frameHash) {}
 
   PacketOutCopies(AppContext context) {
-    this.view = context.network();
+
     this.recentPacketIns = new ExpiringSet<>(MAX_SEEN, SEEN_LIFETIME, context::nanoTime);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged changed
-              && isMirror(changed.entry().rule())) {
-            rules.remove(changed.entry().rule().dpid());
-          } else if (event instanceof NetworkEvent.PartitionRestored
-              || event instanceof NetworkEvent.SwitchChanged) {
-            rules.clear();
-          }
-        });
-  }
-
-  private static boolean isMirror(FlowRule rule) {
-    return RuleList.isPolicyRule(rule) && rule.owner().equals(Mirror.NAME);
-  }
-
-  private List<FlowRule> rulesOn(DatapathId dpid) {
-    return rules.computeIfAbsent(
-        dpid, id -> DesiredRules.rulesOn(view, id, PacketOutCopies::isMirror).toList());
+    OwnRules own = context.rules();
+    this.rules =
+        own.cache(RuleList::isPolicyRule, dpid -> own.on(dpid, RuleList::isPolicyRule).toList());
   }
 
   @Override
   public boolean onPacketIn(PacketIn packet, Switch from) {
-    if (!rulesOn(from.id()).isEmpty()) {
+    if (!rules.apply(from.id()).isEmpty()) {
       SeenFrame frame = new SeenFrame(from.id(), Arrays.hashCode(packet.data()));
       recentPacketIns.renew(frame);
     }
@@ -74,7 +54,7 @@ final class PacketOutCopies implements PacketInterceptor {
 
   @Override
   public List<Action> copies(DatapathId dpid, byte[] frame) {
-    List<FlowRule> mirrors = rulesOn(dpid);
+    List<FlowRule> mirrors = rules.apply(dpid);
     if (mirrors.isEmpty()
         || recentPacketIns.contains(new SeenFrame(dpid, Arrays.hashCode(frame)))) {
       return List.of();

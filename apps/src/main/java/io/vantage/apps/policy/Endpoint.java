@@ -2,7 +2,6 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
@@ -130,11 +129,12 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
       boolean v4, Field eth, Field ip, NamedHosts namedHosts, boolean strict) {
     List<List<MatchField>> alternatives = new ArrayList<>();
     List<Host> hosts = hosts(namedHosts.topology());
-    if (!hosts.isEmpty() && namedHosts.hasRouter()) {
+    Optional<MacAddress> gateway = namedHosts.gatewayMac();
+    if (!hosts.isEmpty() && gateway.isPresent()) {
       // In another subnet, the router's MAC address stands in for that of the host.
       otherAddresses(hosts, v4)
           .filter(other -> !other.address().isLinkLocalAddress())
-          .forEach(other -> alternatives.add(List.of(eth.is(RouterLayout.MAC), ip.is(other))));
+          .forEach(other -> alternatives.add(List.of(eth.is(gateway.get()), ip.is(other))));
     }
     if (prefix.isEmpty()) {
       alternatives.add(mac.map(eth::is).stream().toList());

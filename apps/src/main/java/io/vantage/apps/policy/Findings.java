@@ -1,26 +1,23 @@
 package io.vantage.apps.policy;
 
 import com.google.common.base.Ascii;
-import io.vantage.apps.support.AddressResponder;
+import com.google.common.base.Suppliers;
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
-import io.vantage.model.layout.TableLayout;
-import io.vantage.model.rule.Action;
 import io.vantage.model.rule.DesiredEntry;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.model.rule.MatchField;
-import io.vantage.network.Egress;
+import io.vantage.network.FactStore;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.CheckedSettings.Finding;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,12 +26,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects warnings and errors about a setting that is a list of policy entries, such as the rate
@@ -58,6 +57,7 @@ public final class Findings {
   private final Topology topology;
   private final Paths paths;
   private final String setting;
+  private final Supplier<Map<VirtualAddress, String>> virtualAddresses;
   private final Set<Finding> found = new LinkedHashSet<>();
   private final Set<Endpoint> reportedUnknownHosts = new HashSet<>();
   private String messagePrefix;
@@ -67,6 +67,7 @@ public final class Findings {
     this.topology = network.topology();
     this.paths = new Paths(() -> topology);
     this.setting = setting;
+    this.virtualAddresses = Suppliers.memoize(() -> FactStore.read(network, VirtualAddress.class));
     this.messagePrefix = setting;
   }
 
@@ -134,17 +135,12 @@ public final class Findings {
   }
 
   /**
-   * Checks that the switches support a selector, and warns once about each of its unknown hosts.
+   * Warns once about each unknown host of a selector.
    *
    * @param consequence what happens while the host is unknown, as the end of the warning
    */
   public void checkSelector(TrafficSelector traffic, String consequence) {
-    if (!traffic.equals(traffic.withoutExtensions())) {
-      reportSwitches(
-          sw -> !sw.canResubmit(),
-          "ranges of ports and ICMP types need Open vSwitch, with OpenFlow 1.3",
-          this::error);
-    }
+
     for (Endpoint endpoint : List.of(traffic.src(), traffic.dst())) {
       if (endpoint.isHost()
           && endpoint.hosts(topology).isEmpty()
@@ -155,62 +151,52 @@ public final class Findings {
   }
 
   /**
-   * Warns about the switches that lack a feature.
+   * Warns about the switches on which the setting cannot work.
    *
-   * @param consequence what that means for those switches
+   * @param consequence a sentence that says what happens there
    */
-  public void checkSwitches(Predicate<SwitchInfo> lacksFeature, String consequence) {
-    reportSwitches(lacksFeature, consequence, this::warn);
+  public void checkSwitches(String consequence) {
+    warnOfSwitches(
+        sw -> sw.hasOvsExtensions() ? Stream.empty() : Stream.of(limitationOf(sw)),
+        (reason, switches) ->
+            "%s, unlike %s (%s). %s".formatted(Policy.REQUIREMENT, switches, reason, consequence));
   }
 
-  /** Records an error if a switch has no connection tracking, which a feature needs. */
-  public void requireConnectionTracking(String feature) {
-    reportSwitches(
-        sw -> !sw.tracksConnections(),
-        feature + " needs the connection tracking of Open vSwitch, with OpenFlow 1.3",
-        this::error);
+  /** Records one warning for each cause, with the switches that have it. */
+  private void warnOfSwitches(
+      Function<SwitchInfo, Stream<String>> causes, BinaryOperator<String> warning) {
+    Map<String, List<DatapathId>> byCause = new TreeMap<>();
+    for (SwitchInfo sw : topology.switches().values()) {
+      causes
+          .apply(sw)
+          .distinct()
+          .forEach(cause -> byCause.computeIfAbsent(cause, any -> new ArrayList<>()).add(sw.id()));
+    }
+    byCause.forEach((cause, ids) -> warn(warning.apply(cause, describeSwitches(ids))));
   }
 
-  /**
-   * Records an error if another app already makes the switches answer address resolution requests
-   * for the responder's IP address.
-   */
-  public void requireAddressUnclaimed(AddressResponder responder, String app) {
-    topology.switches().values().stream()
-        .flatMap(sw -> network.flow(responder.rules(sw).get(0).key()).stream())
-        .filter(entry -> entry.state() != FlowState.PENDING_REMOVE)
-        .map(entry -> entry.rule().owner())
-        .filter(owner -> !owner.equals(app))
-        .findFirst()
-        .ifPresent(
-            owner ->
+  /** Records an error if another app already answers for an address. */
+  public void requireAddressUnclaimed(InetAddress address, int vlan, String app) {
+    virtualAddresses
+        .get()
+        .forEach(
+            (taken, owner) -> {
+              if (taken.address().equals(address) && taken.vlan() == vlan && !owner.equals(app)) {
                 error(
                     "the app "
                         + owner
                         + " already has the address "
-                        + IpPrefix.of(responder.address())
-                        + ". Choose another one"));
-  }
-
-  private void reportSwitches(
-      Predicate<SwitchInfo> lacksFeature, String consequence, Consumer<String> report) {
-    Map<String, List<DatapathId>> byReason = new TreeMap<>();
-    topology.switches().values().stream()
-        .filter(lacksFeature)
-        .forEach(
-            sw ->
-                byReason.computeIfAbsent(limitationOf(sw), any -> new ArrayList<>()).add(sw.id()));
-    byReason.forEach(
-        (reason, ids) ->
-            report.accept(describeSwitches(ids) + " (" + reason + "): " + consequence));
+                        + IpPrefix.of(address)
+                        + ". Choose another one");
+              }
+            });
   }
 
   private static String limitationOf(SwitchInfo sw) {
     if (sw.version() == OpenFlowVersion.OF_1_0) {
       return "OpenFlow 1.0";
     }
-    // If the switch has enough tables, the only other feature that it can lack is resubmitting
-    // packets, which needs Open vSwitch.
+
     return sw.hasAllTables()
         ? "not Open vSwitch"
         : "only " + sw.tables() + (sw.tables() == 1 ? " table" : " tables");
@@ -229,52 +215,13 @@ public final class Findings {
     return (ids.size() == 1 ? "switch " : "switches ") + names + more;
   }
 
-  /**
-   * Warns about flow rules that forward packets before the packets reach the flow table of this
-   * policy.
-   *
-   * @param stage identifies the flow table of the policy
-   */
-  public void checkBypasses(Stage stage) {
-    Map<String, List<DatapathId>> byOwner = new TreeMap<>();
-    for (SwitchInfo sw : topology.switches().values()) {
-      DesiredRules.rulesOn(
-              network,
-              sw.id(),
-              rule ->
-                  rule.table() < sw.table(stage)
-                      || (stage == Stage.ACCESS
-                          && rule.table() == 0
-                          && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
-                          // An access list lets ARP pass anyway.
-                          && !rule.match().fields().contains(MatchField.ARP)))
-          .filter(Findings::forwards)
-          .map(FlowRule::owner)
-          .distinct()
-          .forEach(owner -> byOwner.computeIfAbsent(owner, any -> new ArrayList<>()).add(sw.id()));
-    }
-    byOwner.forEach(
-        (owner, ids) ->
-            warn(
-                "rules of "
-                    + owner
-                    + " on "
-                    + describeSwitches(ids)
-                    + " forward packets before this setting is applied to them. "
-                    + (topology.switches().get(ids.get(0)).supportsPolicyTables()
-                        ? "Put them into table " + Stage.FORWARDING.ordinal()
-                        : "Give them a priority below " + TableLayout.POLICY_FLOOR_PRIORITY)));
-  }
-
-  private static boolean forwards(FlowRule rule) {
-    return rule.gotoTable().isEmpty()
-        && !rule.owner().equals(Egress.MIRROR)
-        && rule.actions().stream()
-            .anyMatch(
-                action ->
-                    action instanceof Action.ToGroup
-                        || (action instanceof Action.Output output
-                            && output.port() != PortNumbers.CONTROLLER));
+  /** Warns about flow rules that forward packets before they reach the table of this policy. */
+  public void checkOtherRules(Stage stage) {
+    warnOfSwitches(
+        sw -> new RuleConflicts(network).ownersThatBypass(sw, stage),
+        (owner, switches) ->
+            "rules of %s on %s forward packets before this setting is applied to them. Put them into table %d"
+                .formatted(owner, switches, Stage.FORWARDING.ordinal()));
   }
 
   /**
@@ -282,22 +229,14 @@ public final class Findings {
    * first adds one warning per reason.
    */
   public List<Finding> finish(String owner) {
-    Map<String, List<DatapathId>> byReason = new TreeMap<>();
-    for (DatapathId dpid : topology.switches().keySet()) {
-      DesiredRules.entries(network, dpid, owner)
-          .filter(entry -> entry.state() == FlowState.FAILED)
-          .map(DesiredEntry::reason)
-          .distinct()
-          .forEach(reason -> byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(dpid));
-    }
-    byReason.forEach(
-        (reason, ids) ->
-            warn(
-                "not fully in force: "
-                    + describeSwitches(ids)
-                    + " refused rules ("
-                    + reason
-                    + "). See 'vantage flow list --state FAILED'"));
+    warnOfSwitches(
+        sw ->
+            DesiredRules.entries(network, sw.id(), owner)
+                .filter(entry -> entry.state() == FlowState.FAILED)
+                .map(DesiredEntry::reason),
+        (reason, switches) ->
+            "not fully in force: %s refused rules (%s). See 'vantage flow list --state FAILED'"
+                .formatted(switches, reason));
     return List.copyOf(found);
   }
 }

@@ -12,6 +12,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
  *     rules that send fragments to the controller, so that the rules of two owners do not overwrite
  *     each other
  */
-public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
+public record FragmentRules(SwitchInfo sw, Stage stage) {
 
   /** The fields that a switch sees in TCP fragments. */
   private static final List<MatchField> TCP_FRAGMENT =
@@ -119,7 +120,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     Set<Match> dropped = new HashSet<>();
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (FlowRule rule : originalRules) {
-      if (!sw.canResubmit() || stage == Stage.RECEIVERS) {
+      if (!sw.hasOvsExtensions() || stage == Stage.RECEIVERS) {
         dropFragments(rule).filter(drop -> dropped.add(drop.match())).ifPresent(rules::add);
       } else if (needsFragmentRule(rule)) {
         rules.addAll(rulesForLabelledFragments(rule));
@@ -185,8 +186,7 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
    * is needed.
    */
   private Optional<FlowRule> dropFragments(FlowRule denial) {
-    boolean drops = denial.actions().isEmpty() && denial.gotoTable().isEmpty();
-    return drops && needsFragmentRule(denial)
+    return denial.drops() && needsFragmentRule(denial)
         ? Optional.of(fragmentRule(denial, fragmentMatchesFor(denial.match()).get(0)))
         : Optional.empty();
   }
@@ -197,7 +197,15 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
     rule.match().fields().stream()
         .filter(field -> !LABEL_FIELDS.contains(field.field()))
         .forEach(fields::add);
-    FlowRule.Builder builder = rule.toBuilder().match(new Match(fields)).owner(owner);
+    FlowRule.Builder builder =
+        rule.toBuilder()
+            .match(new Match(fields))
+            .purpose(
+                Purpose.internal(
+                    "fragments for "
+                        + (rule.purpose().text().isEmpty()
+                            ? "another rule"
+                            : rule.purpose().text())));
     return builder
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)
@@ -231,7 +239,12 @@ public record FragmentRules(SwitchInfo sw, Stage stage, String owner) {
         TableLayout.FRAGMENT_PRIORITY
             - 2 * stage.ordinal()
             - (fragments.equals(LATER_IPV6_FRAGMENT) ? 1 : 0);
-    return DesiredRules.rule(sw, Stage.ACCESS, priority, new Match(fields), owner)
+    return DesiredRules.rule(
+            sw,
+            Stage.ACCESS,
+            priority,
+            new Match(fields),
+            Purpose.plumbing("fragments whose ports the switch cannot see"))
         .output(PortNumbers.CONTROLLER)
         .cookie(PacketInterceptor.COOKIE)
         .build();

@@ -1,6 +1,6 @@
 package io.vantage.apps.policy;
 
-import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.facts.Gateway;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -11,12 +11,16 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.Facts;
+import io.vantage.northbound.Input;
+import io.vantage.northbound.Recomputation;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,11 +34,12 @@ import java.util.stream.Stream;
  * staying silent until it is removed from the topology. Used by the leader of the system partition,
  * on the app's thread.
  */
-public final class NamedHosts {
+public final class NamedHosts implements Input {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_SEARCHES = 100;
 
   private final AppContext context;
+  private final Facts<Gateway> gateways;
   private final AppMap<List<MacAddress>> storedMacs;
   private final Set<InetAddress> searched = new HashSet<>();
   private volatile Map<String, InetAddress> addressesInSettings = Map.of();
@@ -42,13 +47,8 @@ public final class NamedHosts {
   private final Set<ConnectPoint> changedPorts = ConcurrentHashMap.newKeySet();
   private List<Host> lastSeen = List.of();
 
-  /**
-   * Starts to follow the hosts.
-   *
-   * @param onChange called when a named host changes, or a host behind an unmanaged switch. Other
-   *     hosts have no effect on a policy's rules.
-   */
-  public NamedHosts(AppContext context, Runnable onChange) {
+  public NamedHosts(AppContext context) {
+    this.gateways = new Facts<>(context, Gateway.class);
     this.context = context;
     this.storedMacs =
         context.map(
@@ -56,6 +56,15 @@ public final class NamedHosts {
             macs -> macs.stream().map(MacAddress::toString).collect(Collectors.joining(",")),
             text -> Stream.of(text.split(",")).map(MacAddress::parse).toList());
     context.every(CLEANUP_INTERVAL, this::cleanUpAndSearch);
+  }
+
+  /**
+   * Only the named hosts, the gateways, and hosts behind unmanaged switches affect a policy's
+   * rules.
+   */
+  @Override
+  public void watch(AppContext app, Recomputation rules) {
+    gateways.watch(app, rules);
     CoalescingTask check =
         new CoalescingTask(
             context,
@@ -63,7 +72,7 @@ public final class NamedHosts {
             () -> {
               boolean isShared = hasSharedPortChanged();
               if (haveChanged() || isShared) {
-                onChange.run();
+                rules.request();
               }
             });
     context.onEvent(
@@ -122,11 +131,14 @@ public final class NamedHosts {
         });
   }
 
-  public boolean hasRouter() {
-    return RouterLayout.isActive(context.network());
+  /**
+   * Returns the MAC address that stands in for the hosts of other subnets, if there is a gateway.
+   */
+  public Optional<MacAddress> gatewayMac() {
+    return gateways.all().stream().findFirst().map(Gateway::mac);
   }
 
-  Topology topology() {
+  public Topology topology() {
     return context.network().topology();
   }
 

@@ -1,15 +1,12 @@
 package io.vantage.apps.policy;
 
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
-import io.vantage.northbound.CoalescingTask;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.RuleChanges;
 import java.nio.charset.StandardCharsets;
@@ -48,17 +45,17 @@ public final class RuleList {
 
   private final SwitchInfo sw;
   private final Stage stage;
-  private final String owner;
+  private final Policy policy;
 
   /** The rules of each line, by cookie. A repeated line is left out, because it can never apply. */
   private final Map<Long, List<FlowRule>> lines = new LinkedHashMap<>();
 
   private final List<FlowRule> doubleTagDrops = new ArrayList<>();
 
-  public RuleList(SwitchInfo sw, Stage stage, String owner) {
+  public RuleList(SwitchInfo sw, Stage stage, Policy policy) {
     this.sw = sw;
     this.stage = stage;
-    this.owner = owner;
+    this.policy = policy;
   }
 
   /** Returns the cookie for the rules of a line, given a text that identifies it. */
@@ -74,24 +71,15 @@ public final class RuleList {
   }
 
   /**
-   * Returns whether an event may change the rules of a policy. Changes of hosts are left to {@link
-   * NamedHosts}.
-   */
-  public static boolean isAffectedBy(NetworkEvent event) {
-    return (CoalescingTask.isTopologyChange(event) && !(event instanceof NetworkEvent.HostChanged))
-        || SecondPass.isAffectedBy(event)
-        || RouterLayout.startsOrStops(event);
-  }
-
-  /**
    * Appends a line.
    *
    * @param effect adds instructions to each of its rules
    */
-  public void add(long cookie, List<Match> matches, Consumer<FlowRule.Builder> effect) {
+  public void add(
+      long cookie, Purpose purpose, List<Match> matches, Consumer<FlowRule.Builder> effect) {
     List<FlowRule> rules = new ArrayList<>();
     for (Match match : matches) {
-      FlowRule.Builder rule = DesiredRules.rule(sw, stage, 0, match, owner).cookie(cookie);
+      FlowRule.Builder rule = DesiredRules.rule(sw, stage, 0, match, purpose).cookie(cookie);
       effect.accept(rule);
       rules.add(rule.build());
     }
@@ -108,7 +96,11 @@ public final class RuleList {
     for (int type : List.of(0x8100, 0x88a8)) {
       doubleTagDrops.add(
           DesiredRules.rule(
-                  sw, stage, TableLayout.EVASION_PRIORITY, Match.of(Field.ETH_TYPE.is(type)), owner)
+                  sw,
+                  stage,
+                  TableLayout.EVASION_PRIORITY,
+                  Match.of(Field.ETH_TYPE.is(type)),
+                  Purpose.internal("frames with two VLAN tags"))
               .build());
     }
   }
@@ -117,17 +109,18 @@ public final class RuleList {
    * Returns the rules of all lines, including their fragment rules and their copies for the {@link
    * SecondPass}.
    */
-  public List<FlowRule> rules(NetworkView view) {
+  public List<FlowRule> rules() {
     if (lines.isEmpty()) {
       return List.of();
     }
     Map<Long, Integer> priorityByCookie = new HashMap<>();
-    DesiredRules.rulesOn(
-            view,
+    policy
+        .context
+        .rules()
+        .on(
             sw.id(),
             rule ->
-                rule.owner().equals(owner)
-                    && rule.table() == sw.table(stage)
+                rule.table() == sw.table(stage)
                     && rule.priority() > TableLayout.POLICY_FLOOR_PRIORITY
                     && rule.priority() <= TableLayout.POLICY_TOP_PRIORITY)
         .forEach(rule -> priorityByCookie.put(rule.cookie(), rule.priority()));
@@ -142,8 +135,8 @@ public final class RuleList {
       int priority = priorities[position++];
       line.forEach(rule -> rules.add(rule.toBuilder().priority(priority).build()));
     }
-    List<FlowRule> secondPass = SecondPass.forRules(rules, view, sw, stage);
-    rules.addAll(new FragmentRules(sw, stage, owner).forRules(rules));
+    List<FlowRule> secondPass = SecondPass.forRules(rules, policy.services.all(), sw, stage);
+    rules.addAll(new FragmentRules(sw, stage).forRules(rules));
     rules.addAll(secondPass);
     rules.addAll(doubleTagDrops);
     return rules;

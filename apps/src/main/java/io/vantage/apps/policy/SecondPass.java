@@ -1,5 +1,7 @@
 package io.vantage.apps.policy;
 
+import io.vantage.apps.facts.ServiceAddress;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
@@ -9,11 +11,11 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.NetworkView;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Creates the rules for a packet's second pass through the tables of a switch. The load balancer
@@ -28,40 +30,27 @@ public final class SecondPass {
   private static final MatchField MARKED =
       Field.METADATA.is(TableLayout.SECOND_PASS_BIT, TableLayout.SECOND_PASS_BIT);
 
-  /**
-   * The actions that start the second pass, on a switch that {@linkplain SwitchInfo#canResubmit can
-   * resubmit}.
-   */
+  /** The actions that start the second pass. */
   public static final List<Action> START_ACTIONS =
       List.of(
           new Action.SetField(Field.METADATA.is(TableLayout.SECOND_PASS_BIT, -1)),
           new Action.Output(PortNumbers.TABLE));
 
+  private static final List<Stage> SKIPPED = List.of(Stage.LIMITS, Stage.MIRRORS);
+  private static final Purpose SKIP = Purpose.plumbing("second pass of balanced packets");
+
   private SecondPass() {}
 
   /** Returns the rules that a switch needs before the first packet takes a second pass. */
-  public static List<FlowRule> rules(SwitchInfo sw, String owner) {
-    return List.of(skipTableRule(sw, Stage.LIMITS, owner), skipTableRule(sw, Stage.MIRRORS, owner));
-  }
-
-  private static FlowRule skipTableRule(SwitchInfo sw, Stage stage, String owner) {
-    return DesiredRules.rule(sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), owner)
-        .gotoTable(sw.tableAfter(stage))
-        .build();
-  }
-
-  /**
-   * Returns whether an event may have changed the second pass of a switch, or the services that use
-   * it.
-   */
-  static boolean isAffectedBy(NetworkEvent event) {
-    return event instanceof NetworkEvent.FlowChanged changed
-        && (changed.entry().rule().priority() == TableLayout.SECOND_PASS_PRIORITY
-            || isService(changed.entry().rule()));
-  }
-
-  private static boolean isService(FlowRule rule) {
-    return rule.table() == Stage.SERVICES.ordinal() && rule.match().get(Field.IP_DST).isPresent();
+  public static List<FlowRule> rules(SwitchInfo sw) {
+    return SKIPPED.stream()
+        .map(
+            stage ->
+                DesiredRules.rule(
+                        sw, stage, TableLayout.SECOND_PASS_PRIORITY, Match.of(MARKED), SKIP)
+                    .gotoTable(sw.tableAfter(stage))
+                    .build())
+        .toList();
   }
 
   /**
@@ -71,13 +60,13 @@ public final class SecondPass {
    * @param rules sorted by descending priority
    */
   static List<FlowRule> forRules(
-      List<FlowRule> rules, NetworkView view, SwitchInfo sw, Stage stage) {
-    if (stage.successor().isEmpty() || view.flow(skipTableRule(sw, stage, "").key()).isEmpty()) {
+      List<FlowRule> rules, Set<ServiceAddress> addresses, SwitchInfo sw, Stage stage) {
+    if (!SKIPPED.contains(stage) || addresses.isEmpty()) {
       return List.of();
     }
     List<Match> services =
-        DesiredRules.rulesOn(view, sw.id(), SecondPass::isService)
-            .map(rule -> Match.of(MatchField.IPV4, rule.match().get(Field.IP_DST).orElseThrow()))
+        addresses.stream()
+            .map(each -> Match.of(MatchField.IPV4, Field.IP_DST.is(IpPrefix.of(each.address()))))
             .toList();
     List<FlowRule> copies = new ArrayList<>();
     int neededCopies = 0;
@@ -91,14 +80,19 @@ public final class SecondPass {
           (match.get(Field.IP_DST).isPresent() || match.get(Field.IPV6_DST).isPresent())
               && services.stream().noneMatch(match::overlaps);
       if (isForOtherAddress || match.get(Field.ETH_DST).isPresent()) {
-        copies.add(rule.toBuilder().match(match.and(MARKED)).priority(priority).build());
+        copies.add(
+            rule.toBuilder()
+                .match(match.and(MARKED))
+                .priority(priority)
+                .purpose(Purpose.internal(rule.purpose().text()))
+                .build());
         neededCopies = copies.size();
       } else {
         // The rule was already applied in the first pass. Its copy only passes the packet on, so
         // that no rule with a lower priority applies.
 
         copies.add(
-            DesiredRules.rule(sw, stage, priority, match.and(MARKED), rule.owner())
+            DesiredRules.rule(sw, stage, priority, match.and(MARKED), SKIP)
                 .cookie(rule.cookie())
                 .gotoTable(sw.tableAfter(stage))
                 .build());

@@ -228,20 +228,6 @@ public record TrafficSelector(
   }
 
   /**
-   * Returns this selector without its ranges of ports and its ICMP type, which need Open vSwitch.
-   */
-  public TrafficSelector withoutExtensions() {
-    return new TrafficSelector(
-        src,
-        dst,
-        bothWays,
-        protocol,
-        srcPort.filter(PortRange::isSingle),
-        dstPort.filter(PortRange::isSingle),
-        Optional.empty());
-  }
-
-  /**
    * Returns whether this selects all that the other does. Further addresses of hosts do not count.
    */
   public boolean covers(TrafficSelector other) {

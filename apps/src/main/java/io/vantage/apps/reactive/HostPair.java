@@ -66,6 +66,7 @@ public record HostPair(MacAddress src, MacAddress dst, int vlan) {
         .output(outPort)
         .idleTimeoutSeconds(IDLE_TIMEOUT_SECONDS)
         .owner(Reactive.NAME)
+        .purpose("path from " + src + " to " + dst)
         .build();
   }
 }

@@ -13,9 +13,11 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
-import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.HostRules;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.PortRateLimiter;
+import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.time.Duration;
@@ -28,8 +30,6 @@ import java.util.Optional;
  * switches.
  */
 final class ReactiveForwarder {
-
-  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
 
   private final AppContext context;
   private final Neighbours neighbours;
@@ -56,10 +56,10 @@ final class ReactiveForwarder {
 
   void start() {
     context.onPacketIn(this::handle);
-    CoalescingTask cleanUp =
-        CoalescingTask.paced(context, Duration.ZERO, this::removeOutdatedRules);
-    cleanUp.runOn(ReactiveForwarder::mayChangePaths);
-    context.every(AUDIT_INTERVAL, cleanUp::request);
+    // If the path of a pair changes, its rules go, and its next packet installs the new ones.
+    RuleReconciler.onMasters(context, HostRules.NONE)
+        .dependsOn(Input.events(ReactiveForwarder::mayChangePaths))
+        .removeIf(rule -> HostPair.of(rule).filter(pair -> isOutdated(rule, pair)).isPresent());
   }
 
   private boolean handle(PacketIn packet, Switch from) {
@@ -92,7 +92,7 @@ final class ReactiveForwarder {
   private boolean forward(HostPair pair, PacketIn packet, Switch from, boolean isUrgent) {
     Optional<Path> path = path(packet.receivedAt(), pair);
     if (path.isEmpty()) {
-      boolean floods = isUrgent && context.paths().receivesFloods(packet.receivedAt());
+      boolean floods = isUrgent && context.floodTree().receivesFloods(packet.receivedAt());
       if (floods) {
         from.flood(packet);
       }
@@ -100,7 +100,7 @@ final class ReactiveForwarder {
     }
     if (path.get().firstOutput().equals(packet.receivedAt())) {
       context
-          .paths()
+          .floodTree()
           .restOfFlood(packet.receivedAt(), path.get().to())
           .ifPresent(output -> send(packet, from, output));
       return true;
@@ -153,29 +153,11 @@ final class ReactiveForwarder {
   }
 
   /**
-   * Removes the rules of the pairs whose path has changed. Their next packet installs the new one.
-   */
-  private void removeOutdatedRules() {
-    Topology topology = context.network().topology();
-    context.removeFlows(
-        topology.connected().stream()
-            .filter(context::leads)
-            .flatMap(
-                dpid ->
-                    DesiredRules.rulesOn(
-                        context.network(), dpid, rule -> rule.owner().equals(Reactive.NAME)))
-            .filter(
-                rule ->
-                    HostPair.of(rule).filter(pair -> isOutdated(rule, pair, topology)).isPresent())
-            .map(FlowRule::key)
-            .toList());
-  }
-
-  /**
    * The first rule of a path also goes if a later one is missing, because only a miss there
    * installs rules.
    */
-  private boolean isOutdated(FlowRule rule, HostPair pair, Topology topology) {
+  private boolean isOutdated(FlowRule rule, HostPair pair) {
+    Topology topology = context.network().topology();
     List<FlowRule> current =
         locate(pair.src(), pair.vlan())
             .flatMap(from -> path(from, pair))
@@ -188,6 +170,6 @@ final class ReactiveForwarder {
     return !current.contains(rule)
         || (rule.equals(current.get(0))
             && !installing.contains(pair)
-            && current.stream().anyMatch(each -> context.network().flow(each.key()).isEmpty()));
+            && current.stream().anyMatch(each -> context.rules().get(each.key()).isEmpty()));
   }
 }

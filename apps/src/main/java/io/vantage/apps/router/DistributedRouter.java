@@ -1,23 +1,28 @@
 package io.vantage.apps.router;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.facts.Gateway;
+import io.vantage.apps.facts.GuardInPlace;
+import io.vantage.apps.facts.GuardedHost;
+import io.vantage.apps.facts.RuleLimit;
+import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.FlowState;
-import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.ExpiringSet;
+import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Facts;
 import io.vantage.northbound.HostRules;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
@@ -29,18 +34,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/**
- * Runs the {@link RouterApp} on one replica, for the switches whose master it is. A switch gets the
- * rules for a neighbour while the app "forwarding" gives it a rule towards that host, or when a
- * packet needs them.
- */
+/** Runs the {@link RouterApp} on one replica, for the switches whose master it is. */
 final class DistributedRouter implements HostRules {
   private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
   private static final int MAX_NEEDS = 16_384;
 
   private final AppContext context;
   private final RuleReconciler reconciler;
+  private final FactPublisher publisher;
+  private final Facts<RuleLimit> ruleLimit;
+  private final Facts<GuardedHost> guarded;
+  private final RuleDemand demand;
   private final Responder responder;
   private final NeighbourCache neighbours;
   private final NextHopMonitor nextHops;
@@ -59,15 +65,27 @@ final class DistributedRouter implements HostRules {
     this.context = context;
     needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(5), context::nanoTime);
     dynamicRoutes = context.map(RouterApp.ROUTES_MAP, DynamicRoutes::encode, DynamicRoutes::decode);
+    ruleLimit = new Facts<>(context, RuleLimit.class);
+    guarded = new Facts<>(context, GuardedHost.class);
+    demand =
+        new RuleDemand(
+            context, () -> Iterables.getFirst(ruleLimit.all(), RuleLimit.DEFAULT).maxRules());
+    publisher =
+        new FactPublisher(
+            context,
+            Input.HOSTS,
+            Input.events(event -> context.rules().changedBy(event).isPresent()));
     reconciler = RuleReconciler.onMasters(context, this);
     failoverTask = new CoalescingTask(context, Duration.ZERO, this::followNextHops);
-    neighbours = new NeighbourCache(context, () -> rules.table, reconciler::request);
+    neighbours = new NeighbourCache(context, () -> rules.table);
     nextHops = new NextHopMonitor(context, neighbours, failoverTask::request);
     advertisements = new RouterAdvertisements(context);
     responder = new Responder(context, () -> rules, this::need, nextHops::heard);
   }
 
   void start() {
+    reconciler.dependsOn(
+        Input.HOSTS, Input.PORTS_OF_HOSTS, Input.map(neighbours.winners), ruleLimit, demand);
     context.configure(
         RouterApp.Settings.DEFAULT,
         changed -> {
@@ -77,7 +95,7 @@ final class DistributedRouter implements HostRules {
         });
     CoalescingTask rebuildSoon = new CoalescingTask(context, REBUILD_DELAY, this::rebuild);
     dynamicRoutes.onChange((shard, routes) -> rebuildSoon.request());
-    context.onEvent((partition, index, event) -> onEvent(event));
+    failoverTask.runOn(CoalescingTask::isTopologyChange);
     context.every(NextHopMonitor.INTERVAL, () -> nextHops.check(rules.table));
     context.reportPendingWork(() -> rebuildSoon.isRequested() || failoverTask.isRequested());
     context.onPacketIn(PacketKind.COPY, this::onCopy);
@@ -96,6 +114,32 @@ final class DistributedRouter implements HostRules {
             NextHopMonitor.answering(table, context.network()),
             settings.forwards().stream().map(PortForward::parse).toList());
     reconciler.setDesired((sw, topology) -> rules.common(sw));
+    publisher.setDesired(() -> table.subnets().stream().flatMap(this::factsAbout));
+  }
+
+  private Stream<Record> factsAbout(Subnet subnet) {
+    List<Record> facts = new ArrayList<>();
+    facts.add(new Gateway(subnet.prefix(), subnet.gateway(), RouterApp.MAC));
+    subnet.responders().forEach(each -> facts.add(each.fact()));
+    Topology topology = context.network().topology();
+    for (Host host : subnet.isOutside() ? topology.hosts() : List.<Host>of()) {
+      if (subnet.contains(host)
+          && topology.switches().get(host.location().dpid()).hasOvsExtensions()) {
+        facts.add(guardOf(host));
+        if (context.rules().isInstalled(NatRules.translation(host))) {
+          facts.add(new GuardInPlace(HostKey.of(host), host.location().dpid()));
+        }
+      }
+    }
+    return facts.stream();
+  }
+
+  /**
+   * Without this fact, packets would reach an outside host with their inside addresses when it
+   * moves.
+   */
+  private static GuardedHost guardOf(Host host) {
+    return new GuardedHost(HostKey.of(host), NatRules.translation(host).match());
   }
 
   private void followNextHops() {
@@ -130,23 +174,6 @@ final class DistributedRouter implements HostRules {
     }
   }
 
-  private void onEvent(NetworkEvent event) {
-    if (settings.subnets().isEmpty()) {
-      return;
-    }
-    if (CoalescingTask.isTopologyChange(event)) {
-      failoverTask.request();
-    }
-    if (event instanceof NetworkEvent.HostChanged changed && neighbours.hasRival(changed.host())) {
-      reconciler.request(); // A rule may pass from one host to another, which must be one change.
-    } else if (event instanceof NetworkEvent.HostChanged changed) {
-      reconciler.request(HostKey.of(changed.host()));
-    } else if (event instanceof NetworkEvent.FlowChanged changed) {
-      FlowRule rule = changed.entry().rule();
-      ForwardingLayout.destinationOf(rule).ifPresent(host -> reconciler.request(rule.dpid(), host));
-    }
-  }
-
   private List<HostKey> ownersOf(InetAddress address) {
     return Lists.transform(context.network().topology().hostsWith(address), HostKey::of);
   }
@@ -167,7 +194,7 @@ final class DistributedRouter implements HostRules {
   public List<FlowRule> rulesFor(SwitchInfo sw, HostKey key) {
     Topology topology = context.network().topology();
     Optional<Host> known = topology.host(key);
-    if (known.isEmpty() || !sw.canResubmit()) {
+    if (known.isEmpty() || !sw.hasOvsExtensions()) {
       return List.of();
     }
     Host host = known.get();
@@ -179,23 +206,26 @@ final class DistributedRouter implements HostRules {
     outside.ifPresent(subnet -> all.addAll(rules.nat.forNeighbour(sw.id(), host, subnet)));
     if (outside.isPresent() && !isTranslated(host)) {
       reconciler.retry(sw.id(), Optional.of(key));
-    } else if (ForwardingLayout.storedRuleTo(context.network(), sw, key).isPresent()
-        || host.addresses().stream()
-            .anyMatch(address -> needs.contains(new Need(sw.id(), address)))) {
+    } else {
       host.addresses().stream()
           .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
           .sorted(Comparator.comparing(InetAddress::getHostAddress))
-          .forEach(address -> all.addAll(rules.neighbourRules(sw.id(), address, host)));
+          .flatMap(address -> neighbourRules(sw.id(), address, host))
+          .forEach(all::add);
     }
     return all;
   }
 
+  private Stream<FlowRule> neighbourRules(DatapathId dpid, InetAddress address, Host host) {
+    return rules.neighbourRules(dpid, address, host).stream()
+        .filter(rule -> demand.wants(rule.key(), host, needs.contains(new Need(dpid, address))))
+        .map(
+            rule -> rule.toBuilder().idleTimeoutSeconds(demand.timeoutSeconds(dpid, host)).build());
+  }
+
   /** No packet may start for the outside before its last switch translates it. */
   private boolean isTranslated(Host host) {
-    return context
-        .network()
-        .flow(RouterLayout.translation(host))
-        .filter(entry -> entry.state() == FlowState.ADDED)
-        .isPresent();
+    return context.rules().isInstalled(NatRules.translation(host))
+        && guarded.all().contains(guardOf(host));
   }
 }

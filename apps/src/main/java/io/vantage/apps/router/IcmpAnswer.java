@@ -1,6 +1,5 @@
 package io.vantage.apps.router;
 
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.Payload.Ip;
@@ -81,7 +80,7 @@ enum IcmpAnswer {
     return Optional.of(
         Frames.icmp(
             frame.src(),
-            RouterLayout.MAC,
+            RouterApp.MAC,
             frame.vlan(),
             from,
             ip.src(),

@@ -26,7 +26,7 @@ final class NeighbourCache {
 
   private final AppContext context;
   private final Supplier<RoutingTable> table;
-  private final AppMap<MacAddress> winners;
+  final AppMap<MacAddress> winners;
   private final PortRateLimiter rateLimiter;
 
   /**
@@ -34,19 +34,14 @@ final class NeighbourCache {
    */
   private Set<String> uncontested = Set.of();
 
-  /**
-   * Creates the cache.
-   *
-   * @param onChange is called when an address has another winner
-   */
-  NeighbourCache(AppContext context, Supplier<RoutingTable> table, Runnable onChange) {
+  NeighbourCache(AppContext context, Supplier<RoutingTable> table) {
     this.context = context;
     this.table = table;
     winners = context.map("contested-addresses", MacAddress::toString, MacAddress::parse);
     rateLimiter =
         new PortRateLimiter(
             "claims of another host's address", 100, Duration.ofMillis(200), context::nanoTime);
-    winners.onChange((address, winner) -> onChange.run());
+
     context.every(CLEANUP_INTERVAL, this::cleanUp);
   }
 
@@ -59,12 +54,6 @@ final class NeighbourCache {
         .max(
             Comparator.comparing((Host host) -> winner.equals(Optional.of(host.mac())))
                 .thenComparingLong(Host::sinceMillis));
-  }
-
-  /** Returns whether a change of a host may give one of its addresses to another host. */
-  boolean hasRival(Host host) {
-    return winners.all().containsValue(host.mac())
-        || host.addresses().stream().anyMatch(address -> isClaimedByOthers(address, host.mac()));
   }
 
   /** Notes that a frame from an edge port claims an address. */

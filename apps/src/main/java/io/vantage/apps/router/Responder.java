@@ -1,6 +1,6 @@
 package io.vantage.apps.router;
 
-import static io.vantage.apps.support.RouterLayout.MAC;
+import static io.vantage.apps.router.RouterApp.MAC;
 
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;

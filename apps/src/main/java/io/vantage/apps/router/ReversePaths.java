@@ -3,7 +3,6 @@ package io.vantage.apps.router;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -13,6 +12,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -53,6 +53,11 @@ final class ReversePaths {
   /** A priority above those of all prefixes. */
   private static final int MARTIAN = 300;
 
+  private static final Purpose SPOOFED =
+      Purpose.rejection(
+          "the router drops it as spoofed, because its source address is not routed to the sender's subnet");
+  private static final Purpose LINK_LOCAL = Purpose.internal("packets that must not be routed");
+
   private final List<Subnet> subnets;
 
   /**
@@ -92,15 +97,20 @@ final class ReversePaths {
    */
   List<FlowRule> common(DatapathId dpid) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(RouterRules.toController(new FlowKey(dpid, TABLE, 0, Match.ANY)));
+    rules.add(RouterRules.toController(SPOOFED, new FlowKey(dpid, TABLE, 0, Match.ANY)));
     Stream.concat(
             MARTIANS.stream().flatMap(prefix -> Stream.of(from(prefix), RouterRules.to(prefix))),
             subnets.stream().map(subnet -> from(IpPrefix.of(subnet.gateway()))))
         .forEach(
-            match -> rules.add(RouterRules.rule(new FlowKey(dpid, TABLE, MARTIAN, match)).build()));
+            match ->
+                rules.add(
+                    RouterRules.rule(LINK_LOCAL, new FlowKey(dpid, TABLE, MARTIAN, match))
+                        .build()));
     // The access list lets neighbour discovery pass, so it must stay on its link too.
     Neighbours.DISCOVERY.forEach(
-        match -> rules.add(RouterRules.rule(new FlowKey(dpid, TABLE, MARTIAN, match)).build()));
+        match ->
+            rules.add(
+                RouterRules.rule(LINK_LOCAL, new FlowKey(dpid, TABLE, MARTIAN, match)).build()));
     for (Subnet subnet : subnets) {
       // Neighbour advertisements and pings to the router itself may have link-local addresses.
       subnet.ownAddresses().stream()
@@ -112,7 +122,7 @@ final class ReversePaths {
         (subnet, prefix) -> {
           rules.add(
               RouterRules.toController(
-                  new FlowKey(dpid, TABLE, 2 * prefix.length() + 1, from(prefix))));
+                  SPOOFED, new FlowKey(dpid, TABLE, 2 * prefix.length() + 1, from(prefix))));
           if (!sharesVlan(subnet)) {
             rules.add(pass(key(dpid, prefix, Field.VLAN_VID.is(subnet.vlan()))));
           }
@@ -160,7 +170,9 @@ final class ReversePaths {
   }
 
   private static FlowRule pass(FlowKey key) {
-    return RouterRules.rule(key).gotoTable(RouterLayout.ROUTE_TABLE).build();
+    return RouterRules.rule(Purpose.internal("plausible source address"), key)
+        .gotoTable(RouterRules.ROUTE_TABLE)
+        .build();
   }
 
   private static Match from(IpPrefix prefix) {

@@ -1,9 +1,8 @@
 package io.vantage.apps.router;
 
-import static io.vantage.apps.support.RouterLayout.MAC;
+import static io.vantage.apps.router.RouterApp.MAC;
 
 import com.google.common.net.InetAddresses;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetHeader;
@@ -122,7 +121,7 @@ final class RouterAdvertisements {
             ALL_NODES_MAC,
             MAC,
             subnet.vlan(),
-            RouterLayout.LINK_LOCAL,
+            RouterApp.LINK_LOCAL,
             ALL_NODES,
             ADVERTISEMENT,
             body.array());

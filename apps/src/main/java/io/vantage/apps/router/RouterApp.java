@@ -4,16 +4,16 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
 import io.vantage.apps.policy.Findings;
-import io.vantage.apps.support.AddressResponder;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
+import io.vantage.model.MacAddress;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Match;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CheckedSettings;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,7 +27,13 @@ import java.util.Set;
  */
 @AutoService(App.class)
 public final class RouterApp implements App {
-  public static final String NAME = RouterLayout.OWNER;
+  public static final String NAME = "router";
+
+  /** The MAC address of all gateways. */
+  public static final MacAddress MAC = MacAddress.parse("02:56:4e:52:54:52");
+
+  /** The link-local address of the router, from which it sends router advertisements. */
+  static final InetAddress LINK_LOCAL = Frames.linkLocal(MAC);
 
   /** The name of the app's map that holds the {@link DynamicRoutes}. */
   public static final String ROUTES_MAP = "routes";
@@ -106,17 +112,11 @@ public final class RouterApp implements App {
         return List.of();
       }
       Findings findings = new Findings(network, "subnets");
-      findings.checkSwitches(sw -> !sw.canResubmit(), "the hosts there cannot use the router");
-      if (table(List.of()).subnets().stream().anyMatch(Subnet::isOutside)) {
-        findings.requireConnectionTracking("nat");
-      }
+      findings.checkSwitches("The hosts there cannot use the router");
       table(List.of())
           .subnets()
           .forEach(
-              subnet ->
-                  findings.requireAddressUnclaimed(
-                      new AddressResponder(RouterLayout.MAC, subnet.gateway(), subnet.vlan()),
-                      NAME));
+              subnet -> findings.requireAddressUnclaimed(subnet.gateway(), subnet.vlan(), NAME));
       return findings.finish(NAME);
     }
   }
@@ -133,7 +133,7 @@ public final class RouterApp implements App {
 
   @Override
   public List<String> requires() {
-    return List.of(ForwardingLayout.OWNER);
+    return List.of("forwarding");
   }
 
   @Override

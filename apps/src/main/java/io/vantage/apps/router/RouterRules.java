@@ -1,12 +1,7 @@
 package io.vantage.apps.router;
 
-import static io.vantage.apps.support.RouterLayout.MAC;
-import static io.vantage.apps.support.RouterLayout.NEIGHBOUR_TABLE;
-import static io.vantage.apps.support.RouterLayout.ROUTE_TABLE;
+import static io.vantage.apps.router.RouterApp.MAC;
 
-import io.vantage.apps.support.AddressResponder;
-import io.vantage.apps.support.ForwardingLayout;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.Tracking;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -22,6 +17,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -47,6 +43,12 @@ import java.util.stream.Stream;
  * switch, and does not change when a link fails or a host moves.
  */
 final class RouterRules {
+
+  /** The table that chooses the next hop by the longest prefix. */
+  static final int ROUTE_TABLE = Stage.ROUTES.ordinal();
+
+  /** The table that readdresses a frame to its next hop. */
+  static final int NEIGHBOUR_TABLE = Stage.NEIGHBOURS.ordinal();
 
   private static final int ROUTE = TableLayout.ROUTER_PRIORITY + 1;
 
@@ -77,7 +79,7 @@ final class RouterRules {
 
   /** Returns the rules of a switch that do not depend on hosts. */
   DesiredRules common(SwitchInfo sw) {
-    if (table.subnets().isEmpty() || !sw.canResubmit()) {
+    if (table.subnets().isEmpty() || !sw.hasOvsExtensions()) {
       return DesiredRules.NOTHING;
     }
     Stream<FlowRule> beforeRoutes =
@@ -107,24 +109,23 @@ final class RouterRules {
    */
   private List<FlowRule> entryRules(SwitchInfo sw) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(toController(RouterLayout.entry(sw.id())));
     rules.add(
-        rule(new FlowKey(
+        toController(
+            Purpose.rejection("the router has no subnet in the sender's VLAN"),
+            new FlowKey(
                 sw.id(),
-                sw.table(Stage.SOURCES),
-                ForwardingLayout.FROM_LINK,
-                Match.of(Field.ETH_SRC.is(MAC))))
-            .gotoTable(sw.tableAfter(Stage.SOURCES))
-            .build());
+                sw.table(Stage.DESTINATIONS),
+                TableLayout.ROUTER_PRIORITY,
+                Match.of(Field.ETH_DST.is(MAC)))));
     for (Subnet subnet : table.subnets()) {
-      subnet
-          .ownAddresses()
-          .forEach(own -> rules.addAll(new AddressResponder(MAC, own, subnet.vlan()).rules(sw)));
+      subnet.responders().forEach(each -> rules.addAll(each.rules(sw)));
       Match entering =
           Match.of(
               Field.ETH_DST.is(MAC), Field.VLAN_VID.is(subnet.vlan()), family(subnet.gateway()));
       rules.add(
-          rule(new FlowKey(sw.id(), sw.table(Stage.DESTINATIONS), ROUTE, entering))
+          rule(
+                  Purpose.internal("packets to the router"),
+                  new FlowKey(sw.id(), sw.table(Stage.DESTINATIONS), ROUTE, entering))
               .gotoTable(ReversePaths.TABLE)
               .build());
     }
@@ -133,15 +134,24 @@ final class RouterRules {
 
   private List<FlowRule> routeRules(DatapathId dpid) {
     List<FlowRule> rules = new ArrayList<>();
-    rules.add(toController(new FlowKey(dpid, ROUTE_TABLE, 0, Match.ANY)));
-    rules.add(toController(new FlowKey(dpid, NEIGHBOUR_TABLE, 0, Match.ANY)));
+    rules.add(
+        toController(
+            Purpose.rejection("the router has no route to that address"),
+            new FlowKey(dpid, ROUTE_TABLE, 0, Match.ANY)));
+    rules.add(
+        toController(
+            new Purpose(
+                Purpose.Kind.WAIT, "the router has a route, but its next hop has not answered yet"),
+            new FlowKey(dpid, NEIGHBOUR_TABLE, 0, Match.ANY)));
     table.subnets().stream()
         .flatMap(subnet -> subnet.ownAddresses().stream())
         .distinct()
         .forEach(
             own ->
                 rules.add(
-                    toController(new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(own))))));
+                    toController(
+                        Purpose.internal("the router's own address"),
+                        new FlowKey(dpid, ROUTE_TABLE, GATEWAY, to(IpPrefix.of(own))))));
     for (Subnet subnet : table.subnets()) {
       rules.add(routeRule(dpid, subnet.prefix(), copyDestination(subnet.prefix().isV4())));
     }
@@ -156,7 +166,9 @@ final class RouterRules {
   }
 
   private static FlowRule routeRule(DatapathId dpid, IpPrefix prefix, List<Action> setNextHop) {
-    return rule(new FlowKey(dpid, ROUTE_TABLE, 1 + prefix.length(), to(prefix)))
+    return rule(
+            Purpose.internal("route to " + prefix),
+            new FlowKey(dpid, ROUTE_TABLE, 1 + prefix.length(), to(prefix)))
         .actions(setNextHop)
         .gotoTable(NEIGHBOUR_TABLE)
         .build();
@@ -213,7 +225,11 @@ final class RouterRules {
     // another segment.
     actions.add(new Action.SetField(Field.IN_PORT.is(PortNumbers.CONTROLLER)));
     actions.add(new Action.Resubmit(Stage.FORWARDING.ordinal()));
-    return rule(neighbourKey(dpid, address, isTagged)).actions(actions).build();
+    return rule(
+            Purpose.internal("next hop " + IpPrefix.of(address)),
+            neighbourKey(dpid, address, isTagged))
+        .actions(actions)
+        .build();
   }
 
   static MatchField family(InetAddress address) {
@@ -224,15 +240,15 @@ final class RouterRules {
     return Match.of(family(prefix.address()), Field.IP_DST.is(prefix));
   }
 
-  static FlowRule toController(FlowKey key) {
-    return rule(key).output(PortNumbers.CONTROLLER).build();
+  static FlowRule toController(Purpose purpose, FlowKey key) {
+    return rule(purpose, key).output(PortNumbers.CONTROLLER).build();
   }
 
-  static FlowRule.Builder rule(FlowKey key) {
+  static FlowRule.Builder rule(Purpose purpose, FlowKey key) {
     return FlowRule.on(key.dpid())
         .table(key.table())
         .priority(key.priority())
         .match(key.match())
-        .owner(RouterApp.NAME);
+        .purpose(purpose);
   }
 }

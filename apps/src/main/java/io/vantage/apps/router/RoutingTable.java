@@ -3,7 +3,6 @@ package io.vantage.apps.router;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSet;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.packet.Frames;
@@ -87,7 +86,7 @@ public final class RoutingTable {
   /** Returns the ARP request or neighbour solicitation for an address in one of the subnets. */
   Optional<byte[]> requestFor(InetAddress address) {
     return subnetOfNeighbour(address)
-        .map(subnet -> Frames.request(RouterLayout.MAC, subnet.gateway(), address, subnet.vlan()));
+        .map(subnet -> Frames.request(RouterApp.MAC, subnet.gateway(), address, subnet.vlan()));
   }
 
   /** Returns whether two hosts are in subnets of the router, but share none. */

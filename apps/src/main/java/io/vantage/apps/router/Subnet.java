@@ -3,7 +3,7 @@ package io.vantage.apps.router;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.primitives.Ints;
-import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.support.AddressResponder;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A subnet that the router is attached to.
@@ -84,6 +85,10 @@ public record Subnet(
 
   /** Returns the addresses for which the router answers in this subnet. */
   List<InetAddress> ownAddresses() {
-    return isAdvertised ? List.of(gateway, RouterLayout.LINK_LOCAL) : List.of(gateway);
+    return isAdvertised ? List.of(gateway, RouterApp.LINK_LOCAL) : List.of(gateway);
+  }
+
+  Stream<AddressResponder> responders() {
+    return ownAddresses().stream().map(own -> new AddressResponder(RouterApp.MAC, own, vlan));
   }
 }

@@ -1,5 +1,7 @@
 package io.vantage.apps.segments;
 
+import io.vantage.apps.facts.SegmentVlan;
+import io.vantage.apps.facts.VlanChange;
 import io.vantage.apps.segments.Membership.Trunk;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
@@ -15,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -142,5 +145,21 @@ record Rollout(Membership from, Membership via, Membership to) {
   static Rollout read(String text) {
     List<Membership> all = Stream.of(text.split("\n", -1)).map(Membership::read).toList();
     return new Rollout(all.get(0), all.get(1), all.get(2));
+  }
+
+  /** Returns the facts that hold during this rollout, or after it. */
+  Stream<Record> facts(boolean isDone) {
+    Stream<Record> vlans =
+        (isDone ? Stream.of(to) : Stream.of(from, via, to))
+            .flatMap(members -> members.vlans().stream())
+            .map(
+                vlan ->
+                    new SegmentVlan(
+                        vlan,
+                        to.trunks().stream()
+                            .filter(trunk -> trunk.vlan() == vlan)
+                            .map(Trunk::port)
+                            .collect(Collectors.toSet())));
+    return isDone ? vlans : Stream.concat(Stream.of(new VlanChange()), vlans);
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.apps.segments;
 
+import io.vantage.apps.facts.VlanChange;
 import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
@@ -8,6 +9,9 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.FactPublisher;
+import io.vantage.northbound.Facts;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.RuleReconciler;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +38,8 @@ final class RolloutDriver {
   private final AppContext context;
   private final RuleReconciler reconciler;
   private final RolloutStore store;
+  private final FactPublisher facts;
+  private final Facts<VlanChange> announced;
 
   // Used on the app's thread only.
   private CompletableFuture<?> pendingStart = CompletableFuture.completedFuture(true);
@@ -43,7 +49,10 @@ final class RolloutDriver {
   RolloutDriver(AppContext context) {
     this.context = context;
     guard = new SegmentGuard(context);
-    reconciler = RuleReconciler.onLeader(context, CoalescingTask::isTopologyChange);
+    facts = new FactPublisher(context);
+    announced = new Facts<>(context, VlanChange.class);
+    reconciler =
+        RuleReconciler.onLeader(context).dependsOn(Input.TOPOLOGY, Input.EGRESS, announced);
     store = new RolloutStore(context);
   }
 
@@ -81,7 +90,7 @@ final class RolloutDriver {
     if (stored.map(Progress::isDone).orElse(true)
         && (!lastTarget.equals(target) || wereRulesDeleted(lastTarget))) {
       appliedVersion = 0;
-      reconciler.setDesired(reconciler::requested);
+      reconciler.setDesired((sw, topology) -> context.rules().on(sw.id()));
       if (context.leadsCluster() && pendingStart.isDone()) {
         pendingStart = store.begin(plan(lastTarget));
       }
@@ -97,6 +106,7 @@ final class RolloutDriver {
       boolean isEnabled =
           stored.filter(last -> !last.isDone() || !lastTarget.equals(Membership.NONE)).isPresent();
       guard.enter(currentPhase);
+      facts.setDesired(() -> stored.stream().flatMap(last -> last.rollout().facts(last.isDone())));
       reconciler.setDesired(
           (sw, topology) -> desiredRules(sw, topology, currentPhase, isEnabled),
           () -> stored.filter(last -> !last.isDone()).ifPresent(this::advance));
@@ -121,7 +131,7 @@ final class RolloutDriver {
   private boolean hasRules() {
     Topology topology = context.network().topology();
     return topology.switches().values().stream()
-        .anyMatch(sw -> !reconciler.requested(sw, topology).rules().isEmpty());
+        .anyMatch(sw -> !context.rules().on(sw.id()).rules().isEmpty());
   }
 
   /**
@@ -133,8 +143,11 @@ final class RolloutDriver {
         hasRules() ? lastTarget : Membership.NONE, target, context.network().topology());
   }
 
+  /** The other apps must know of the change before any tag gets another meaning. */
   private void advance(Progress confirmed) {
-    context.schedule(DRAIN_TIME, () -> store.advance(confirmed));
+    if (!announced.all().isEmpty()) {
+      context.schedule(DRAIN_TIME, () -> store.advance(confirmed));
+    }
   }
 
   /**
@@ -145,11 +158,11 @@ final class RolloutDriver {
       SwitchInfo sw, Topology topology, Phase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, currentPhase).desiredRules(view, topology, context.paths());
+      return new SegmentRules(sw, currentPhase).desiredRules(context, topology);
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))
-        ? DesiredRules.of(reconciler.requested(sw, topology).rules())
+        ? DesiredRules.of(context.rules().on(sw.id()).rules())
         : DesiredRules.NOTHING;
   }
 
@@ -159,7 +172,7 @@ final class RolloutDriver {
    */
   private void moveToVlans(Host host, Phase phase, Topology topology) {
     Set<Integer> vlans = phase.vlansOf(host.mac(), host.location());
-    boolean canTag = topology.switches().get(host.location().dpid()).canResubmit();
+    boolean canTag = topology.switches().get(host.location().dpid()).hasOvsExtensions();
     boolean isComplete = true;
     for (int vlan : vlans) {
       Optional<Host> known = topology.host(host.mac(), vlan);

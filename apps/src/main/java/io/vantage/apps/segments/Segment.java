@@ -5,12 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
-import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
-import java.util.HashSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -65,10 +61,10 @@ record Segment(
 
   /** Checks the segment against the network. */
   void check(Findings findings) {
-    Set<DatapathId> switches = new HashSet<>();
+
     for (ConnectPoint port :
         new TreeSet<>(Stream.concat(ports.stream(), trunks.stream()).toList())) {
-      switches.add(port.dpid());
+
       findings.checkPortExists(port);
       findings
           .peerPortOf(port)
@@ -81,18 +77,12 @@ record Segment(
                           + peer
                           + ". Links carry all segments, so it belongs to none of them"));
     }
-    SortedSet<MacAddress> unknown = new TreeSet<>(hosts);
-    for (Host host : findings.topology().hosts()) {
-      if (unknown.remove(host.mac())) {
-        switches.add(host.location().dpid());
-      }
-    }
-    unknown.forEach(
-        host ->
-            findings.warn(
-                "host " + host + " is not known. It gets no frames until it has sent one"));
-    findings.checkSwitches(
-        sw -> !sw.canResubmit() && switches.contains(sw.id()),
-        "the segment's ports and hosts there are cut off");
+    hosts.stream()
+        .sorted()
+        .filter(host -> findings.topology().hostsWith(host).isEmpty())
+        .forEach(
+            host ->
+                findings.warn(
+                    "host " + host + " is not known. It gets no frames until it has sent one"));
   }
 }

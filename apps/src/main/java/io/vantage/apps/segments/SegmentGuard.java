@@ -23,8 +23,7 @@ import java.util.function.Predicate;
 /**
  * Isolates the {@linkplain Segment segments} (virtual layer-2 networks) in the controller, by
  * filtering packet-ins and packet-outs. This is needed while a switch does not isolate them itself:
- * the switch has just connected, a port is new, or the switch does not support the egress table
- * that filters outgoing frames. Runs on the event loops of the switches.
+ * the switch has just connected, or a port is new. Runs on the event loops of the switches.
  */
 final class SegmentGuard implements PacketInterceptor {
   /** An upper bound for the time that a frame waits in the controller. */
@@ -95,7 +94,7 @@ final class SegmentGuard implements PacketInterceptor {
     boolean needsHostRule =
         current.isMember(host.mac())
             || known.stream().anyMatch(each -> current.isMember(each.mac()));
-    if (isNew && needsHostRule && sw != null && sw.canResubmit()) {
+    if (isNew && needsHostRule && sw != null && sw.hasOvsExtensions()) {
       from.installEphemeral(
           new SegmentRules(sw, current)
               .temporaryRuleTo(host)
@@ -150,10 +149,5 @@ final class SegmentGuard implements PacketInterceptor {
                 host ->
                     current.isTrunk(host.location(), vlan)
                         || current.vlansOf(host.mac(), host.location()).contains(vlan));
-  }
-
-  @Override
-  public boolean filtersOutput() {
-    return !phase.reserved().isEmpty();
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.apps.segments;
 
+import io.vantage.apps.policy.Policy;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
@@ -12,13 +13,13 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
-import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.Egress;
-import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
+import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.path.Paths;
 import java.util.LinkedHashSet;
@@ -33,9 +34,8 @@ import java.util.TreeSet;
  *
  * <p>In the segments table, a frame from an edge port gets the VLAN of its segment, and a frame
  * with the VLAN of another segment is dropped. The {@link Egress} table lets a frame out only at
- * the ports of its VLAN, and removes the tag there. A switch that cannot have an egress table drops
- * all frames of the ports and hosts that belong to a segment, and all frames with the VLAN of a
- * segment.
+ * the ports of its VLAN, and removes the tag there. A switch that cannot have an egress table
+ * forwards nothing.
  */
 final class SegmentRules {
   // Priorities in the segments table, as offsets from the base in TableLayout.
@@ -56,6 +56,14 @@ final class SegmentRules {
   private static final int TEMPORARY_TO_HOST = 7;
 
   private static final int VLAN_ETHERTYPE = 0x8100;
+  private static final Purpose WAY_IN = Purpose.plumbing("frames that keep their segment");
+  private static final Purpose WAY_OUT = Purpose.plumbing("delivery within a segment");
+  private static final Purpose WRONG_TAG =
+      Purpose.rejection("its VLAN tag does not fit the sender's segment");
+  private static final Purpose WRONG_RECEIVER =
+      Purpose.rejection("the receiver is in another segment");
+  private static final Purpose NOT_READY =
+      Purpose.rejection("the switch is still getting the rules for its segments");
 
   private final SwitchInfo sw;
   private final Phase phase;
@@ -71,10 +79,17 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
-  DesiredRules desiredRules(NetworkView view, Topology topology, Paths paths) {
+  DesiredRules desiredRules(AppContext context, Topology topology) {
+    if (!sw.hasOvsExtensions()) {
+      return Policy.block(sw, Stage.SEGMENTS, Segments.NAME);
+    }
+    Paths paths = context.paths();
     List<ConnectPoint> ports = topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
-    phase.reserved().forEach(vlan -> add(ingressRule(DROP_FOREIGN_TAG, Field.VLAN_VID.is(vlan))));
-    if (Egress.of(view, sw.id()).ports().isEmpty()) {
+    phase
+        .reserved()
+        .forEach(
+            vlan -> add(ingressRule(DROP_FOREIGN_TAG, Field.VLAN_VID.is(vlan)).purpose(WRONG_TAG)));
+    if (Egress.of(context.network(), sw.id()).ports().isEmpty()) {
       blockMembers(paths);
     } else {
       ports.stream()
@@ -82,12 +97,7 @@ final class SegmentRules {
           .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       addIngressRules();
     }
-    if (sw.supportsPolicyTables()) {
-      addProbeRules();
-    }
-    if (!sw.canResubmit()) {
-      return DesiredRules.of(List.copyOf(rules));
-    }
+    addProbeRules();
     addEgressEntry();
     for (ConnectPoint port : ports) {
       if (paths.isEdge(port)) {
@@ -96,10 +106,7 @@ final class SegmentRules {
         add(egressRule(KEEP_TAG, port).output(port.port()));
       }
     }
-    boolean hasEgressEntry =
-        view.flow(Egress.entry(sw.id()))
-            .filter(rule -> rule.state() == FlowState.ADDED)
-            .isPresent();
+    boolean hasEgressEntry = context.rules().isInstalled(Egress.entry(sw.id()));
     List<Group> groups =
         ports.stream()
             .filter(any -> hasEgressEntry)
@@ -110,12 +117,14 @@ final class SegmentRules {
 
   private void blockMembers(Paths paths) {
     for (MacAddress host : phase.sending().hosts().keySet()) {
-      add(ingressRule(MEMBER_HOST, Field.ETH_SRC.is(host)));
-      add(ingressRule(MEMBER_HOST, Field.ETH_DST.is(host)));
+      add(ingressRule(MEMBER_HOST, Field.ETH_SRC.is(host)).purpose(NOT_READY));
+      add(ingressRule(MEMBER_HOST, Field.ETH_DST.is(host)).purpose(NOT_READY));
     }
     phase.sending().ports().keySet().stream()
         .filter(port -> isOnThisSwitch(port) && paths.isEdge(port))
-        .forEach(port -> add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port()))));
+        .forEach(
+            port ->
+                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(NOT_READY)));
   }
 
   private void addIngressRules() {
@@ -129,7 +138,7 @@ final class SegmentRules {
             (port, vlan) -> {
               if (isOnThisSwitch(port)) {
                 addTaggingRules(MEMBER_PORT, Field.IN_PORT.is(port.port()), vlan);
-                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())));
+                add(ingressRule(DROP_FROM_PORT, Field.IN_PORT.is(port.port())).purpose(WRONG_TAG));
               }
             });
     members.trunks().stream()
@@ -191,8 +200,11 @@ final class SegmentRules {
         .reserved()
         .forEach(
             vlan ->
-                add(rule(Stage.ACCESS, DROP_SEGMENT_VLAN, Field.VLAN_VID.is(vlan)).table(table)));
-    add(rule(Stage.ACCESS, 0).table(table));
+                add(
+                    rule(Stage.ACCESS, DROP_SEGMENT_VLAN, Field.VLAN_VID.is(vlan))
+                        .table(table)
+                        .purpose(WRONG_RECEIVER)));
+    add(rule(Stage.ACCESS, 0).table(table).purpose(WRONG_RECEIVER));
   }
 
   private void allowEgress(ConnectPoint from, int vlan) {
@@ -215,7 +227,9 @@ final class SegmentRules {
       vlans.addAll(phase.vlansOf(host, port));
       if (phase.isMember(host)) {
         phase.vlansOf(host, port).forEach(vlan -> add(ruleToHost(TO_HOST, host, port, vlan)));
-        add(egressRule(DROP_OTHER_VLANS_TO_HOST, port, Field.ETH_DST.is(host)));
+        add(
+            egressRule(DROP_OTHER_VLANS_TO_HOST, port, Field.ETH_DST.is(host))
+                .purpose(WRONG_RECEIVER));
       }
     }
     for (int vlan : vlans) {
@@ -251,17 +265,15 @@ final class SegmentRules {
   }
 
   private void addGoto(int priority, List<Action> actions, MatchField... match) {
-    add(ingressRule(priority, match).actions(actions).gotoTable(sw.tableAfter(Stage.SEGMENTS)));
+    add(
+        ingressRule(priority, match)
+            .actions(actions)
+            .purpose(actions.isEmpty() ? WAY_IN : Purpose.internal("tag of the sender's segment"))
+            .gotoTable(sw.tableAfter(Stage.SEGMENTS)));
   }
 
   private FlowRule.Builder ingressRule(int priority, MatchField... match) {
-    return rule(
-        Stage.SEGMENTS,
-        (sw.supportsPolicyTables()
-                ? TableLayout.SEGMENT_PRIORITY
-                : TableLayout.SINGLE_TABLE_SEGMENT_PRIORITY)
-            + priority,
-        match);
+    return rule(Stage.SEGMENTS, TableLayout.SEGMENT_PRIORITY + priority, match);
   }
 
   private FlowRule.Builder egressRule(int priority, ConnectPoint port, MatchField... more) {
@@ -269,11 +281,11 @@ final class SegmentRules {
         .table(Egress.tableOf(sw))
         .priority(priority)
         .match(Match.of(Egress.leavingBy(port.port())).and(more))
-        .owner(Segments.NAME);
+        .purpose(WAY_OUT);
   }
 
   private FlowRule.Builder rule(Stage stage, int priority, MatchField... match) {
-    return DesiredRules.rule(sw, stage, priority, Match.of(match), Segments.NAME);
+    return DesiredRules.rule(sw, stage, priority, Match.of(match), WAY_IN);
   }
 
   private void add(FlowRule.Builder rule) {

@@ -42,7 +42,7 @@ public final class Segments implements App {
       }
       Findings findings = new Findings(network, "segments");
       findings.forEachLine(segments, Segment::parse, segment -> segment.check(findings));
-      findings.checkSwitches(sw -> !sw.canResubmit(), "segments do not pass there");
+      findings.checkSwitches("Nothing is forwarded there");
       return findings.finish(NAME);
     }
   }

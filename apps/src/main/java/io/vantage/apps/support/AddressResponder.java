@@ -1,5 +1,6 @@
 package io.vantage.apps.support;
 
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
@@ -13,6 +14,7 @@ import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.DesiredRules;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -20,8 +22,8 @@ import java.util.List;
 
 /**
  * Builds the rules with which a switch answers for an address that no host has, such as a
- * gateway's. They need a switch that {@linkplain SwitchInfo#canResubmit has the actions of Open
- * vSwitch}.
+ * gateway's. They need a switch that {@linkplain SwitchInfo#hasOvsExtensions has the actions of
+ * Open vSwitch}.
  *
  * @param vlan the VLAN of the askers, or 0 for untagged frames
  */
@@ -29,7 +31,15 @@ public record AddressResponder(MacAddress mac, InetAddress address, int vlan) {
   private static final int PRIORITY = TableLayout.ROUTER_PRIORITY + 2;
   private static final int SOLICITATION = 135;
 
-  /** Returns the rules, without an owner. */
+  /** Returns the fact that the owner of the rules must publish. */
+  public VirtualAddress fact() {
+    return new VirtualAddress(mac, address, vlan);
+  }
+
+  private Purpose purpose() {
+    return Purpose.internal("answer for " + IpPrefix.of(address));
+  }
+
   public List<FlowRule> rules(SwitchInfo sw) {
     IpPrefix own = IpPrefix.of(address);
     if (own.isV4()) {
@@ -62,7 +72,8 @@ public record AddressResponder(MacAddress mac, InetAddress address, int vlan) {
             move(Field.IPV6_SRC, Field.IPV6_ND_TARGET),
             new Action.SetField(Field.IPV6_SRC.is(own)),
             new Action.SetField(Field.IPV6_ND_SLL.is(mac))),
-        DesiredRules.rule(sw, Stage.DESTINATIONS, PRIORITY + 1, checkingForDuplicate, "").build());
+        DesiredRules.rule(sw, Stage.DESTINATIONS, PRIORITY + 1, checkingForDuplicate, purpose())
+            .build());
   }
 
   private FlowRule answer(SwitchInfo sw, Match question, Action... rewrite) {
@@ -77,7 +88,7 @@ public record AddressResponder(MacAddress mac, InetAddress address, int vlan) {
       actions.add(new Action.Resubmit(sw.table(Stage.DESTINATIONS)));
     }
     return DesiredRules.rule(
-            sw, Stage.DESTINATIONS, PRIORITY, question.and(Field.VLAN_VID.is(vlan)), "")
+            sw, Stage.DESTINATIONS, PRIORITY, question.and(Field.VLAN_VID.is(vlan)), purpose())
         .actions(actions)
         .build();
   }

@@ -2,12 +2,12 @@ package io.vantage.apps.support;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import io.vantage.apps.facts.VlanChange;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.network.NetworkEvent;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.Facts;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Queue;
@@ -40,7 +40,7 @@ public final class HeldPackets {
   private final Queue<Held> held = new LinkedBlockingQueue<>(MAX_HELD);
   private final Multiset<ConnectPoint> countByPort = ConcurrentHashMultiset.create();
   private final CoalescingTask retryTask;
-  private volatile long hurryUntilNanos;
+  private final Facts<VlanChange> vlanChanges;
 
   /** One attempt to send a packet. */
   @FunctionalInterface
@@ -57,14 +57,7 @@ public final class HeldPackets {
 
   public HeldPackets(AppContext context) {
     this.context = context;
-    this.hurryUntilNanos = context.nanoTime();
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged flow
-              && flow.entry().rule().owner().equals(Stage.SEGMENTS.owner())) {
-            hurryUntilNanos = context.nanoTime() + MAX_WAIT.toNanos();
-          }
-        });
+    this.vlanChanges = new Facts<>(context, VlanChange.class);
     this.retryTask = new CoalescingTask(context, RETRY_INTERVAL, this::retry);
     CoalescingTask.paced(context, Duration.ZERO, this::retry)
         .runOn(event -> !held.isEmpty() && CoalescingTask.isTopologyChange(event));
@@ -83,7 +76,7 @@ public final class HeldPackets {
   }
 
   private boolean isInAHurry() {
-    return context.nanoTime() - hurryUntilNanos < 0;
+    return !vlanChanges.all().isEmpty();
   }
 
   private void retry() {

@@ -1,10 +1,8 @@
 package io.vantage.apps.verification;
 
 import com.google.common.collect.Iterables;
-import io.vantage.apps.segments.Segments;
-import io.vantage.apps.support.ForwardingLayout;
+import io.vantage.apps.facts.Gateway;
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -15,6 +13,7 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.Egress;
 import io.vantage.northbound.PacketKind;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -22,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +33,7 @@ public final class AddressResolution {
   private final PacketTracer tracer;
   private final List<Host> sender;
   private final InetAddress source;
+  private final Optional<Gateway> gateway;
 
   /** The address that the sender asks for. */
   private final InetAddress target;
@@ -51,21 +50,17 @@ public final class AddressResolution {
     sender = TestTraffic.hosts(traffic.from(), tracer.topology);
     source = traffic.from().prefix().orElseThrow().address();
     InetAddress destination = traffic.to().prefix().orElseThrow().address();
-    Host at = PacketTracer.latest(sender);
-    boolean isRouted = tracer.needsRouter(at, source, destination);
-    target =
-        isRouted
-            ? tracer.tablesOf(at.location().dpid()).gatewayOf(source).orElse(destination)
-            : destination;
-    owner = isRouted ? List.of() : TestTraffic.hosts(traffic.to(), tracer.topology);
-    nextHop = isRouted ? Optional.of(RouterLayout.MAC) : owner.stream().findFirst().map(Host::mac);
+    gateway = tracer.gatewayBetween(source, destination);
+    target = gateway().orElse(destination);
+    owner = gateway.isPresent() ? List.of() : TestTraffic.hosts(traffic.to(), tracer.topology);
+    nextHop = gateway.map(Gateway::mac).or(() -> owner.stream().findFirst().map(Host::mac));
   }
 
   /**
    * Returns the gateway that the sender needs, if the receiver is in another subnet of the router.
    */
   public Optional<InetAddress> gateway() {
-    return nextHop.filter(RouterLayout.MAC::equals).map(router -> target);
+    return gateway.map(Gateway::address);
   }
 
   /**
@@ -140,8 +135,14 @@ public final class AddressResolution {
           last.actions().contains(new Action.Output(PortNumbers.CONTROLLER))
               && tracer.tablesOf(in.dpid()).originalRule(last).cookie() != PacketKind.COPY_COOKIE;
       mayBeAnswered |= isPunted && tracer.hasForwardingApp;
+      // A flood normally ends at some ports, because of the spanning tree or the egress table.
+      Egress egress = tracer.tablesOf(in.dpid()).egress;
+      boolean isNormalEnd =
+          !isPunted
+              && (RuleTables.isPlumbing(last)
+                  || (last.table() > 0 && last.table() == egress.table()));
       if (drop.isEmpty()
-          && !Set.of(ForwardingLayout.OWNER, Segments.NAME).contains(last.owner())
+          && !isNormalEnd
           && inSwitch.outputs().stream().allMatch(out -> out.port() == PortNumbers.CONTROLLER)) {
         drop =
             Optional.of(

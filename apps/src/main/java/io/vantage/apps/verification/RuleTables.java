@@ -1,25 +1,18 @@
 package io.vantage.apps.verification;
 
-import io.vantage.apps.segments.Segments;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.verification.Trace.Step;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
-import io.vantage.model.IpPrefix;
 import io.vantage.model.PortNumbers;
-import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.Action;
-import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.model.text.MatchText;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
-import io.vantage.northbound.PacketKind;
-import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +26,6 @@ import java.util.stream.Stream;
  * ones or those read from the switch.
  */
 final class RuleTables {
-  /** Owner of the rules that every switch has. */
-  private static final String CORE = "core";
 
   private static final int MAX_SHADOWED = 3;
 
@@ -100,89 +91,38 @@ final class RuleTables {
                         && entry.rule().priority() >= matched.priority()
                         && packet.meets(entry.rule().match()))
             .toList();
-    boolean passesOn = rule.gotoTable().isPresent() && rule.actions().isEmpty();
     boolean isLeaving = packet.meets(Egress.LEAVING);
-    boolean isPlumbing =
+    boolean passesOn =
         rule.gotoTable().isPresent()
-            ? isLeaving
-                || rule.table() == Stage.SOURCES.ordinal()
-                || (passesOn && isInfrastructure(rule))
-            : rule.table() == Stage.CONNECTIONS.ordinal()
-                && rule.owner().equals(Stage.CONNECTIONS.owner());
-    if (rejectedEarlier.isEmpty() && isPlumbing) {
+            || (!rule.drops()
+                && rule.actions().stream().allMatch(Action.Conntrack.class::isInstance));
+    if (rejectedEarlier.isEmpty() && passesOn && (isLeaving || isPlumbing(rule))) {
       return Optional.empty();
     }
     List<FlowRule> shadowed =
         matching(matched.table(), packet)
             .filter(other -> !isLeaving && !hasSameInstructions(other, matched))
             .map(this::originalRule)
-            .filter(
-                other -> !isInfrastructure(other) && other.cookie() != PacketKind.REQUEST_COOKIE)
+            .filter(other -> !isPlumbing(other))
+            // The rules that one app derives are meant to overlap.
             .filter(
                 other ->
-                    !(other.owner().equals(RouterLayout.OWNER)
-                        && rule.owner().equals(RouterLayout.OWNER)))
+                    other.purpose().kind() == Purpose.Kind.REQUESTED
+                        || !other.owner().equals(rule.owner()))
             .limit(MAX_SHADOWED)
             .toList();
     return Optional.of(new Step(at, rule, shadowed, rejectedEarlier));
   }
 
-  private static boolean isInfrastructure(FlowRule rule) {
-    return rule.owner().equals(CORE) || rule.owner().equals(Segments.NAME);
-  }
-
-  /**
-   * Returns whether a packet is for a virtual address of the load balancer, whatever its TCP or UDP
-   * port.
-   */
-  boolean isForService(PacketFields packet) {
-    return tables.getOrDefault(Stage.SERVICES.ordinal(), List.of()).stream()
-        .flatMap(rule -> rule.match().get(Field.IP_DST).stream())
-        .anyMatch(packet::meets);
-  }
-
-  /**
-   * Returns the router's subnet that contains an address. The rule of a subnet is the one that
-   * makes the destination its own next hop.
-   */
-  Optional<IpPrefix> subnetOf(InetAddress address) {
-    return routesWith(Action.Move.class).filter(subnet -> subnet.contains(address)).findFirst();
-  }
-
-  /** Returns whether an address is one of the router's own. */
-  boolean isGateway(InetAddress address) {
-    return routesWith(Action.Output.class).anyMatch(gateway -> gateway.contains(address));
-  }
-
-  /** Returns the router's own address in the subnet of a host. */
-  Optional<InetAddress> gatewayOf(InetAddress host) {
-    return subnetOf(host)
-        .flatMap(
-            subnet ->
-                routesWith(Action.Output.class)
-                    .map(IpPrefix::address)
-                    .filter(subnet::contains)
-                    .findFirst());
-  }
-
-  private Stream<IpPrefix> routesWith(Class<? extends Action> action) {
-    return tables.getOrDefault(RouterLayout.ROUTE_TABLE, List.of()).stream()
-        .filter(rule -> rule.actions().stream().anyMatch(action::isInstance))
-        .flatMap(
-            rule ->
-                rule.match().get(Field.IP_DST).or(() -> rule.match().get(Field.IPV6_DST)).stream())
-        .filter(MatchField::isPrefix)
-        .map(MatchField::prefix);
+  static boolean isPlumbing(FlowRule rule) {
+    return rule.purpose().kind() == Purpose.Kind.PLUMBING;
   }
 
   /** Explains why a packet goes no further than this rule. */
   String dropReason(FlowRule matched) {
     FlowRule rule = originalRule(matched);
-    if (rule.table() == Stage.SERVICES.ordinal()
-        && rule.actions().stream().anyMatch(Action.ToGroup.class::isInstance)) {
-      return "no backend of the service answers its checks";
-    } else if (rule.table() == egress.table() && rule.table() > 0) {
-      return "the receiver is in another segment";
+    if (rule.purpose().kind() == Purpose.Kind.REJECTION) {
+      return rule.purpose().text();
     }
     boolean hasOutput =
         rule.actions().stream()
@@ -199,12 +139,13 @@ final class RuleTables {
   /** Describes a rule, for use in a sentence. */
   static String name(FlowRule rule) {
     String match = MatchText.text(rule.match());
-    return "a rule of %s on switch %s (table %d, priority %d, %s)"
+    String details =
+        rule.purpose().text().isEmpty()
+            ? "table %d, priority %d, %s"
+                .formatted(rule.table(), rule.priority(), match.isEmpty() ? "any packet" : match)
+            : rule.purpose().text();
+    return "a rule of %s on switch %s (%s)"
         .formatted(
-            rule.owner().isEmpty() ? "an unknown owner" : rule.owner(),
-            rule.dpid(),
-            rule.table(),
-            rule.priority(),
-            match.isEmpty() ? "any packet" : match);
+            rule.owner().isEmpty() ? "an unknown owner" : rule.owner(), rule.dpid(), details);
   }
 }

@@ -125,7 +125,13 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
     @Override
     public Optional<FlowRule> lookup(int table, PacketFields packet) {
       Optional<FlowRule> found = tables.matching(table, packet).findFirst();
-      found.ifPresent(rule -> rules.add(rule.toBuilder().owner(ownerOf(rule)).build()));
+      found.ifPresent(
+          rule ->
+              rules.add(
+                  rule.toBuilder()
+                      .owner(ownerOf(rule))
+                      .purpose(tables.originalRule(rule).purpose())
+                      .build()));
       if (found.isEmpty() && topology.switches().get(dpid).version() == OpenFlowVersion.OF_1_0) {
         outputs.add(new Output(PortNumbers.CONTROLLER, packet));
       }

@@ -2,9 +2,9 @@ package io.vantage.apps.verification;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.facts.Gateway;
 import io.vantage.apps.policy.Endpoint;
 import io.vantage.apps.policy.TrafficSelector;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -153,9 +153,10 @@ public record TestTraffic(
               senders,
               frame(
                   senders.get(0).mac(),
-                  tracer.needsRouter(senders.get(0), addresses.get(0), addresses.get(1))
-                      ? RouterLayout.MAC
-                      : mac,
+                  tracer
+                      .gatewayBetween(addresses.get(0), addresses.get(1))
+                      .map(Gateway::mac)
+                      .orElse(mac),
                   addresses.get(0),
                   addresses.get(1),
                   tcpFlags),

@@ -4,25 +4,26 @@ import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vantage.apps.policy.Policy;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.PortNumbers;
 import io.vantage.model.TaggedFrames;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketFields;
-import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.model.rule.Match;
-import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.store.NetworkCommands;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -288,26 +289,33 @@ class AclTest {
   }
 
   @Test
-  void shouldSendExceptionsThroughTheControllerOnASwitchWithOneTable() {
+  void shouldBlockASwitchForAsLongAsItCannotEnforceADenial() {
     fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
 
-    configure("edge", "allow dst=10.0.1.0/24", "allow dst=10.0.0.2", "deny dst=10.0.0.0/24");
-    awaitRules(1, 2);
+    configure("edge", "allow dst=10.0.0.2", "deny dst=10.0.0.0/24");
+    awaitRules(1, 1);
+    assertThat(rules(1)).allMatch(rule -> rule.drops() && Policy.blocks(rule));
 
-    assertThat(rules(1))
-        .as("the first line changes nothing")
-        .extracting(FlowRule::actions)
-        .containsExactly(List.of(new Action.Output(PortNumbers.CONTROLLER)), List.of());
+    configure("edge", "allow dst=10.0.0.2");
+    awaitRules(1, 0);
   }
 
   @Test
-  void shouldDenyAllOfIpv6RatherThanNoneWithOpenFlow10() {
-    fabric.addSwitch(1, 2, OpenFlowVersion.OF_1_0);
+  void shouldRenumberALineWithoutSendingItsRuleAgain() {
+    fabric.addSwitch(1, 2);
+    configure("edge", "deny src=10.0.1.0/24");
+    fabric.advance(Duration.ofSeconds(1));
+    NetworkView view = fabric.network().view();
+    FlowEntry before =
+        view.flows(new DatapathId(1), entry -> RuleList.isPolicyRule(entry.rule())).get(0);
 
-    configure("edge", "allow src=fd00::/64", "deny src=::/0 proto=tcp");
-    awaitRules(1, 1);
+    configure("edge", "deny src=10.0.2.0/24", "deny src=10.0.1.0/24");
+    fabric.advance(Duration.ofSeconds(1));
 
-    assertThat(rules(1)).extracting(FlowRule::match).containsExactly(Match.of(MatchField.IPV6));
+    FlowEntry after = view.flow(before.rule().key()).orElseThrow();
+    assertThat(after.rule().purpose().text())
+        .isEqualTo("line 2 of the firewall, 'deny src=10.0.1.0/24'");
+    assertThat(after.revision()).isEqualTo(before.revision());
   }
 
   @Test

@@ -13,7 +13,6 @@ import io.vantage.apps.limits.Limits;
 import io.vantage.apps.mirror.Mirror;
 import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.segments.Segments;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;
 import io.vantage.kit.Fabric;
@@ -123,7 +122,7 @@ class DatapathAgainstOpenVSwitchTest implements Datapath.Outlet {
             hosts.stream().map(host -> host.address().getHostAddress()),
             Stream.of("10.0.1.254", "10.0.3.254", "fd00:1::fe", "192.0.2.1", "10.0.2.77"));
 
-    List<FlowRule> used = compare(routed.map(address -> behind(RouterLayout.MAC, address)));
+    List<FlowRule> used = compare(routed.map(address -> behind(RouterApp.MAC, address)));
 
     assertThat(used).extracting(FlowRule::owner).contains("router", "acl", "forwarding");
     assertThat(used.stream().flatMap(FlowRule::allActions))

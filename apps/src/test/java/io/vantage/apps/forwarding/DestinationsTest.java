@@ -5,7 +5,6 @@ import static io.vantage.apps.forwarding.FailStaticTest.assertAllTalk;
 import static io.vantage.kit.Fabric.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.apps.support.ForwardingLayout;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.DatapathId;

@@ -11,6 +11,9 @@ import io.vantage.kit.FakeHost;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.text.MatchText;
+import io.vantage.network.NetworkCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +153,14 @@ class FragmentsTest {
 
   @Test
   void shouldDenyAllFragmentsWhereTheSwitchCannotBeConfigured() {
-    build(OpenFlowVersion.OF_1_0, "deny proto=udp dport=5000");
+    build(OpenFlowVersion.OF_1_0);
+    FlowRule denial =
+        FlowRule.on(client.location().dpid())
+            .match(MatchText.parse("udp,udp_dst=5000"))
+            .owner("cli")
+            .build();
+    fabric.network().apply(new NetworkCommand.AddFlows(denial.dpid(), List.of(denial)));
+    fabric.rest();
 
     assertThat(onPacketIn(packet(Kind.UDP, DENIED))).isZero();
     assertThat(onPacketIn(packet(Kind.UDP, ALLOWED))).isZero();

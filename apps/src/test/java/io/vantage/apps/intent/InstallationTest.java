@@ -12,7 +12,6 @@ import io.vantage.kit.Fabric;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
-import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.NetworkCommand.Report;
 import io.vantage.network.NetworkCommand.ReportFlows;
@@ -51,7 +50,9 @@ class InstallationTest {
   void buildRing() {
     fabric.confirm(false);
     fabric.ring(4);
-    installation = new Installation(context.get(), () -> {});
+    IntentRules rules = new IntentRules(context.get());
+    assertThat(rules.takeOver()).isEmpty();
+    installation = new Installation(context.get(), rules, DesiredRules.NOTHING);
   }
 
   @AfterEach
@@ -94,7 +95,7 @@ class InstallationTest {
     confirm(2, 3);
     advance();
     confirm(1);
-    assertThat(advance()).isEqualTo(new Progress.Done());
+    assertThat(advance()).isEqualTo(Progress.DONE);
   }
 
   /** The port by which the first switch sends the packets. */
@@ -118,20 +119,5 @@ class InstallationTest {
     confirm(4);
     advance();
     assertThat(exit()).isEqualTo(1);
-  }
-
-  @Test
-  void shouldWaitAgainForRulesThatSomebodyHasDeleted() {
-    installOverSwitch2();
-    for (long dpid = 1; dpid <= 3; dpid++) {
-      context.get().removeFlows(fabric.rules(dpid).stream().map(FlowRule::key).toList());
-    }
-    fabric.rest();
-
-    installation.resetTo(DesiredRules.NOTHING);
-    installation.setTarget(avoiding(4));
-    advance();
-    advance();
-    assertThat(fabric.rules(1)).as("while switches 2 and 3 are silent").isEmpty();
   }
 }

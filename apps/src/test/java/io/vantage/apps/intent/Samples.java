@@ -85,7 +85,7 @@ final class Samples {
 
   static Compilation compile(Intent intent, Topology topology, Reservations others) {
     return IntentCompiler.compile(
-        intent, List.of(), topology, LinkMetrics.unmeasured(topology), others);
+        "test", intent, List.of(), topology, LinkMetrics.unmeasured(topology), others);
   }
 
   static Compilation.Installable installed(Compilation compilation) {

@@ -85,17 +85,17 @@ class FindingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "acl      | allow dst=8.8.8.8; deny  | allowed packets that a later deny matches go through the controller",
-        "limits   | proto=udp kbps=1         | nothing is limited there",
-        "mirror   | switch=3 port=1 to=2     | nothing is copied",
-        "segments | a ports=3/1              | the segment's ports and hosts there are cut off",
-        "balancer | dst=10.0.0.9 to=10.0.0.1 | hosts there can neither use services nor provide them"
+        "acl      | allow dst=8.8.8.8; deny  | Nothing is forwarded there",
+        "limits   | proto=udp kbps=1         | Nothing is limited there",
+        "mirror   | switch=3 port=1 to=2     | Copies are neither made",
+        "segments | a ports=3/1              | Nothing is forwarded there",
+        "balancer | dst=10.0.0.9 to=10.0.0.1 | Hosts there can neither use services nor provide them"
       })
   void shouldSayWhatASwitchWithOneTableCannotDo(String app, String lines, String expected) {
     fabric.addSwitch(3, 2, OpenFlowVersion.OF_1_0);
 
     assertThat(check(app, lines))
-        .contains("switch 3 (OpenFlow 1.0): " + expected)
+        .contains("or later, unlike switch 3 (OpenFlow 1.0). " + expected)
         .doesNotContain("refused");
   }
 

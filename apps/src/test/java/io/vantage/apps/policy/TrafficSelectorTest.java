@@ -40,7 +40,7 @@ class TrafficSelectorTest {
 
           @Override
           public void start(AppContext context) {
-            hosts.set(new NamedHosts(context, () -> {}));
+            hosts.set(new NamedHosts(context));
           }
         };
     try (Fabric fabric = new Fabric(app)) {

@@ -10,7 +10,6 @@ import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Bytes;
 import io.vantage.apps.acl.Acl;
 import io.vantage.apps.forwarding.Forwarding;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
 import io.vantage.model.MacAddress;
@@ -72,7 +71,7 @@ class RouterTest {
   private static byte[] datagram(
       FakeHost from, String source, int sourcePort, String target, int port, int size) {
     return Frames.udp(
-        RouterLayout.MAC,
+        RouterApp.MAC,
         from.mac(),
         0,
         new Frames.Endpoint(ip(source), sourcePort),
@@ -125,10 +124,10 @@ class RouterTest {
     client.send(Frames.request(client.mac(), InetAddresses.forString("fd00:1::1"), gateway6, 0));
     fabric.rest();
 
-    assertThat(client.neighbour(GATEWAY)).contains(RouterLayout.MAC);
+    assertThat(client.neighbour(GATEWAY)).contains(RouterApp.MAC);
     PacketFields answer = new PacketFields(0, 0, Iterables.getLast(client.received()));
     assertThat(answer.get(Field.IPV6_SRC).address()).isEqualTo(gateway6);
-    assertThat(answer.get(Field.IPV6_ND_SLL).mac()).isEqualTo(RouterLayout.MAC);
+    assertThat(answer.get(Field.IPV6_ND_SLL).mac()).isEqualTo(RouterApp.MAC);
   }
 
   @Test
@@ -397,12 +396,32 @@ class RouterTest {
     send(
         client,
         Frames.icmp(
-            RouterLayout.MAC,
+            RouterApp.MAC,
             client.mac(),
             0,
             ip(source),
             ip(target),
             new TransportHeader.Icmp(type, code),
             body));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldNeverShowAnInsideAddressToAnOutsideHostThatMoves(boolean isRouterStopped) {
+    configure(SUBNETS + " nat", DEFAULT_ROUTE, "");
+    route(client, server);
+    if (isRouterStopped) {
+      fabric.stop(router);
+    }
+    fabric.afterEachRule(() -> client.send(datagram(client, "10.0.1.1", 5000, "10.0.2.1", 7, 8)));
+
+    fabric.unplug(server.location());
+    fabric.move(server, at(2, 8));
+    send(server, Frames.announcement(server.mac(), server.address(), 0));
+    fabric.advance(Duration.ofSeconds(1));
+    route(client, server);
+
+    assertThat(server.count("udp,ip_src=10.0.1.1")).isZero();
+    assertThat(server.count("udp") > 1).isEqualTo(!isRouterStopped);
   }
 }

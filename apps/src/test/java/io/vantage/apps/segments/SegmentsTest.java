@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.learningswitch.LearningSwitch;
+import io.vantage.apps.policy.Policy;
 import io.vantage.apps.proxyarp.ProxyArp;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
@@ -433,16 +434,14 @@ class SegmentsTest {
   }
 
   @Test
-  void shouldCutOffPortsOfASwitchWithOneTable() {
+  void shouldForwardNothingOnASwitchWithOneTable() {
     fabric = new Fabric(new Forwarding(), segments);
     fabric.addSwitch(1, 3, OpenFlowVersion.OF_1_0);
     FakeHost member = fabric.addHost(1, at(1, 1));
     FakeHost other = fabric.addHost(2, at(1, 2));
     assertTogether(member, other);
     fabric.configure(segments, new Segments.Settings(List.of("sales ports=1/1")));
-    fabric.until(
-        "a closed port",
-        () -> rulesOn(1).stream().anyMatch(r -> r.match().get(Field.IN_PORT).isPresent()));
+    fabric.until("a blocked switch", () -> rulesOn(1).stream().anyMatch(Policy::blocks));
     fabric.until("nobody behind it", () -> fabric.known(member).isEmpty());
     fabric.rest();
 

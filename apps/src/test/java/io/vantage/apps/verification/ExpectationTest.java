@@ -73,7 +73,7 @@ class ExpectationTest {
       value = {
         "h1 to h4 tcp/80: denied            | DENIED  | a rule of acl on switch 0000000000000001",
         "h4 to h1 tcp/80: allowed           | ALLOWED | arrives at 0000000000000001/1",
-        "fd00::1 to fd00::4 tcp/80: allowed | DENIED  | tcp6",
+        "fd00::1 to fd00::4 tcp/80: allowed | DENIED  | line 1 of the firewall",
         "h1 to h4 tcp/22: denied            | ALLOWED | fd00::1 to fd00::4: arrives",
         "h1 to 10.0.0.4 tcp/22: denied      | DENIED  | a rule of acl",
         "h3 to 00:00:00:00:00:06: allowed   | ALLOWED | arrives at 0000000000000002/3",
@@ -92,7 +92,9 @@ class ExpectationTest {
   void shouldSayWhatBecomesOfTrafficAndWhy(String line, Trace.Outcome outcome, String reason) {
     long before = fabric.applied();
 
-    Trace result = Expectation.parse(line).test(PacketTracer.ofPolicies(fabric.network().view()));
+    Trace result =
+        Expectation.parse(line)
+            .test(PacketTracer.ofPolicies(fabric.network().view(), Forwarding.NAME::equals));
 
     assertThat(result.reason()).contains(reason);
     assertThat(result.outcome()).isEqualTo(outcome);

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +47,7 @@ public final class RecordCodec {
   private final Map<Class<?>, Type> byClass = new HashMap<>();
   private final Map<Integer, Encoding> byId = new HashMap<>();
   private final Map<Class<?>, Encoding> records = new HashMap<>();
+  private Optional<RecordCodec> previous = Optional.empty();
 
   /**
    * Creates a codec for stored data.
@@ -55,6 +57,28 @@ public final class RecordCodec {
    *     from 10
    */
   public RecordCodec(int version, List<Type> types) {
+    this(version, types, Map.of());
+  }
+
+  /**
+   * Creates a codec that also reads the previous version.
+   *
+   * @param added the value for components of its type, which the previous version did not have
+   */
+  public RecordCodec(int version, List<Type> types, Record added) {
+    this(version, types);
+    previous =
+        Optional.of(
+            new RecordCodec(
+                version - 1,
+                types,
+                Map.of(
+                    added.getClass(),
+                    new Encoding((out, value, depth) -> {}, (in, depth) -> added))));
+  }
+
+  private RecordCodec(int version, List<Type> types, Map<Class<?>, Encoding> special) {
+    records.putAll(special);
     checkArgument(version >= 1 && version <= 0xff, "format version %s not in 1..255", version);
     this.version = version;
     this.types = List.copyOf(types);
@@ -133,6 +157,9 @@ public final class RecordCodec {
    */
   public <T> T decode(byte[] bytes, Class<T> kind) {
     if (bytes.length > 0 && (bytes[0] & 0xff) != version) {
+      if (previous.isPresent() && previous.get().version == (bytes[0] & 0xff)) {
+        return previous.get().decode(bytes, kind);
+      }
       throw new IncompatibleUpdateException(
           ("format version %d of a message of %d bytes is not supported, only version %d."
                   + " Use the release that wrote the data, or an empty data directory")

@@ -19,11 +19,4 @@ public record PortRates(double receivedBitsPerSecond, double sentBitsPerSecond) 
     double seconds = nanos / NANOS_PER_SECOND;
     return Optional.of(new PortRates(8 * received / seconds, 8 * sent / seconds));
   }
-
-  private static long errors(PortCounters counters) {
-    return zeroIfUnknown(counters.receivedErrors())
-        + zeroIfUnknown(counters.sentErrors())
-        + zeroIfUnknown(counters.receivedDropped())
-        + zeroIfUnknown(counters.sentDropped());
-  }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
  * of a constant is the number of its table.
  *
  * <p>Each policy has its own table, because a packet matches only one rule per table, so policies
- * that shared a table would hide each other. Switches with few tables merge some stages, so ask
+ * that shared a table would hide each other. Switches with few tables merge all stages, so ask
  * {@link io.vantage.model.SwitchInfo#table} for the number on a given switch.
  */
 public enum Stage {

@@ -62,8 +62,10 @@ public final class TableLayout {
   /** Added to the priority of a policy rule to get that of its copy for the second pass. */
   public static final int SECOND_PASS_OFFSET = SECOND_PASS_PRIORITY - POLICY_FLOOR_PRIORITY;
 
-  /** The first of six priorities of the app "segments" on a switch with a single table. */
-  public static final int SINGLE_TABLE_SEGMENT_PRIORITY = 35_000;
+  /**
+   * The last of the priorities, one per stage, that stop a switch which cannot enforce a denial.
+   */
+  public static final int BLOCK_PRIORITY = 39_987;
 
   /** The last of twelve priorities that send IP fragments to the controller, two per stage. */
   public static final int FRAGMENT_PRIORITY = 39_999;

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *     for never
  * @param hardTimeoutSeconds the time until the rule is removed, at most 65535, or 0 for never
  * @param owner the name of the app or user that requested the rule
+ * @param purpose why the rule exists. Changing only this does not touch the switch
  */
 public record FlowRule(
     DatapathId dpid,
@@ -34,7 +35,8 @@ public record FlowRule(
     long cookie,
     int idleTimeoutSeconds,
     int hardTimeoutSeconds,
-    String owner) {
+    String owner,
+    Purpose purpose) {
   public FlowRule {
     check("table", table, 254);
     check("priority", priority, 0xffff);
@@ -87,9 +89,14 @@ public record FlowRule(
     return toBuilder().cookie(value).build();
   }
 
-  /** Returns the rule without its owner and the owner's wish for a report, as a switch lists it. */
+  /** Returns the rule without its owner and purpose, as a switch lists it. */
   public FlowRule withoutOwner() {
-    return toBuilder().owner("").build();
+    return toBuilder().owner("").purpose(Purpose.NONE).build();
+  }
+
+  /** Returns whether the rule does nothing with its packets. */
+  public boolean drops() {
+    return actions.isEmpty() && gotoTable.isEmpty();
   }
 
   /** Returns a builder that starts with the values of this rule. */
@@ -98,7 +105,7 @@ public record FlowRule(
     same.idleTimeoutSeconds(idleTimeoutSeconds).hardTimeoutSeconds(hardTimeoutSeconds);
     same.gotoTable = gotoTable;
     same.meter = meter;
-    return same.cookie(cookie).owner(owner);
+    return same.cookie(cookie).owner(owner).purpose(purpose);
   }
 
   /** Returns a builder for a rule in table 0 with priority 100 that drops every packet. */
@@ -120,6 +127,7 @@ public record FlowRule(
     private int hardTimeoutSeconds;
 
     private String owner = "";
+    private Purpose purpose = Purpose.NONE;
 
     private Builder(DatapathId dpid) {
       this.dpid = dpid;
@@ -188,6 +196,16 @@ public record FlowRule(
       return this;
     }
 
+    /** Says why the rule exists, for example "no Telnet". Lists and traces show the text. */
+    public Builder purpose(String text) {
+      return purpose(Purpose.requested(text));
+    }
+
+    public Builder purpose(Purpose value) {
+      purpose = value;
+      return this;
+    }
+
     public FlowRule build() {
       return new FlowRule(
           dpid,
@@ -200,7 +218,8 @@ public record FlowRule(
           cookie,
           idleTimeoutSeconds,
           hardTimeoutSeconds,
-          owner);
+          owner,
+          purpose);
     }
   }
 }

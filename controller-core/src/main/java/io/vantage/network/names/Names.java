@@ -13,6 +13,8 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.Spelling;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Purpose;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,6 +37,8 @@ public final class Names {
       Pattern.compile("(?!\\p{XDigit}{16}$|(\\p{XDigit}{1,2}-){5})[A-Za-z][\\w.-]{0,39}");
   private static final Pattern ID_IN_TEXT =
       Pattern.compile("(?<![\\w:@.])([0-9a-f]{16})(/\\d+)?\\b");
+  private static final Pattern MAC_IN_TEXT =
+      Pattern.compile("(?<= )([0-9a-f]{2}:){5}[0-9a-f]{2}(?![\\w:])");
   private static final int MAX_CANDIDATES = 12;
 
   /** What can have a name. */
@@ -119,6 +123,15 @@ public final class Names {
               String port = all(Kind.PORT).getOrDefault(id.group(), id.group(2).substring(1));
               return port.startsWith(sw + "-") ? port : sw + "/" + port;
             });
+  }
+
+  /** Returns a rule whose purpose has names in place of the IDs of hosts, switches and ports. */
+  public FlowRule insertInto(FlowRule rule) {
+    String text =
+        MAC_IN_TEXT
+            .matcher(insertInto(rule.purpose().text()))
+            .replaceAll(mac -> label(Kind.HOST, mac.group()));
+    return rule.toBuilder().purpose(new Purpose(rule.purpose().kind(), text)).build();
   }
 
   /** Returns the ID that has a name. */

@@ -135,7 +135,9 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
     Map<K, E> entriesOfSwitch = entries.computeIfAbsent(dpid, d -> new ConcurrentHashMap<>());
     for (V value : values) {
       E old = entriesOfSwitch.get(kind.key().apply(value));
-      if (old == null || !isInstalledOrPending(old) || !kind.value().apply(old).equals(value)) {
+      if (old == null
+          || !isInstalledOrPending(old)
+          || !isSameOnSwitch(kind.value().apply(old), value)) {
         put(
             entriesOfSwitch,
             value,
@@ -143,8 +145,18 @@ final class DesiredStore<K, V, E extends DesiredEntry> {
             FailureCause.NONE,
             "",
             partition.revisions.incrementAndGet());
+      } else if (!kind.value().apply(old).equals(value)) {
+        put(entriesOfSwitch, value, old.state(), old.cause(), old.reason(), old.revision());
       }
     }
+  }
+
+  /** A new line of a policy renumbers all later lines, which must not rewrite their rules. */
+  private static boolean isSameOnSwitch(Object old, Object value) {
+    return old.equals(
+        old instanceof FlowRule before && value instanceof FlowRule after
+            ? after.toBuilder().purpose(before.purpose()).build()
+            : value);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.RecordCodec.Type;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.StateKey;
 import java.util.List;
 
@@ -14,15 +15,17 @@ import java.util.List;
  * {@link PartitionState}, those of most snapshot records are in {@link Snapshots.Loader}, and all
  * others are here.
  *
- * <p>Never reuse an ID for another type. Raise {@link #VERSION} and {@link Cluster#DATA_FORMAT}
- * when the components of a stored record or the constants of a stored enum change. A new type with
- * a new ID needs no new version.
+ * <p>Never reuse an ID for another type. Raise {@link #VERSION} when the components of a stored
+ * record or the constants of a stored enum change. If the previous version can no longer be read,
+ * raise {@link Cluster#DATA_FORMAT} too. A new type with a new ID needs no new version.
  */
 public final class NetworkTypes {
-  public static final int VERSION = 3;
+  public static final int VERSION = 4;
 
-  /** The shared codec, which is thread-safe. */
-  public static final RecordCodec CODEC = new RecordCodec(VERSION, types());
+  /**
+   * The shared codec, which is thread-safe. It also reads version 3, whose rules had no purpose.
+   */
+  public static final RecordCodec CODEC = new RecordCodec(VERSION, types(), Purpose.NONE);
 
   private NetworkTypes() {}
 

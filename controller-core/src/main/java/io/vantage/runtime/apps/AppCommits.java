@@ -3,6 +3,7 @@ package io.vantage.runtime.apps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.WarningLimiter;
+import io.vantage.network.FactStore;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
@@ -17,6 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /** Commits the changes of one app instance, for as long as it runs. Thread-safe. */
 final class AppCommits {
+  private static final int MAX_FACTS_PER_STEP = 256;
+
   private final AppRuntime app;
   private final Network network;
   private final WarningLimiter log =
@@ -78,5 +81,13 @@ final class AppCommits {
                 .thenApply(Receipt::value));
       }
     };
+  }
+
+  CompletableFuture<Boolean> publish(Collection<? extends Record> facts) {
+    return submit(
+            FactStore.nextChanges(network.view(), app.name, facts).stream()
+                .limit(MAX_FACTS_PER_STEP)
+                .toList())
+        .thenApply(receipts -> !receipts.isEmpty());
   }
 }

@@ -87,9 +87,4 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports) implements Switch {
   public boolean flood(PacketIn packet) {
     return handle.flood(packet);
   }
-
-  @Override
-  public boolean mayFloodByRule(int port) {
-    return handle.mayFloodByRule(port);
-  }
 }

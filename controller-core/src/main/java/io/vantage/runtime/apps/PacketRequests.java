@@ -12,12 +12,14 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.HostRules;
+import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.runtime.delivery.SwitchHandle;
@@ -84,12 +86,13 @@ public final class PacketRequests implements AutoCloseable {
     RuleReconciler rules = RuleReconciler.onMasters(context, HostRules.NONE);
     rules.setDesired((sw, topology) -> DesiredRules.of(rulesOf(sw, topology)));
     reconciler = Optional.of(rules);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (!requests.isEmpty()) {
-            event.switchesWithChangedPorts().forEach(rules::request);
-          }
-        });
+    rules.dependsOn(
+        Input.events(
+            (event, outdated) -> {
+              if (!requests.isEmpty()) {
+                event.switchesWithChangedPorts().forEach(outdated::request);
+              }
+            }));
   }
 
   NetworkView.Subscription add(Match match, Predicate<DatapathId> switches) {
@@ -138,7 +141,7 @@ public final class PacketRequests implements AutoCloseable {
   private static Optional<FlowRule> rule(SwitchInfo sw, Match requested, int port) {
     // If the switch cannot resume a packet, the packet skips all rules below this one.
     int priority =
-        sw.canResubmit() ? TableLayout.REQUEST_PRIORITY : TableLayout.FORWARDING_PRIORITY + 1;
+        sw.hasOvsExtensions() ? TableLayout.REQUEST_PRIORITY : TableLayout.FORWARDING_PRIORITY + 1;
     MatchField atPort = Field.IN_PORT.is(port);
     Match match = requested.get(Field.IN_PORT).isPresent() ? requested : requested.and(atPort);
     return Optional.of(match)
@@ -149,8 +152,8 @@ public final class PacketRequests implements AutoCloseable {
                         sw,
                         Stage.FORWARDING,
                         priority,
-                        sw.canResubmit() ? match.and(NOT_RESUMED) : match,
-                        OWNER)
+                        sw.hasOvsExtensions() ? match.and(NOT_RESUMED) : match,
+                        Purpose.plumbing("packets that an app has requested"))
                     .cookie(PacketKind.REQUEST_COOKIE)
                     .output(PortNumbers.CONTROLLER)
                     .build());
@@ -166,7 +169,7 @@ public final class PacketRequests implements AutoCloseable {
         packet.cookie() == PacketKind.REQUEST_COOKIE
             ? context.network().topology().switches().get(packet.dpid())
             : null;
-    if (sw == null || !sw.canResubmit()) {
+    if (sw == null || !sw.hasOvsExtensions()) {
       return false;
     }
     List<Action> actions = new ArrayList<>();

@@ -10,7 +10,6 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
-import io.vantage.model.LinkMedium;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.EntryCounters;
 import io.vantage.model.counters.FlowCounters;
@@ -40,6 +39,7 @@ import io.vantage.northbound.PacketInterceptor;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Refusal;
 import io.vantage.northbound.Switch;
+import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
 import io.vantage.runtime.delivery.Backlog;
 import io.vantage.runtime.delivery.ForwardedPacket;
@@ -227,8 +227,8 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public LinkMedium medium(ConnectPoint port) {
-    return edges.discovery().medium(port);
+  public FloodTree floodTree() {
+    return edges.floodTree();
   }
 
   @Override
@@ -401,6 +401,11 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
     return new ReplicatedMap<>(this, new StateMap(network, app.name, name), write, read);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> publish(Collection<? extends Record> facts) {
+    return commits.publish(facts);
   }
 
   @Override

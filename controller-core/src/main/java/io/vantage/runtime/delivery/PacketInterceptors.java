@@ -71,8 +71,4 @@ public final class PacketInterceptors {
     }
     return Optional.of(allowed);
   }
-
-  boolean anyFiltersOutput() {
-    return all.stream().anyMatch(PacketInterceptor::filtersOutput);
-  }
 }

@@ -17,7 +17,6 @@ import io.vantage.runtime.delivery.ForwardedPacket.Arrival;
 import io.vantage.runtime.delivery.ForwardedPacket.Broadcast;
 import io.vantage.runtime.delivery.ForwardedPacket.Departure;
 import io.vantage.runtime.flooding.Edges;
-import io.vantage.runtime.flooding.FloodTree;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +55,7 @@ public final class PacketRouter {
   private final Cluster cluster;
   private final MasteredSwitches switches;
   private final Edges edges;
-  private final FloodTree floodTree;
+
   private final ConflictDetection conflicts;
   private final LongSupplier nanoTime;
 
@@ -93,13 +92,12 @@ public final class PacketRouter {
       Cluster cluster,
       MasteredSwitches switches,
       Edges edges,
-      FloodTree floodTree,
       ConflictDetection conflicts,
       LongSupplier nanoTime) {
     this.cluster = cluster;
     this.switches = switches;
     this.edges = edges;
-    this.floodTree = floodTree;
+
     this.conflicts = conflicts;
     this.nanoTime = nanoTime;
     this.searches = new ExpiringSet<>(MAX_SEARCHES, SEARCH_LIFETIME, nanoTime);
@@ -155,8 +153,8 @@ public final class PacketRouter {
   private void sendDelayedFlood(Waiting waiting) {
     ConnectPoint port = waiting.forwarded().port();
     long floodedAt = waiting.deadlineNanos() - MAX_WAIT_FOR_DISCOVERY.toNanos();
-    if (edges.carriesFloods(port, floodTree.openPorts())
-        && (edges.paths().isEdge(port) || !floodTree.hasChangedSince(floodedAt))) {
+    if (edges.carriesFloods(port)
+        && (edges.paths().isEdge(port) || !edges.floodTree().hasChangedSince(floodedAt))) {
       route(waiting.forwarded(), OtherLeaderAction.DROP);
     }
   }

@@ -267,11 +267,6 @@ public final class SwitchHandle implements Switch {
   }
 
   @Override
-  public boolean mayFloodByRule(int port) {
-    return !interceptors.anyFiltersOutput() || egress().ports().contains(port);
-  }
-
-  @Override
   public boolean installEphemeral(FlowRule rule) {
     return installEphemeral(rule, /* notifyRemoval= */ false, sender);
   }

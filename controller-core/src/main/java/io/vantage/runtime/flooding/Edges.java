@@ -4,8 +4,8 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.topology.Topology;
+import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
-import io.vantage.path.SpanningTree;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -15,7 +15,8 @@ import java.util.function.Supplier;
  *
  * @param discovery knows the ports of the switches that this replica leads
  */
-public record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery) {
+public record Edges(
+    Supplier<Topology> topology, Paths paths, DiscoveredPorts discovery, FloodTree floodTree) {
   /**
    * Returns whether the port is up and discovery has found no link on it. If an unmanaged switch
    * joins several ports, their {@linkplain Paths#designatedPort designated port} also counts as an
@@ -65,16 +66,11 @@ public record Edges(Supplier<Topology> topology, Paths paths, DiscoveredPorts di
     return isUp(port) && !discovery.isSettled(port);
   }
 
-  /**
-   * Returns whether flooded frames may pass the port.
-   *
-   * @param tree the ports of the spanning tree that are not blocked
-   */
-  public boolean carriesFloods(ConnectPoint port, SpanningTree tree) {
+  /** Returns whether flooded frames may pass the port. */
+  public boolean carriesFloods(ConnectPoint port) {
     return isUp(port)
         && discovery.isSettled(port)
-        && (paths.isEdge(port)
-            || (tree.ports().contains(port) && (!tree.leaves().contains(port) || isShared(port))));
+        && (paths.isEdge(port) || floodTree.openPorts().contains(port));
   }
 
   private boolean isUp(ConnectPoint port) {

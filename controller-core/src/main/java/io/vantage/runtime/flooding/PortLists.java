@@ -8,10 +8,10 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.network.topology.Topology;
-import io.vantage.path.SpanningTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,7 +23,6 @@ import java.util.stream.Collectors;
 public final class PortLists {
   private final DatapathId dpid;
   private final Edges edges;
-  private final Supplier<SpanningTree> openTree;
 
   /**
    * The cached lists, or null before the first use. They are computed lazily, because the paths
@@ -31,8 +30,7 @@ public final class PortLists {
    */
   private volatile Ports cached;
 
-  public PortLists(DatapathId dpid, Edges edges, Supplier<SpanningTree> openTree) {
-    this.openTree = openTree;
+  public PortLists(DatapathId dpid, Edges edges) {
     this.dpid = dpid;
     this.edges = edges;
   }
@@ -40,7 +38,7 @@ public final class PortLists {
   /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */
   public boolean blocksFloodsFrom(int inPort) {
     ConnectPoint ingress = new ConnectPoint(dpid, inPort);
-    return !edges.paths().isEdge(ingress) && !edges.carriesFloods(ingress, openTree.get());
+    return !edges.paths().isEdge(ingress) && !edges.carriesFloods(ingress);
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
@@ -85,7 +83,7 @@ public final class PortLists {
     // Comparing references is enough, because a topology stays the same object until it changes.
     if (known == null
         || known.version != edges.discovery().version()
-        || known.tree != openTree.get()
+        || known.tree != edges.floodTree().openPorts()
         || known.topology != edges.topology().get()) {
       known = new Ports();
       cached = known;
@@ -99,7 +97,7 @@ public final class PortLists {
     // values.
     private final long version = edges.discovery().version();
     private final Topology topology = edges.topology().get();
-    private final SpanningTree tree = openTree.get();
+    private final Set<ConnectPoint> tree = edges.floodTree().openPorts();
     private final List<ConnectPoint> undecided = portsWhere(edges::isUndecided);
     private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
         Suppliers.memoize(
@@ -107,7 +105,7 @@ public final class PortLists {
                 portsWhere(edges::isEdge).stream()
                     .collect(Collectors.partitioningBy(edges::isShared)));
     private final Supplier<List<ConnectPoint>> flooded =
-        Suppliers.memoize(() -> portsWhere(port -> edges.carriesFloods(port, tree)));
+        Suppliers.memoize(() -> portsWhere(port -> edges.carriesFloods(port)));
 
     private List<ConnectPoint> portsWhere(Predicate<ConnectPoint> condition) {
       return topology.portsOf(dpid).stream().map(Port::connectPoint).filter(condition).toList();

@@ -9,12 +9,12 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.runtime.delivery.PacketRouter;
 import java.net.InetAddress;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Decides whether to believe a reply to one of the {@link HostProbes}. Thread-safe.
@@ -25,9 +25,6 @@ import java.util.Set;
  * blocked.
  */
 public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
-  /** These apps drop frames for their own purposes, for example to prevent loops. */
-  private static final Set<String> IGNORED_OWNERS =
-      Set.of(Stage.SEGMENTS.owner(), Stage.SOURCES.owner());
 
   /**
    * Returns whether a reply counts.
@@ -63,14 +60,14 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
         .flows(reply.dpid(), entry -> selectsSender(entry) && fields.meets(entry.rule().match()))
         .stream()
         .findFirst()
-        .filter(entry -> entry.rule().actions().isEmpty() && entry.rule().gotoTable().isEmpty())
+        .filter(entry -> entry.rule().drops())
         .isPresent();
   }
 
   private static boolean selectsSender(FlowEntry entry) {
     FlowRule rule = entry.rule();
     return entry.state() == FlowState.ADDED
-        && !IGNORED_OWNERS.contains(rule.owner())
+        && rule.purpose().kind() == Purpose.Kind.REQUESTED
         && rule.table() <= Stage.FORWARDING.ordinal()
         && (rule.match().get(Field.IN_PORT).isPresent()
             || rule.match().get(Field.ETH_SRC).isPresent());

@@ -94,7 +94,16 @@ class NetworkTypesTest {
   @Test
   void shouldKeepTheBytesThatAreInLogs() throws IOException {
     assertThat(commands().stream().map(NetworkTypesTest::line))
-        .containsExactlyElementsOf(resource("commands-v3.txt"));
+        .containsExactlyElementsOf(resource("commands-v4.txt"));
+  }
+
+  @Test
+  void shouldReadTheCommandsOfThePreviousVersion() throws IOException {
+    assertThat(resource("commands-v3.txt"))
+        .map(
+            line ->
+                CODEC.decode(HexFormat.of().parseHex(line.split(" ", 2)[1]), NetworkCommand.class))
+        .isSubsetOf(commands());
   }
 
   /** Likewise for the snapshots of a system and a data partition, and for a refusal. */
@@ -117,7 +126,7 @@ class NetworkTypesTest {
     byte[] rejected = CODEC.encode(new CommandResult.Rejected("no"));
     lines.add("Rejected " + HexFormat.of().formatHex(rejected));
 
-    assertThat(lines).containsExactlyElementsOf(resource("snapshots-v3.txt"));
+    assertThat(lines).containsExactlyElementsOf(resource("snapshots-v4.txt"));
   }
 
   /** Likewise in the middle of moves: one leaves, one comes, one has gone, one has come. */
@@ -146,7 +155,7 @@ class NetworkTypesTest {
             new NetworkCommand.ActivateSwitch(come, 8, 40));
 
     assertThat(List.of(snapshot(PartitionId.SYSTEM, system), snapshot(p1, data)))
-        .containsExactlyElementsOf(resource("snapshots-moves-v3.txt"));
+        .containsExactlyElementsOf(resource("snapshots-moves-v4.txt"));
   }
 
   /** Likewise with what apps keep. */
@@ -154,7 +163,7 @@ class NetworkTypesTest {
   void shouldKeepTheBytesThatAreInSnapshotsOfAppState() throws IOException {
     List<NetworkCommand> kept = SampleCommands.states().subList(0, 3);
     assertThat(List.of(snapshot(PartitionId.data(1), kept)))
-        .containsExactlyElementsOf(resource("snapshots-states-v3.txt"));
+        .containsExactlyElementsOf(resource("snapshots-states-v4.txt"));
   }
 
   /** The snapshot after some commands, which it must restore. */
@@ -218,7 +227,7 @@ class NetworkTypesTest {
     assertThatThrownBy(() -> CODEC.decode(bytes, NetworkCommand.class))
         .isInstanceOf(IncompatibleUpdateException.class)
         .hasMessageContaining("version 9")
-        .hasMessageContaining("only version 3");
+        .hasMessageContaining("only version 4");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Action;
 import io.vantage.network.topology.Topology;
+import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
 import io.vantage.path.TopologyBuilder;
 import java.util.Arrays;
@@ -40,7 +41,13 @@ class PortListsTest {
         };
     Paths paths = new Paths(() -> topology);
     PortLists lists =
-        new PortLists(SWITCH, new Edges(() -> topology, paths, discovery), paths::spanningTree);
+        new PortLists(
+            SWITCH,
+            new Edges(
+                () -> topology,
+                paths,
+                discovery,
+                new FloodTree(() -> topology, Set::of, () -> true, () -> 0)));
     assertThat(lists.edgeActions(first)).isEqualTo(outputs(2, 3));
 
     settled.remove(third);

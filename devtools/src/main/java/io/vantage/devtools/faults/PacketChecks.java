@@ -7,8 +7,8 @@ import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.Intents;
+import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.support.Neighbours;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.datapath.simulated.FaultySwitch;
 import io.vantage.devtools.faults.Fault.Kind;
 import io.vantage.model.MacAddress;
@@ -255,7 +255,7 @@ final class PacketChecks {
         .receive(
             PORT,
             Frames.udp(
-                isSwitched ? mac(datagram.receiver) : RouterLayout.MAC,
+                isSwitched ? mac(datagram.receiver) : RouterApp.MAC,
                 mac(datagram.sender),
                 0,
                 new Frames.Endpoint(address(datagram.sender), datagram.sender),

@@ -15,6 +15,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
 import java.util.ArrayList;
@@ -44,15 +45,20 @@ public final class BaseRules {
     rules.add(probeRule(sw.id(), Match.of(Field.ETH_TYPE.is(BDDP))));
     rules.add(probeRule(sw.id(), Frames.TO_CONTROLLER));
     if (sw.version() != OpenFlowVersion.OF_1_0) {
-      rules.add(toController(sw.id()).table(sw.table(Stage.DESTINATIONS)).priority(0).build());
+      rules.add(
+          toController(sw.id(), "unmatched packets")
+              .table(sw.table(Stage.DESTINATIONS))
+              .priority(0)
+              .build());
     }
-    if (sw.supportsPolicyTables()) {
+    if (sw.hasAllTables()) {
       // A priority tag has no VLAN ID, so later rules can treat the frame as untagged.
       rules.add(
           toNextStage(sw, Stage.SEGMENTS)
               .priority(1)
               .match(MatchField.PRIORITY_TAGGED)
               .actions(new Action.PopVlan())
+              .purpose(Purpose.plumbing("priority tags"))
               .build());
       for (Stage stage : Stage.values()) {
         if (sw.table(stage) < sw.table(Stage.DESTINATIONS)) {
@@ -101,14 +107,24 @@ public final class BaseRules {
   }
 
   private static FlowRule probeRule(DatapathId dpid, Match match) {
-    return toController(dpid).priority(TableLayout.PROBE_PRIORITY).match(match).build();
+    return toController(dpid, "probes for links and hosts")
+        .priority(TableLayout.PROBE_PRIORITY)
+        .match(match)
+        .build();
   }
 
   private static FlowRule.Builder toNextStage(SwitchInfo sw, Stage stage) {
-    return FlowRule.on(sw.id()).table(sw.table(stage)).gotoTable(sw.tableAfter(stage)).owner(OWNER);
+    return FlowRule.on(sw.id())
+        .table(sw.table(stage))
+        .gotoTable(sw.tableAfter(stage))
+        .owner(OWNER)
+        .purpose(Purpose.plumbing("on to the next table"));
   }
 
-  private static FlowRule.Builder toController(DatapathId dpid) {
-    return FlowRule.on(dpid).output(PortNumbers.CONTROLLER).owner(OWNER);
+  private static FlowRule.Builder toController(DatapathId dpid, String packets) {
+    return FlowRule.on(dpid)
+        .purpose(Purpose.plumbing(packets))
+        .output(PortNumbers.CONTROLLER)
+        .owner(OWNER);
   }
 }

@@ -1,6 +1,7 @@
 package io.vantage.server.admin;
 
 import com.google.common.collect.Streams;
+import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.ConnectPoint;
@@ -11,6 +12,7 @@ import io.vantage.model.text.RuleText;
 import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
 import io.vantage.network.names.Names;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
 import io.vantage.server.api.network.AlarmApi.AlarmResponse;
@@ -97,6 +99,13 @@ public record Alarms(
                                     .filter(text -> !known.connected())));
     return Streams.concat(
         refusals(dpid).stream(),
+        DesiredRules.rulesOn(state.view(), dpid, Policy::blocks)
+            .map(
+                rule ->
+                    alarm(
+                        Optional.of(dpid),
+                        AlarmKind.BLOCKED,
+                        rule.purpose().text() + ". Change the switch, or the app's settings")),
         unreachable.stream().map(why -> alarm(Optional.of(dpid), AlarmKind.UNREACHABLE, why)),
         access.of(dpid).duplicate().stream()
             .map(why -> alarm(Optional.of(dpid), AlarmKind.DUPLICATE_ID, why)));

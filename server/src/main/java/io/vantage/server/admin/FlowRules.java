@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.layout.Stage;
@@ -25,10 +26,12 @@ import io.vantage.network.Confirmations;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
+import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
 import io.vantage.runtime.apps.PacketRequests;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
+import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.rules.FlowApi.FlowResponse;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
@@ -92,12 +95,18 @@ public record FlowRules(
                 : entries.stream().map(entry -> entry.rule().dpid()).collect(toSet()),
             fresh);
     MissingReferences missing = new MissingReferences(view);
+    Names names = state.names();
     List<FlowResponse> managed =
         Lists.transform(
             entries,
             entry ->
                 FlowResponse.of(
-                    entry,
+                    new FlowEntry(
+                        names.insertInto(entry.rule()),
+                        entry.state(),
+                        entry.cause(),
+                        entry.reason(),
+                        entry.revision()),
                     missing.reason(entry),
                     found.get(entry.rule().key()),
                     found.readAt(entry.rule().dpid())));
@@ -132,9 +141,7 @@ public record FlowRules(
           "a rule in table 0 also takes the ARP replies to Vantage's probes, so Vantage may forget hosts. To keep them, use a priority below "
               + TableLayout.PROBE_PRIORITY);
     }
-    if (apps.statistics().containsKey(Stage.ACCESS.owner())) {
-      warnings.addAll(FirewallConflicts.warnings(state.view(), rules));
-    }
+
     List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
       List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
@@ -142,7 +149,7 @@ public record FlowRules(
           .await(state, commits, confirmationTimeout.get());
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
-    warnings.addAll(ShadowedRules.warnings(state.view(), rules));
+    warnings.addAll(new RuleConflicts(state.view()).warnings(rules, FlowApi.COMMAND_LINE_OWNER));
     return new Added(commits, warnings);
   }
 

@@ -3,7 +3,7 @@ package io.vantage.server.admin;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.apps.policy.Endpoint;
-import io.vantage.apps.support.RouterLayout;
+import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.verification.AddressResolution;
 import io.vantage.apps.verification.TestTraffic;
 import io.vantage.apps.verification.Trace;
@@ -260,6 +260,6 @@ record HostChecks(HostFinder hosts, Optional<ReplyProbes> replyProbes, Names nam
   }
 
   private String label(MacAddress mac) {
-    return mac.equals(RouterLayout.MAC) ? "the router" : names.label(Names.Kind.HOST, mac);
+    return mac.equals(RouterApp.MAC) ? "the router" : names.label(Names.Kind.HOST, mac);
   }
 }

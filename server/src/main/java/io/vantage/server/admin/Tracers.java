@@ -2,10 +2,10 @@ package io.vantage.server.admin;
 
 import static java.util.stream.Collectors.toSet;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.vantage.apps.acl.Acl;
+import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.segments.Segments;
 import io.vantage.apps.verification.PacketTracer;
 import io.vantage.apps.verification.Trace;
@@ -13,12 +13,10 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.apps.DesiredApp;
-import io.vantage.server.apps.JsonSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -86,30 +84,15 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
     return desired != null && !desired.run();
   }
 
-  /** Returns why a packet is lost. If the firewall drops it, this quotes the line. */
+  /** Returns why a packet is lost, with advice if the firewall drops a reply. */
   String causeOf(Trace lost, boolean isReply) {
-    if (lost.steps().isEmpty()) {
-      return lost.reason();
-    }
-    FlowRule last = Iterables.getLast(lost.steps()).rule();
-    Acl.Settings acl =
-        new JsonSettings()
-            .read(
-                state.view().configuration().getOrDefault(Apps.settingsKey(Acl.NAME), "{}"),
-                Acl.Settings.DEFAULT);
-    Integer line = acl.lineNumbers().get(last.cookie());
-    if (line == null
-        || !last.owner().equals(Acl.NAME)
-        || last.gotoTable().isPresent()
-        || !last.actions().isEmpty()) {
-      return lost.reason();
-    }
-    return "line %d of the firewall, '%s', drops it at switch %s%s"
-        .formatted(
-            line,
-            acl.rules().get(line - 1),
-            last.dpid(),
-            isReply ? " (put 'allow reply' first to let replies pass)" : "");
+    boolean isDenied =
+        Streams.findLast(lost.steps().stream())
+            .map(Trace.Step::rule)
+            .filter(rule -> rule.drops() && RuleList.isPolicyRule(rule))
+            .isPresent();
+    return lost.reason()
+        + (isReply && isDenied ? " (put 'allow reply' first to let replies pass)" : "");
   }
 
   /**
@@ -125,7 +108,7 @@ public record Tracers(ReplicatedState state, AppControl apps, RulesOnSwitches on
       }
       Uninterruptibles.sleepUninterruptibly(POLL_INTERVAL);
     }
-    return PacketTracer.ofPolicies(state.view());
+    return PacketTracer.ofPolicies(state.view(), BuiltInApps::isForwarder);
   }
 
   /** Returns a warning for each stopped app whose rules are still in force. */

@@ -11,6 +11,7 @@ import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.FactStore;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -369,7 +370,7 @@ public final class AppControl implements AutoCloseable {
 
   private List<NetworkCommand> cleanUpCommands(String name) {
     NetworkView view = network.view();
-    List<NetworkCommand> commands = new ArrayList<>();
+    List<NetworkCommand> commands = new ArrayList<>(FactStore.nextChanges(view, name, List.of()));
     if (view.configuration().containsKey(Apps.settingsKey(name))) {
       commands.add(new RemoveConfiguration(Apps.settingsKey(name)));
     }

@@ -13,6 +13,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.RuleText;
 import io.vantage.model.text.TargetSwitch;
+import io.vantage.network.FactStore;
 import io.vantage.network.names.HostAddresses;
 import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.HostFinder;
@@ -156,13 +157,20 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
         owner.isPresent() || rules.isPresent(),
         "body",
         "is missing. Send the rules, or name their owner");
-    return owner.isPresent()
-        ? remove(
+    if (owner.isEmpty()) {
+      return remove(dpid, rules.get());
+    }
+    FlowChangeResponse removed =
+        remove(
             Optional.empty(),
             flows.keysOf(owner.get()).stream()
                 .filter(key -> dpid.map(key.dpid()::equals).orElse(true))
-                .toList())
-        : remove(dpid, rules.get());
+                .toList());
+    if (dpid.isEmpty() && !flows.apps().statistics().containsKey(owner.get())) {
+      // The facts of a stopped app describe its rules, so they go too.
+      state.commitAll(FactStore.nextChanges(state.view(), owner.get(), List.of()));
+    }
+    return removed;
   }
 
   @Override

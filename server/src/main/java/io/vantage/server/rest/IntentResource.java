@@ -2,14 +2,15 @@ package io.vantage.server.rest;
 
 import static java.util.function.Predicate.not;
 
+import io.vantage.apps.facts.Gateway;
 import io.vantage.apps.intent.Intent;
 import io.vantage.apps.intent.IntentCodec;
 import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.StoredIntent;
 import io.vantage.apps.router.RouterApp;
-import io.vantage.apps.support.RouterLayout;
 import io.vantage.model.Host;
+import io.vantage.network.FactStore;
 import io.vantage.network.StateEntry;
 import io.vantage.network.names.UnknownNameException;
 import io.vantage.path.PathPair;
@@ -129,7 +130,7 @@ record IntentResource(IntentStore store, HostFinder hosts, AppControl apps) impl
   private Optional<String> routingNote(Intent intent, IntentStatus status) {
     return !(intent instanceof Intent.HostToHost)
             && status.reason().isEmpty()
-            && RouterLayout.isActive(store.state().view())
+            && !FactStore.read(store.state().view(), Gateway.class).isEmpty()
         ? Optional.of(
             "it carries only packets within one subnet, not those that the app router routes")
         : Optional.empty();

@@ -47,8 +47,11 @@ record TraceResource(Administration admin) implements TraceApi {
       Conversation.Diagnosis found =
           new Conversation(admin, HostName.parse(from), HostName.parse(to), traffic, sendsProbes)
               .diagnose();
+      Names names = admin.state.names();
       return new TraceResponse(
-          found.verdict(), toExchange(found.desired()), toExchange(found.onSwitches()));
+          found.verdict(),
+          toExchange(names, found.desired()),
+          toExchange(names, found.onSwitches()));
     } catch (UnknownNameException e) {
       throw ApiException.notFound(e.getMessage());
     } catch (IllegalArgumentException e) {
@@ -72,8 +75,9 @@ record TraceResource(Administration admin) implements TraceApi {
       throw ApiException.badRequest("packet", String.valueOf(e.getMessage()));
     }
     SwitchTrace trace = admin.tracers.ofRulesOnSwitches(/* fresh= */ true).inSwitch(dpid, packet);
+    Names names = admin.state.names();
     return new SwitchTraceResponse(
-        trace.rules().stream().map(rule -> toRule(rule, Optional.empty())).toList(),
+        trace.rules().stream().map(rule -> toRule(names, rule, Optional.empty())).toList(),
         trace.outputs().stream()
             .map(
                 out ->
@@ -92,39 +96,41 @@ record TraceResource(Administration admin) implements TraceApi {
         .collect(Collectors.joining(","));
   }
 
-  private static TracedExchange toExchange(Conversation.Exchange exchange) {
+  private static TracedExchange toExchange(Names names, Conversation.Exchange exchange) {
     return new TracedExchange(
         exchange.lost().isEmpty(),
-        toPacket(exchange.packet()),
-        exchange.reply().map(TraceResource::toPacket));
+        toPacket(names, exchange.packet()),
+        exchange.reply().map(each -> toPacket(names, each)));
   }
 
-  private static TracedPacket toPacket(Trace trace) {
+  private static TracedPacket toPacket(Names names, Trace trace) {
     return new TracedPacket(
         trace.outcome() == Trace.Outcome.ALLOWED,
         trace.reason(),
         trace.hops(),
-        trace.steps().stream().map(TraceResource::toStep).toList());
+        trace.steps().stream().map(each -> toStep(names, each)).toList());
   }
 
-  private static TraceStep toStep(Trace.Step step) {
+  private static TraceStep toStep(Names names, Trace.Step step) {
     List<TracedRule> skipped = new ArrayList<>();
-    step.refused().forEach(entry -> skipped.add(toRule(entry.rule(), Optional.of(entry.reason()))));
-    step.shadowed().forEach(rule -> skipped.add(toRule(rule, Optional.empty())));
+    step.refused()
+        .forEach(entry -> skipped.add(toRule(names, entry.rule(), Optional.of(entry.reason()))));
+    step.shadowed().forEach(rule -> skipped.add(toRule(names, rule, Optional.empty())));
     return new TraceStep(
         step.at().dpid(),
         Integer.toUnsignedLong(step.at().port()),
-        toRule(step.rule(), Optional.empty()),
+        toRule(names, step.rule(), Optional.empty()),
         skipped);
   }
 
-  private static TracedRule toRule(FlowRule rule, Optional<String> refusal) {
+  private static TracedRule toRule(Names names, FlowRule rule, Optional<String> refusal) {
     return new TracedRule(
         rule.table(),
         rule.priority(),
         rule.match().fields().isEmpty() ? "any" : MatchText.text(rule.match()),
         ActionText.text(rule),
         rule.owner().isEmpty() && Cookies.isForeign(rule.cookie()) ? "(foreign)" : rule.owner(),
+        names.insertInto(rule).purpose().text(),
         refusal);
   }
 

@@ -165,7 +165,7 @@ export class Details {
         lines(matchText(flow.match) + notShown(flow.unknownFields),
           `→ ${instructionText(flow) + notShown(flow.unknownActions) || "drop"}`),
         lines(state(flow), `${flow.packets ?? "–"} packets`,
-          flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app")], more),
+          flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app", ...(flow.purpose ? [flow.purpose] : []))], more),
       internalRulesButton(flows.flows.filter(flow => flow.internal).length, this.#showsInternal, () => {
         this.#showsInternal = !this.#showsInternal;
         this.#render();

@@ -96,7 +96,8 @@ export function defineTables(network) {
     rules: {
       load: async before => withRates((await list("flows", "?all=true")).filter(flow => !isGone(flow)), before),
       columns: [switchColumn, ["table", flow => network.tableName(flow.table)], ["priority", flow => flow.priority], ["rule", flow => flow.text, code],
-        ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], stateColumn(entryState, entryClass),
+        ["owner", flow => (flow.foreign ? "another controller" : flow.owner || "an app")], ["purpose", flow => flow.purpose ?? ""],
+        stateColumn(entryState, entryClass),
         ["packets", flow => flow.packets], ["packets/s", flow => flow.rate, rate => rate.toFixed(1)]],
       add: ["Add rule", dpid => editRule(network, dpid)],
       buttons: flow => (flow.internal ? [] : [

@@ -153,10 +153,11 @@ function agrees(passive, probed) {
 }
 
 /** @param why says why the rule has no effect, if it has none */
-function rule(dpid, { table, priority, match, actions, owner }, why = "") {
+function rule(dpid, { table, priority, match, actions, owner, purpose }, why = "") {
   const spaced = text => text.replaceAll(",", ", ");
   const href = `#${new URLSearchParams({ table: "rules", internal: "shown", switch: dpid, search: `table=${table}, priority=${priority} ${match === "any" ? "" : match}` })}`;
   return element("div", { class: why ? "rule passed" : "rule" },
     element("div", {}, why, element("b", {}, owner || "unknown owner"), ", ", element("a", { href }, `table ${table}, priority ${priority}`)),
+    element("div", {}, purpose),
     element("code", {}, `${spaced(match)} → `, element("b", {}, spaced(actions))));
 }

@@ -204,7 +204,7 @@ class CommandLineTest {
         .asString()
         .startsWith("time,dpid,port,");
     assertThat(run("alarms").out())
-        .containsPattern("0{15}1 +2 +flaps +1970-01-01T00:00:01Z +7 changes within 60 s");
+        .containsPattern("0{15}1 +2 +damped +1970-01-01T00:00:01Z +the port or its link flaps");
   }
 
   @Test

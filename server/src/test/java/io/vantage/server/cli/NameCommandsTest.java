@@ -7,6 +7,7 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkCommand;
 import io.vantage.server.rest.TestApi;
 import java.net.InetAddress;
@@ -132,12 +133,19 @@ class NameCommandsTest {
   void shouldCountTheOwnRulesThatItLeavesOut() {
     api.submit(
         new NetworkCommand.AddFlows(
-            TestApi.S1, List.of(FlowRule.on(TestApi.S1).owner("forwarding").build())));
+            TestApi.S1,
+            List.of(
+                FlowRule.on(TestApi.S1)
+                    .owner("forwarding")
+                    .purpose(Purpose.internal("a path"))
+                    .build())));
 
     assertThat(run("flow list").out())
         .contains("1 of Vantage's own rules")
         .doesNotContain("forwarding");
-    assertThat(run("flow list --all").out()).contains("forwarding").doesNotContain("own rules");
+    assertThat(run("flow list --all").out())
+        .contains("forwarding", "a path")
+        .doesNotContain("own rules");
   }
 
   @Test

@@ -297,7 +297,7 @@ class AppApiTest {
   @Test
   void shouldLetTheSettingsOfAStoppedAppBeCorrected() {
     assertThat(warnings("acl", "{\"rules\":[\"deny\"]}"))
-        .containsExactly("app acl is stopped. The settings take effect when it starts");
+        .endsWith("app acl is stopped. The settings take effect when it starts");
     assertThat(api.get("/api/v1/apps/acl/settings"))
         .hasToString("{\"rules\":[\"deny\"],\"switches\":\"edge\"}");
     assertThat(api.send("POST", "/api/v1/apps/acl/settings", "{\"rules\":[\"dney\"]}").status())

@@ -39,7 +39,7 @@ class BadRequestsTest {
           POST   | switches/1/flows | []                                            | 400 | body           | must list 1 to
           POST   | switches/1/flows | {}                                            | 400 | actions        | is missing
           POST   | switches/1/flows | {"actions":[],"prority":1}                    | 400 | prority        | Did you mean priority?
-          POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field. Known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, table
+          POST   | switches/1/flows | {"actions":[],"zzz":1}                        | 400 | zzz            | unknown field. Known: actions, cookie, dpid, gotoTable, hardTimeoutSeconds, idleTimeoutSeconds, match, meter, owner, priority, purpose, table
           POST   | switches/1/flows | {"actions":[],"priority":65536}               | 400 | priority       | whole number from 0 to 65535, got 65536
           POST   | switches/1/flows | {"actions":[],"priority":"high"}              | 400 | priority       | whole number
           POST   | switches/1/flows | {"actions":[],"priority":1.5}                 | 400 | priority       | whole number

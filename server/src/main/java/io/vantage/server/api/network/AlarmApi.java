@@ -18,6 +18,7 @@ public interface AlarmApi {
     DUPLICATE_ID,
     UNSUPPORTED_VERSION,
     REFUSED,
+    BLOCKED,
     NO_MAJORITY,
     REPLICA_FAULT,
     STATE_DIFFERS,

@@ -27,6 +27,7 @@ public interface TraceApi {
       @Description("The match, or 'any' if the rule matches all packets.") String match,
       @Description("Actions and instructions, or 'drop' if there are none.") String actions,
       @Description("The owner, or empty for a rule that is only on the switch.") String owner,
+      @Description("Why the rule exists, or empty if its owner has not said.") String purpose,
       @Description("Why the switch has refused the rule.") Optional<String> refusal) {}
 
   @Description("A rule that the packet matches.")

@@ -13,6 +13,7 @@ import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.Purpose;
 import io.vantage.model.rule.ReservedMetadata;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
@@ -85,8 +86,10 @@ public interface FlowApi {
           @Bounds(max = 0xffff)
           @Default("0")
           int hardTimeoutSeconds,
-      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner) {
-
+      @Description(Json.OWNER) @Bounds(max = Json.MAX_OWNER) @Default("\"rest\"") String owner,
+      @Description("Why the rule exists. Lists and traces show this text.")
+          @Bounds(max = Purpose.MAX_LENGTH)
+          Optional<String> purpose) {
     public FlowRequest {
       checkField(
           gotoTable.isEmpty() || gotoTable.get() > table,
@@ -112,7 +115,8 @@ public interface FlowApi {
           new Cookie(cookie),
           rule.idleTimeoutSeconds(),
           rule.hardTimeoutSeconds(),
-          rule.owner());
+          rule.owner(),
+          Optional.of(rule.purpose().text()).filter(not(String::isEmpty)));
     }
 
     /**
@@ -133,7 +137,8 @@ public interface FlowApi {
               .collect(Collectors.joining(","));
       try {
         ActionText.parse(text, parsed, target, rule);
-        FlowRule built = rule.cookie(cookie.value()).owner(owner).build();
+        FlowRule built =
+            rule.cookie(cookie.value()).owner(owner).purpose(purpose.orElse("")).build();
         ReservedMetadata.checkUntouched(built.actions());
         return built;
       } catch (IllegalArgumentException e) {
@@ -197,7 +202,9 @@ public interface FlowApi {
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
-          InternalRules.includes(entry),
+          // The user must see every rule that its switch has refused.
+          entry.state() != FlowState.FAILED
+              && entry.rule().purpose().kind() != Purpose.Kind.REQUESTED,
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
           counters.map(it -> it.durationMillis() / 1000.0),

@@ -2,9 +2,7 @@ package io.vantage.server.cli.network;
 
 import static java.util.stream.Collectors.joining;
 
-import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
-import io.vantage.apps.acl.Acl;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.MatchText;
@@ -13,7 +11,6 @@ import io.vantage.server.api.ActionSpec;
 import io.vantage.server.api.AwaitedState;
 import io.vantage.server.api.Cookie;
 import io.vantage.server.api.MatchSpec;
-import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.rules.EntryFilter;
 import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.api.rules.FlowApi.FlowChangeResponse;
@@ -22,18 +19,15 @@ import io.vantage.server.api.rules.FlowApi.FlowRequest;
 import io.vantage.server.api.rules.FlowApi.FlowResponse;
 import io.vantage.server.api.rules.FlowApi.FlowTextRequest;
 import io.vantage.server.api.schema.OneOrMany;
-import io.vantage.server.apps.JsonSettings;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
-import io.vantage.southbound.Cookies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -115,17 +109,20 @@ public final class FlowCommands {
   private static void printTable(ApiOptions api, List<FlowResponse> flows, boolean showsInternal) {
     List<FlowResponse> shown =
         flows.stream().filter(flow -> showsInternal || !flow.internal()).toList();
-    Supplier<Map<Long, Integer>> firewallLines = Suppliers.memoize(() -> readFirewallLines(api));
-    new Columns<FlowResponse>()
-        .add("SWITCH", FlowResponse::dpid)
-        .add("TABLE", flow -> api.tableLabel(flow.rule().table()))
-        .add("PRIORITY", flow -> flow.rule().priority())
-        .add("MATCH", FlowCommands::match)
-        .add("ACTIONS", FlowCommands::actions)
-        .add("STATE", FlowResponse::status)
-        .add("PACKETS", FlowResponse::packets)
-        .add("OWNER", flow -> owner(flow, firewallLines))
-        .print(shown, api.out());
+    Columns<FlowResponse> columns =
+        new Columns<FlowResponse>()
+            .add("SWITCH", FlowResponse::dpid)
+            .add("TABLE", flow -> api.tableLabel(flow.rule().table()))
+            .add("PRIORITY", flow -> flow.rule().priority())
+            .add("MATCH", FlowCommands::match)
+            .add("ACTIONS", FlowCommands::actions)
+            .add("STATE", FlowResponse::status)
+            .add("PACKETS", FlowResponse::packets)
+            .add("OWNER", FlowCommands::owner);
+    if (shown.stream().anyMatch(flow -> flow.rule().purpose().isPresent())) {
+      columns.add("PURPOSE", flow -> flow.rule().purpose());
+    }
+    columns.print(shown, api.out());
     if (shown.size() < flows.size()) {
       api.out()
           .printf(
@@ -158,21 +155,10 @@ public final class FlowCommands {
     return parts.map(names -> " (not shown: " + Columns.text(names) + ")").orElse("");
   }
 
-  private static Map<Long, Integer> readFirewallLines(ApiOptions api) {
-    String settings = api.of(AppApi.class).getSettingsOfApp(Acl.NAME).toString();
-    return new JsonSettings().read(settings, Acl.Settings.DEFAULT).lineNumbers();
-  }
-
-  private static String owner(FlowResponse flow, Supplier<Map<Long, Integer>> firewallLines) {
-    FlowRequest rule = flow.rule();
-    if (flow.foreign().orElse(false)) {
-      return "(foreign, cookie " + rule.cookie() + ")";
-    }
-    Integer line =
-        rule.owner().equals(Acl.NAME)
-            ? firewallLines.get().get(Cookies.withoutTag(rule.cookie().value()))
-            : null;
-    return line == null ? rule.owner() : rule.owner() + ", line " + line;
+  private static String owner(FlowResponse flow) {
+    return flow.foreign().orElse(false)
+        ? "(foreign, cookie " + flow.rule().cookie() + ")"
+        : flow.rule().owner();
   }
 
   /** The arguments that identify a flow rule. */
@@ -345,7 +331,8 @@ public final class FlowCommands {
                         cookie,
                         idleTimeout,
                         hardTimeout,
-                        OWNER)));
+                        OWNER,
+                        Optional.empty())));
     print(api, added, wait.isPresent() ? "added" : "committed");
   }
 

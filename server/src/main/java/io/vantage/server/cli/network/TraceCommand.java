@@ -104,7 +104,7 @@ public final class TraceCommand extends LocalCommand {
       out().println(ApiOptions.toJson(trace));
       return ExitCode.OK;
     }
-    Table table = new Table("TABLE", "PRIORITY", "OWNER", "MATCH", "ACTIONS");
+    Table table = new Table("TABLE", "PRIORITY", "OWNER", "MATCH", "ACTIONS", "PURPOSE");
     trace
         .rules()
         .forEach(
@@ -114,7 +114,8 @@ public final class TraceCommand extends LocalCommand {
                     rule.priority(),
                     owner(rule),
                     rule.match(),
-                    rule.actions()));
+                    rule.actions(),
+                    rule.purpose()));
     table.print(api.out());
     for (TracedOutput output : trace.outputs()) {
       out()
@@ -139,7 +140,7 @@ public final class TraceCommand extends LocalCommand {
   }
 
   private void print(TracedPacket packet) {
-    Table table = new Table("IN PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH");
+    Table table = new Table("IN PORT", "TABLE", "PRIORITY", "OWNER", "ACTIONS", "MATCH", "PURPOSE");
     for (TraceStep step : packet.steps()) {
       addRow(table, step.dpid() + "/" + step.port(), step.rule());
       step.skipped().stream()
@@ -160,6 +161,7 @@ public final class TraceCommand extends LocalCommand {
         rule.priority(),
         owner(rule),
         rule.actions(),
-        rule.match() + rule.refusal().map(why -> " (" + why + ")").orElse(""));
+        rule.match() + rule.refusal().map(why -> " (" + why + ")").orElse(""),
+        rule.purpose());
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;
@@ -10,26 +11,22 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Decides which ports carry flooded frames. Runs on the app's thread.
+ * Decides when the flood rule of each port follows the {@link io.vantage.path.FloodTree}. Runs on
+ * the app's thread.
  *
  * <p>The switches must never hold a loop, because the controller may die at any moment. So a link
  * port opens only after all switches have confirmed that the link ports outside the tree are
  * closed. That includes ports that are down, because their links may return.
  */
-final class FloodPorts {
-  /**
-   * After a port has left the tree, the commits that other masters have sent for the old tree get
-   * this long to appear.
-   */
-  private static final Duration FORWARD_DELAY = Duration.ofMillis(200);
+final class PortStates {
 
   /**
    * After a restart, the switches get this long to reconnect before the tree avoids them. Open
@@ -39,9 +36,7 @@ final class FloodPorts {
 
   private final AppContext context;
   private final Consumer<DatapathId> retry;
-  private Set<ConnectPoint> tree = Set.of();
   private Optional<Boolean> isSafeToOpen = Optional.empty();
-  private long notBeforeNanos;
   private boolean isReconnecting;
   private OptionalLong reconnectedNanos = OptionalLong.empty();
 
@@ -50,22 +45,29 @@ final class FloodPorts {
    *
    * @param retry gets a switch whose ports are waiting, and must be decided again soon
    */
-  FloodPorts(AppContext context, Consumer<DatapathId> retry) {
+  PortStates(AppContext context, Consumer<DatapathId> retry) {
     this.context = context;
     this.retry = retry;
-    this.notBeforeNanos = context.nanoTime();
+    context.onStop(context.floodTree().floodByRules(this::frozenPorts));
+  }
+
+  /**
+   * Returns the ports that disconnected switches may have open, the confirmed ones first.
+   * Thread-safe.
+   */
+  private List<ConnectPoint> frozenPorts(Topology topology) {
+    return Sets.difference(topology.switches().keySet(), topology.connected()).stream()
+        .flatMap(dpid -> context.rules().entries(dpid, FloodPort::mayBeOpen).stream())
+        .sorted(Comparator.comparing(FlowEntry::isPending))
+        .map(entry -> FloodPort.of(entry).port())
+        .toList();
   }
 
   /** Must be called before each round of decisions. */
   void follow(ForwardingGraph graph) {
     long now = context.nanoTime();
-    if (graph.tree != tree) {
-      if (!graph.tree.containsAll(tree)) {
-        notBeforeNanos = now + FORWARD_DELAY.toNanos();
-      }
-      tree = graph.tree;
-    }
-    isSafeToOpen = Optional.empty();
+    isSafeToOpen =
+        context.floodTree().openPorts() == graph.tree.ports ? Optional.empty() : Optional.of(false);
     if (reconnectedNanos.isEmpty() && context.hasCaughtUp()) {
       reconnectedNanos =
           OptionalLong.of(now + (graph.topology.links().isEmpty() ? 0 : RECONNECT_TIME.toNanos()));
@@ -81,7 +83,7 @@ final class FloodPorts {
    */
   List<FloodPort> of(SwitchInfo sw, Topology topology, ForwardingGraph graph) {
 
-    Map<Integer, FloodPort> stored = FloodPort.stored(context.network(), sw.id());
+    Map<Integer, FloodPort> stored = FloodPort.stored(context, sw.id());
     List<Port> ports =
         topology.portsOf(sw.id()).stream()
             .filter(
@@ -121,7 +123,7 @@ final class FloodPorts {
   /** Returns the state of a link port, or empty if the port must wait. */
   private Optional<FloodPort> withLink(
       Port port, Optional<FloodPort> before, ForwardingGraph graph) {
-    boolean shouldBeOpen = tree.contains(port.connectPoint());
+    boolean shouldBeOpen = graph.tree.ports.contains(port.connectPoint());
     Optional<FloodPort> open = before.filter(FloodPort::isOpen);
     boolean mustWait =
         shouldBeOpen
@@ -152,23 +154,22 @@ final class FloodPorts {
     if (isSafeToOpen.isEmpty()) {
       isSafeToOpen =
           Optional.of(
-              context.nanoTime() - notBeforeNanos >= 0
-                  && graph.topology.connected().stream()
-                      .allMatch(
-                          dpid ->
-                              context
-                                  .network()
-                                  .flows(
-                                      dpid,
-                                      entry ->
-                                          FloodPort.mayBeOpen(entry) && mayCloseLoop(entry, graph))
-                                  .isEmpty()));
+              graph.topology.connected().stream()
+                  .allMatch(
+                      dpid ->
+                          context
+                              .rules()
+                              .entries(
+                                  dpid,
+                                  entry -> FloodPort.mayBeOpen(entry) && mayCloseLoop(entry, graph))
+                              .isEmpty()));
     }
     return isSafeToOpen.get();
   }
 
   private boolean mayCloseLoop(FlowEntry entry, ForwardingGraph graph) {
     FloodPort state = FloodPort.of(entry);
-    return !tree.contains(state.port()) && (state.hadLink() || graph.hasLink(state.port()));
+    return !graph.tree.ports.contains(state.port())
+        && (state.hadLink() || graph.hasLink(state.port()));
   }
 }

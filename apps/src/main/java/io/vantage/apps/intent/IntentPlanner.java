@@ -11,6 +11,7 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.AppMap.Versioned;
 import io.vantage.northbound.DesiredRules;
+import io.vantage.northbound.RuleChanges;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
 import io.vantage.path.Reservations;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,14 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains all intents while this replica leads the system partition. It needs no data from the
- * previous leader, because everything is in the replicated state: the intents, their statuses, and
- * their flow rules. The cookie of each rule is the {@linkplain IntentId serial number} of its
- * intent. Non-blocking and not thread-safe.
+ * Decides which rules all intents need, while this replica leads the system partition. It needs no
+ * data from the previous leader, because everything is in the replicated state: the intents, their
+ * statuses, and their flow rules. The cookie of each rule is the {@linkplain IntentId serial
+ * number} of its intent. Non-blocking and not thread-safe.
  */
-final class IntentReconciler {
-  private static final Logger LOG = LoggerFactory.getLogger(IntentReconciler.class);
-  private static final int MAX_IN_PROGRESS = 256;
+final class IntentPlanner {
+  private static final Logger LOG = LoggerFactory.getLogger(IntentPlanner.class);
   private static final int MAX_PUBLISHING = 64;
 
   /**
@@ -46,10 +47,7 @@ final class IntentReconciler {
   private static final double MIN_GAIN = 0.1;
 
   private static final long MIN_GAIN_MICROS = 1_000;
-  private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(5);
-
-  /** The longest time that the network view takes to show a committed change. */
-  private static final Duration VIEW_DELAY = Duration.ofSeconds(1);
+  private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
   private final AppContext context;
   private final AppMap<Optional<Intent>> intents;
@@ -74,46 +72,49 @@ final class IntentReconciler {
    */
   private final Map<FlowKey, ManagedIntent> ownerByRule = new HashMap<>();
 
+  /**
+   * The stored rules that no known intent has. They stay for a while, because the view may show a
+   * rule before its intent, and for as long as an intent is unreadable.
+   */
+  private final Map<IntentId, DesiredRules> unclaimed;
+
+  private final IntentRules rules;
   private Topology topology;
-
-  /** Caches the result of a scan of all rules. It is cleared in each {@link #reconcile}. */
-  private Optional<Map<IntentId, DesiredRules>> storedRulesByIntent = Optional.empty();
-
-  /** The serial numbers that had rules but no intent at the last {@link #audit}. */
-  private Set<IntentId> unknownAtLastAudit = Set.of();
 
   /** Whether an intent has given up bandwidth or rules that another intent may be waiting for. */
   private boolean resourcesReleased;
 
-  private long nextAuditNanos;
+  private long nextReviewNanos;
 
   /**
    * Takes over from the previous leader.
    *
    * @param intents the stored intents. A value is {@code Optional.empty()} if it cannot be decoded.
    *     The rules of such an intent stay as they are
-   * @param onProgress is called on any thread when {@link #reconcile} has something to do
+   * @param onProgress is called on any thread when {@link #update} has something to do
    */
-  IntentReconciler(
+  IntentPlanner(
       AppContext context,
       AppMap<Optional<Intent>> intents,
       AppMap<IntentStatus> statuses,
-      Runnable onProgress,
-      long nowNanos) {
+      IntentRules rules,
+      Runnable onProgress) {
+    this.rules = rules;
+    this.unclaimed = rules.takeOver();
     this.context = context;
     this.intents = intents;
     this.statuses = statuses;
     this.onProgress = onProgress;
     this.topology = context.network().topology();
-    this.nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
-    takeOver(nowNanos);
+    this.nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
+    takeOver();
   }
 
   /**
    * Loads all intents. Those that can keep their routes come first, then those that had not failed,
    * and then the rest. This order lets working intents keep their bandwidth.
    */
-  private void takeOver(long nowNanos) {
+  private void takeOver() {
     for (String key : intents.all().keySet()) {
       intents
           .versioned(key)
@@ -135,21 +136,21 @@ final class IntentReconciler {
       List<Route> routes = healthy.map(IntentStatus::routes).orElse(List.of());
       Compilation result = routes.isEmpty() ? Installable.NOTHING : compileWith(managed, routes);
       if (!routes.isEmpty() && result.desiredState().routes().equals(routes)) {
-        applyCompilation(managed, result, nowNanos);
+        applyCompilation(managed, result);
       } else {
         (healthy.isPresent() ? working : rest).add(managed);
       }
     }
-    working.forEach(managed -> compile(managed, nowNanos));
-    rest.forEach(managed -> compile(managed, nowNanos));
+    working.forEach(this::compile);
+    rest.forEach(this::compile);
     markStatusesOfDeletedIntents();
   }
 
-  /** Adds an intent that this reconciler does not know yet, with any rules that it already has. */
+  /** Adds an intent that this planner does not know yet, with any rules that it already has. */
   private ManagedIntent add(String key, Versioned<Intent> entry) {
-    ManagedIntent managed = new ManagedIntent(key, entry, new Installation(context, onProgress));
-    DesiredRules stored = storedRules(managed);
-    managed.installation.resetTo(stored);
+    DesiredRules stored =
+        Objects.requireNonNullElse(unclaimed.remove(entry.value().id()), DesiredRules.NOTHING);
+    ManagedIntent managed = new ManagedIntent(key, entry, new Installation(context, rules, stored));
     claim(managed, stored.rules());
     managedIntents.put(key, managed);
     return managed;
@@ -177,27 +178,29 @@ final class IntentReconciler {
    *
    * @param changed keys of intents that were added, changed or removed
    */
-  void reconcile(Set<String> changed, long nowNanos) {
-    storedRulesByIntent = Optional.empty();
-    changed.forEach(key -> reloadIntent(key, nowNanos));
-    checkTopology(nowNanos);
+  void update(Set<String> changed) {
+
+    changed.forEach(key -> reloadIntent(key));
+    checkTopology();
     if (resourcesReleased) {
       resourcesReleased = false;
       managedIntents.values().stream()
           .filter(ManagedIntent::isBlockedByOthers)
           .toList()
-          .forEach(managed -> compile(managed, nowNanos));
+          .forEach(this::compile);
     }
-    advance(nowNanos);
-    if (nowNanos - nextAuditNanos >= 0) {
-      nextAuditNanos = nowNanos + AUDIT_INTERVAL.toNanos();
-      audit(nowNanos);
-      List.copyOf(managedIntents.values()).forEach(managed -> followMetrics(managed, nowNanos));
+    if (context.nanoTime() - nextReviewNanos >= 0) {
+      nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
+      review();
+    }
+    List.copyOf(unfinished).forEach(this::advance);
+    if (resourcesReleased) {
+      onProgress.run();
     }
     publishStatuses();
   }
 
-  private void reloadIntent(String key, long nowNanos) {
+  private void reloadIntent(String key) {
     Optional<Versioned<Optional<Intent>>> stored = intents.versioned(key);
     Optional<Versioned<Intent>> current = stored.flatMap(entry -> readable(key, entry));
     if (stored.isPresent() && current.isEmpty()) {
@@ -214,14 +217,14 @@ final class IntentReconciler {
     } else if (known.isPresent()) {
       if (known.get().version() != current.get().version()) {
         known.get().redefine(current.get());
-        compile(known.get(), nowNanos);
+        compile(known.get());
       }
       return;
     }
-    current.ifPresent(entry -> compile(add(key, entry), nowNanos));
+    current.ifPresent(entry -> compile(add(key, entry)));
   }
 
-  private void checkTopology(long nowNanos) {
+  private void checkTopology() {
     Topology latest = context.network().topology();
     if (latest == topology) {
       return;
@@ -233,34 +236,35 @@ final class IntentReconciler {
     List<ManagedIntent> incomplete = new ArrayList<>();
     for (ManagedIntent managed : managedIntents.values()) {
       if (change.invalidates(managed.intent(), managed.compilation())) {
-        compile(managed, nowNanos);
+        compile(managed);
       } else if (change.affects(managed.intent(), managed.compilation())) {
         incomplete.add(managed);
       }
     }
-    incomplete.forEach(managed -> recompileIncomplete(managed, nowNanos));
+    incomplete.forEach(this::recompileIncomplete);
   }
 
   /**
    * Recompiles an intent that has failed, or that has not got the backup path that it asks for. If
    * the result is the same, its installation continues undisturbed.
    */
-  private void recompileIncomplete(ManagedIntent managed, long nowNanos) {
+  private void recompileIncomplete(ManagedIntent managed) {
     Compilation result = computeCompilation(managed);
     // A failed intent is always updated, because the rules that it has kept may have become
     // useless.
     boolean mightHaveObsoleteRules = result instanceof Failed && !unfinished.contains(managed);
     if (mightHaveObsoleteRules || !result.equals(managed.compilation())) {
-      applyCompilation(managed, result, nowNanos);
+      applyCompilation(managed, result);
     }
   }
 
-  private void compile(ManagedIntent managed, long nowNanos) {
-    applyCompilation(managed, computeCompilation(managed), nowNanos);
+  private void compile(ManagedIntent managed) {
+    applyCompilation(managed, computeCompilation(managed));
   }
 
   private Compilation compileWith(ManagedIntent managed, List<Route> previousRoutes) {
     return IntentCompiler.compile(
+        managed.key,
         managed.intent(),
         previousRoutes,
         topology,
@@ -272,7 +276,7 @@ final class IntentReconciler {
    * Moves an intent whose latency or weight is no longer the best, or exceeds its bound. Intents by
    * free capacity stay, because they would flee from their own traffic.
    */
-  private void followMetrics(ManagedIntent managed, long nowNanos) {
+  private void followMetrics(ManagedIntent managed) {
     Metric metric = managed.intent().constraints().effectiveMetric();
     if ((metric != Metric.LATENCY && metric != Metric.WEIGHT) || unfinished.contains(managed)) {
       return;
@@ -287,7 +291,7 @@ final class IntentReconciler {
         !managed.compilation().isComplete()
             || !compileWith(managed, routes).equals(managed.compilation());
     if ((isBetter || isOutdated) && !best.equals(managed.compilation())) {
-      applyCompilation(managed, best, nowNanos);
+      applyCompilation(managed, best);
     }
   }
 
@@ -310,20 +314,15 @@ final class IntentReconciler {
     return result;
   }
 
-  private void applyCompilation(ManagedIntent managed, Compilation result, long nowNanos) {
-    if (managed.isWaitingForRetry()) {
-      // The last request may have failed, so start from the replicated state.
-      managed.installation.resetTo(storedRules(managed));
-    }
+  private void applyCompilation(ManagedIntent managed, Compilation result) {
+
     claim(managed, result.desiredState().rules());
     Reservations before = managed.reservations();
     boolean needsUpdate = managed.setCompilation(result, topology);
     resourcesReleased |= !before.mbps().isEmpty() && !before.equals(managed.reservations());
     if (needsUpdate) {
       unfinished.add(managed);
-      if (unfinished.size() <= MAX_IN_PROGRESS) {
-        advance(managed, nowNanos);
-      }
+
     } else {
       unfinished.remove(managed);
     }
@@ -338,33 +337,17 @@ final class IntentReconciler {
             .map(ManagedIntent::reservations));
   }
 
-  private void advance(long nowNanos) {
-    int inProgress = 0;
-    for (ManagedIntent managed : List.copyOf(unfinished)) {
-      if (inProgress < MAX_IN_PROGRESS && managed.isDue(nowNanos)) {
-        advance(managed, nowNanos);
-        inProgress += unfinished.contains(managed) ? 1 : 0;
-      }
-    }
-  }
-
-  private void advance(ManagedIntent managed, long nowNanos) {
-    if (managed.isWaitingForRetry()) {
-      managed.resume(storedRules(managed), nowNanos);
-    }
-    Installation.Progress progress = managed.installation.advance();
-    if (progress instanceof Installation.Progress.Done) {
+  private void advance(ManagedIntent managed) {
+    IntentStatus before = managed.status();
+    if (managed.advance()) {
       unfinished.remove(managed);
       Set<FlowKey> kept = managed.installation.keys();
       resourcesReleased |=
           managed.claims.removeIf(key -> !kept.contains(key) && ownerByRule.remove(key, managed));
-      managed.markInstallationDone(nowNanos);
-    } else if (progress instanceof Installation.Progress.Stuck stuck) {
-      managed.scheduleRetry(stuck, nowNanos);
-      unfinished.remove(managed); // move it to the end of the queue
-      unfinished.add(managed);
     }
-    dirtyStatuses.add(managed.key);
+    if (!before.equals(managed.status())) {
+      dirtyStatuses.add(managed.key);
+    }
   }
 
   /** Marks the statuses of deleted intents for removal. */
@@ -375,7 +358,7 @@ final class IntentReconciler {
 
   /**
    * Commits the current status of the marked intents, with a limited number of commits in flight.
-   * If a commit fails, the next audit marks the intent again.
+   * If a commit fails, the next review marks the intent again.
    */
   private void publishStatuses() {
     publishing.values().removeIf(CompletableFuture::isDone);
@@ -396,46 +379,22 @@ final class IntentReconciler {
     }
   }
 
-  private DesiredRules storedRules(ManagedIntent managed) {
-    return storedRulesByIntent().getOrDefault(managed.id(), DesiredRules.NOTHING);
-  }
-
-  private Map<IntentId, DesiredRules> storedRulesByIntent() {
-    Map<IntentId, DesiredRules> all =
-        storedRulesByIntent.orElseGet(() -> Installation.storedRulesByIntent(context.network()));
-    storedRulesByIntent = Optional.of(all);
-    return all;
-  }
-
   /**
-   * Finds and repairs lost rules, rules of intents that do not exist, and statuses that a former
-   * leader has committed late.
+   * Follows the metrics, and corrects the statuses, for example after a switch has refused a rule
+   * that it had confirmed.
    */
-  private void audit(long nowNanos) {
-    dirtyStatuses.addAll(managedIntents.keySet());
-    markStatusesOfDeletedIntents();
-    storedRulesByIntent = Optional.empty();
+  private void review() {
     for (ManagedIntent managed : managedIntents.values()) {
-      boolean isStable =
-          managed.needsRules()
-              && !unfinished.contains(managed)
-              && managed.hasBeenDoneFor(VIEW_DELAY, nowNanos);
-      if (isStable && !managed.installation.matches(storedRules(managed))) {
-        managed.resume(storedRules(managed), nowNanos);
+      followMetrics(managed);
+      if (managed.compilation() instanceof Installable) {
         unfinished.add(managed);
       }
     }
-    Map<IntentId, DesiredRules> unknown = new HashMap<>(storedRulesByIntent());
-    managedIntents.values().forEach(managed -> unknown.remove(managed.id()));
-    unfinished.forEach(managed -> unknown.remove(managed.id()));
-    if (!unknown.isEmpty() && intents.all().containsValue(Optional.<Intent>empty())) {
-      return; // the rules may belong to an unreadable intent
+    dirtyStatuses.addAll(managedIntents.keySet());
+    markStatusesOfDeletedIntents();
+    if (!unclaimed.isEmpty() && !intents.all().containsValue(Optional.<Intent>empty())) {
+      unclaimed.values().forEach(each -> rules.apply(new RuleChanges(DesiredRules.NOTHING, each)));
+      unclaimed.clear();
     }
-    // The view may show a rule before it shows its intent. So a rule without an intent is deleted
-    // only if two audits in a row find it.
-    unknown.entrySet().stream()
-        .filter(entry -> unknownAtLastAudit.contains(entry.getKey()))
-        .forEach(entry -> entry.getValue().remove(context));
-    unknownAtLastAudit = Set.copyOf(unknown.keySet());
   }
 }

@@ -1,0 +1,74 @@
+package io.vantage.apps.forwarding;
+
+import com.google.common.collect.Comparators;
+import io.vantage.apps.support.RuleDemand;
+import io.vantage.model.Host;
+import io.vantage.model.SwitchInfo;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.topology.HostKey;
+import io.vantage.network.topology.Topology;
+import io.vantage.northbound.AppContext;
+import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.Input;
+import io.vantage.northbound.OwnRules;
+import io.vantage.northbound.Recomputation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Reports changed hosts like {@link Input#HOSTS}, but gathers new ones, so that they share their
+ * commits. The controller forwards for them meanwhile.
+ */
+record GatheredHosts(RuleDemand demand) implements Input {
+  /** The wait for each known host and switch. */
+  private static final Duration DELAY_PER_NODE = Duration.ofMillis(3);
+
+  private static final Duration MAX_DELAY = Duration.ofSeconds(2);
+
+  @Override
+  public void watch(AppContext context, Recomputation rules) {
+    Set<HostKey> waiting = ConcurrentHashMap.newKeySet();
+    // Events may arrive on an apply thread, which must not wait for the latest topology.
+    AtomicReference<Topology> recent = new AtomicReference<>(context.network().topology());
+    rules.poll(() -> recent.set(context.network().topology()));
+    CoalescingTask task =
+        new CoalescingTask(
+            context,
+            () -> delay(recent.get()),
+            () -> List.copyOf(waiting).stream().filter(waiting::remove).forEach(rules::request));
+    context.reportPendingWork(() -> !waiting.isEmpty());
+    context.onEvent(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.HostChanged changed) {
+            if (isUrgent(changed, recent.get(), context.rules())) {
+              rules.request(HostKey.of(changed.host()));
+            } else if (!demand.isTooLarge()) {
+              waiting.add(HostKey.of(changed.host()));
+              task.request();
+            } else if (demand.mayHaveHosts(changed.host().location().dpid())) {
+              // Its first rules on demand may be on their way, and lack this change.
+              rules.request(changed.host().location().dpid(), HostKey.of(changed.host()));
+            }
+          }
+        });
+  }
+
+  private static Duration delay(Topology topology) {
+    return Comparators.min(
+        MAX_DELAY,
+        DELAY_PER_NODE.multipliedBy(topology.hosts().size() + topology.switches().size()));
+  }
+
+  /** A host that has rules may lose packets until they are updated. */
+  private static boolean isUrgent(
+      NetworkEvent.HostChanged changed, Topology topology, OwnRules stored) {
+    Host host = changed.host();
+    SwitchInfo sw = topology.switches().get(host.location().dpid());
+    return changed.change() == NetworkEvent.Change.REMOVED
+        || !changed.before().equals(host.location())
+        || (sw != null && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());
+  }
+}

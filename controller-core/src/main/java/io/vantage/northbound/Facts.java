@@ -1,0 +1,58 @@
+package io.vantage.northbound;
+
+import com.google.common.base.Suppliers;
+import io.vantage.network.FactStore;
+import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** The facts of one type that any app has {@linkplain FactPublisher published}. Thread-safe. */
+public final class Facts<F extends Record> implements Input {
+  private final NetworkView view;
+  private final Class<F> type;
+  private volatile Supplier<Set<F>> current;
+
+  /** Starts to follow the facts, until the app stops. */
+  public Facts(AppContext context, Class<F> type) {
+    this.view = context.network();
+    this.type = type;
+    context.onEvent(
+        (partition, index, event) -> {
+          if (isChangedBy(event)) {
+            forget();
+          }
+        });
+    forget();
+  }
+
+  private void forget() {
+    current = Suppliers.memoize(() -> FactStore.read(view, type).keySet());
+  }
+
+  private boolean isChangedBy(NetworkEvent event) {
+    return event instanceof NetworkEvent.PartitionRestored
+        || FactStore.changedBy(event, type).isPresent();
+  }
+
+  /** Returns the facts as applied on this replica. It is cheap enough for each packet. */
+  public Set<F> all() {
+    return current.get();
+  }
+
+  @Override
+  public void watch(AppContext context, Recomputation rules) {
+    Input.events(this::isChangedBy).watch(context, rules);
+  }
+
+  /**
+   * Returns these facts as an input of which each affects only some rules, such as those of one
+   * host.
+   */
+  public Input affecting(BiConsumer<F, Recomputation> scope) {
+    return Input.events(
+        (event, rules) ->
+            FactStore.changedBy(event, type).ifPresent(fact -> scope.accept(fact, rules)));
+  }
+}

@@ -1,0 +1,31 @@
+package io.vantage.northbound;
+
+import io.vantage.model.DatapathId;
+import io.vantage.network.topology.HostKey;
+
+/**
+ * Lets an {@link Input} say which results its change affects. Computing everything again is always
+ * correct, so it is the fallback. Thread-safe.
+ */
+public interface Recomputation {
+  /** Requests everything. */
+  void request();
+
+  /** Requests the rules of one switch. */
+  default void request(DatapathId dpid) {
+    request();
+  }
+
+  /** Requests the rules for a host, and for the hosts that share one of its addresses. */
+  default void request(HostKey host) {
+    request();
+  }
+
+  /** Requests the rules for one host on one switch. */
+  default void request(DatapathId dpid, HostKey host) {
+    request();
+  }
+
+  /** Runs a check on the app's thread, at least once a second, for an input that has no events. */
+  void poll(Runnable check);
+}

@@ -1,0 +1,94 @@
+package io.vantage.northbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vantage.kit.Fabric;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.FactStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class FactsTest {
+  record Lane(int number) {}
+
+  record Settings(int first, int last) {}
+
+  private final App publisher =
+      app(
+          "publisher",
+          context -> {
+            FactPublisher facts = new FactPublisher(context);
+            context.configure(
+                new Settings(1, 0),
+                lanes ->
+                    facts.setDesired(
+                        () -> IntStream.rangeClosed(lanes.first, lanes.last).mapToObj(Lane::new)));
+          });
+  private final App reader =
+      app(
+          "reader",
+          context -> {
+            Facts<Lane> lanes = new Facts<>(context, Lane.class);
+            RuleReconciler.onMasters(context, HostRules.NONE)
+                .dependsOn(lanes)
+                .setDesired(
+                    (sw, topology) ->
+                        DesiredRules.of(
+                            lanes.all().stream()
+                                .map(lane -> FlowRule.on(sw.id()).priority(lane.number).build())
+                                .toList()));
+          });
+  private final Fabric fabric = Fabric.cluster(3, () -> List.of(publisher, reader));
+
+  private static App app(String name, Consumer<AppContext> start) {
+    return new App() {
+      @Override
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public void start(AppContext context) {
+        start.accept(context);
+      }
+    };
+  }
+
+  @AfterEach
+  void close() {
+    fabric.close();
+  }
+
+  private void publish(int first, int last) {
+    fabric.configure(publisher, new Settings(first, last));
+    fabric.rest();
+  }
+
+  @Test
+  void shouldRecomputeTheRulesOfAnotherAppAtOnce() {
+    fabric.addSwitch(1, 1);
+
+    publish(1, 300);
+    assertThat(fabric.rules(1)).hasSize(300);
+
+    publish(300, 301);
+    assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(300, 301);
+  }
+
+  @Test
+  void shouldKeepTheFactsOfAStoppedAppAfterAFailover() {
+    publish(7, 7);
+
+    fabric.stop(publisher);
+    fabric.killLeader();
+    fabric.advance(Duration.ofSeconds(20));
+
+    assertThat(FactStore.read(fabric.network().view(), Lane.class))
+        .isEqualTo(Map.of(new Lane(7), "publisher"));
+  }
+}
