@@ -1,7 +1,7 @@
 package io.vantage.apps.dhcp;
 
 import com.google.auto.service.AutoService;
-import io.vantage.apps.router.RouterApp;
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.MacAddress;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
@@ -15,7 +15,7 @@ import java.util.Optional;
 @AutoService(App.class)
 public final class DhcpServer implements App {
   /** The server shares the router's MAC address, because it often has a gateway's IP address. */
-  static final MacAddress MAC = RouterApp.MAC;
+  static final MacAddress MAC = VirtualAddress.SHARED_MAC;
 
   /**
    * The number of messages that the server accepts from one switch port in a burst. Messages are

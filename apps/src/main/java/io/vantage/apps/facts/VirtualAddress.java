@@ -8,4 +8,10 @@ import java.net.InetAddress;
  *
  * @param vlan the VLAN of the askers, or 0 for untagged frames
  */
-public record VirtualAddress(MacAddress mac, InetAddress address, int vlan) {}
+public record VirtualAddress(MacAddress mac, InetAddress address, int vlan) {
+  /**
+   * The MAC address for apps that may answer for the same IP address, such as a gateway and its
+   * DHCP server.
+   */
+  public static final MacAddress SHARED_MAC = MacAddress.parse("02:56:4e:52:54:52");
+}

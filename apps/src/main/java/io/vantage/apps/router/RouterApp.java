@@ -3,6 +3,7 @@ package io.vantage.apps.router;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.auto.service.AutoService;
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.model.IpPrefix;
@@ -30,7 +31,7 @@ public final class RouterApp implements App {
   public static final String NAME = "router";
 
   /** The MAC address of all gateways. */
-  public static final MacAddress MAC = MacAddress.parse("02:56:4e:52:54:52");
+  public static final MacAddress MAC = VirtualAddress.SHARED_MAC;
 
   /** The link-local address of the router, from which it sends router advertisements. */
   static final InetAddress LINK_LOCAL = Frames.linkLocal(MAC);
