@@ -73,3 +73,8 @@ def test_should_fail_its_test(defect: str, console: Path, tmp_path: Path) -> Non
 def test_should_fail_its_seed(defect: str) -> None:
     expect(0, DEVTOOLS, *SEEDS[defect].split())
     assert "VIOLATION" in expect(1, DEVTOOLS, "mutate", defect, "--", *SEEDS[defect].split())
+
+
+@pytest.mark.slow
+def test_should_show_that_the_fault_test_can_fail() -> None:
+    assert "VIOLATION" in expect(1, DEVTOOLS, "mutate", "flush-entries", "--", *SEEDS["flush-entries"].split())

@@ -5,7 +5,6 @@ import io.vantage.devtools.bench.TaskCostsCommand;
 import io.vantage.devtools.damage.DamageSweepCommand;
 import io.vantage.devtools.docs.ReferenceCommand;
 import io.vantage.devtools.faults.FaultTestCommand;
-import io.vantage.devtools.faults.FindDefectsCommand;
 import io.vantage.devtools.load.BenchPacketInsCommand;
 import io.vantage.devtools.mutations.MutateCommand;
 import picocli.CommandLine;
@@ -22,7 +21,6 @@ import picocli.CommandLine.ScopeType;
       FaultTestCommand.class,
       DamageSweepCommand.class,
       MutateCommand.class,
-      FindDefectsCommand.class,
       ReferenceCommand.class,
       BenchFailoverCommand.class,
       BenchPacketInsCommand.class,

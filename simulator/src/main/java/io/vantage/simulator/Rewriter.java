@@ -11,10 +11,8 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.security.ProtectionDomain;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,11 +75,6 @@ final class Rewriter implements ClassFileTransformer {
   private static final String IMMUTABLE_COLLECTIONS = "java.util.ImmutableCollections";
 
   private static final ProtectionDomain SIMULATOR = Rewriter.class.getProtectionDomain();
-
-  /**
-   * The class files that replace the real ones for a while, by the internal names of their classes.
-   */
-  private static final Map<String, byte[]> PATCHES = new ConcurrentHashMap<>();
 
   private static boolean installed;
 
@@ -147,29 +140,6 @@ final class Rewriter implements ClassFileTransformer {
     }
   }
 
-  /** Implements {@link Simulation#patchClasses}. */
-  static synchronized void patch(Map<String, byte[]> classFiles) {
-    install();
-    Set<String> changed = new HashSet<>(PATCHES.keySet());
-    changed.addAll(classFiles.keySet());
-    try {
-      List<Class<?>> classes = new ArrayList<>();
-      for (String name : changed) {
-        classes.add(Class.forName(name.replace('/', '.'), false, Rewriter.class.getClassLoader()));
-      }
-      PATCHES.clear();
-      PATCHES.putAll(classFiles);
-      if (!classes.isEmpty()) {
-        ByteBuddyAgent.getInstrumentation().retransformClasses(classes.toArray(Class<?>[]::new));
-      }
-    } catch (ClassNotFoundException
-        | UnmodifiableClassException
-        | UnsupportedOperationException e) {
-      throw new IllegalArgumentException(
-          "a patch may only change the bodies of methods: " + changed, e);
-    }
-  }
-
   /**
    * Makes the iteration order of {@code Set.of} and {@code Map.of} constant. It normally differs
    * between JVMs.
@@ -203,7 +173,7 @@ final class Rewriter implements ClassFileTransformer {
       return null;
     }
     try {
-      byte[] file = old == null ? bytes : PATCHES.getOrDefault(name, original(loader, name, bytes));
+      byte[] file = old == null ? bytes : original(loader, name, bytes);
       ClassReader reader = new ClassReader(file);
       if (!needsRewriting(reader)) {
         return old == null ? null : file;

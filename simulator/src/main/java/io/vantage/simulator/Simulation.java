@@ -114,18 +114,6 @@ public final class Simulation implements AutoCloseable {
     this.disk = new Disk(random("disk"));
   }
 
-  /**
-   * Replaces the code of classes in this whole JVM, and undoes the previous patch. All other code
-   * stays compiled, which is much faster than a new JVM. No simulation may be running.
-   *
-   * @param classFiles the new class files by internal name, such as {@code io/vantage/Example}
-   * @throws IllegalArgumentException if a file adds or removes a class, a field, a method or a
-   *     lambda
-   */
-  public static void patchClasses(Map<String, byte[]> classFiles) {
-    Rewriter.patch(classFiles);
-  }
-
   /** Returns the simulation that the caller runs in, if any. */
   public static Optional<Simulation> current() {
     return Thread.currentThread() instanceof Carrier carrier

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vantage.devtools.Devtools;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,18 +106,5 @@ class FaultRunTest {
           .as("seed %d", seed)
           .isEmpty();
     }
-  }
-
-  /** Both defects show only after a power failure, and about every fifth seed finds them. */
-  @Test
-  void shouldFindKnownDefects() {
-    StringWriter table = new StringWriter();
-
-    Devtools.commandLine()
-        .setOut(new PrintWriter(table))
-        .execute(
-            "find-defects", "--first-seed=1", "--minutes=10", "flush-entries", "flush-snapshot");
-
-    assertThat(table.toString()).contains("2 of 2 defects were found");
   }
 }

@@ -3,11 +3,9 @@ package io.vantage.devtools.mutations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vantage.simulator.Simulation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
@@ -26,16 +24,8 @@ class MutationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
-  void shouldCompileAndChangeOnlyTheBodiesOfMethods(Mutation mutation) throws IOException {
-    Map<String, byte[]> classFiles = mutation.classFiles(CHECKOUT);
-    assertThat(classFiles).isNotEmpty();
-    if (!mutation.name().startsWith("other-")) {
-      try {
-        Simulation.patchClasses(classFiles);
-      } finally {
-        Simulation.patchClasses(Map.of());
-      }
-    }
+  void shouldApplyAndCompile(Mutation mutation) throws IOException {
+    assertThat(mutation.classFiles(CHECKOUT)).isNotEmpty();
   }
 
   @Test
