@@ -104,4 +104,9 @@ public final class FactStore {
   private static StateKey key(String name) {
     return new StateKey(APP, COLLECTION, name);
   }
+
+  /** Returns the app that has published an entry, or empty if the entry is no fact. */
+  public static Optional<String> publisherOf(StateKey key) {
+    return key.app().equals(APP) ? Optional.of(publisher(key.key())) : Optional.empty();
+  }
 }

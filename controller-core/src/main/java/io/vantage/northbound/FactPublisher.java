@@ -1,5 +1,7 @@
 package io.vantage.northbound;
 
+import io.vantage.network.FactStore;
+import io.vantage.network.NetworkEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +38,16 @@ public final class FactPublisher implements Recomputation {
     context.every(CHECK_INTERVAL, this::publish);
     context.every(AUDIT_INTERVAL, this::request);
     context.reportPendingWork(() -> context.leadsCluster() && (isOutdated.get() || isCommitting));
-    Stream.of(inputs).forEach(input -> input.watch(context, this));
+    Stream.concat(Stream.of(inputs), Stream.of(Input.events(this::changesOwnFact)))
+        .forEach(input -> input.watch(context, this));
+  }
+
+  private boolean changesOwnFact(NetworkEvent event) {
+    return event instanceof NetworkEvent.PartitionRestored
+        || (event instanceof NetworkEvent.StateChanged changed
+            && FactStore.publisherOf(changed.entry().key())
+                .filter(context.name()::equals)
+                .isPresent());
   }
 
   public void setDesired(Supplier<Stream<? extends Record>> facts) {

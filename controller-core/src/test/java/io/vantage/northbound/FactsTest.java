@@ -91,4 +91,15 @@ class FactsTest {
     assertThat(FactStore.read(fabric.network().view(), Lane.class))
         .isEqualTo(Map.of(new Lane(7), "publisher"));
   }
+
+  @Test
+  void shouldPutBackAFactThatSomebodyHasRemoved() {
+    publish(7, 7);
+
+    FactStore.nextChanges(fabric.network().view(), "publisher", List.of())
+        .forEach(fabric.network()::apply);
+    fabric.rest();
+
+    assertThat(FactStore.read(fabric.network().view(), Lane.class)).containsOnlyKeys(new Lane(7));
+  }
 }

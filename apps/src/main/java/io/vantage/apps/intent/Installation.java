@@ -150,7 +150,7 @@ final class Installation {
               "switches have not confirmed its rules within " + CONFIRM_TIMEOUT.toSeconds() + " s")
           : obstacle.get();
     }
-    if (!isLate && deleted.stream().anyMatch(this::awaitsDeletion)) {
+    if (!isLate && !steps.isEmpty() && deleted.stream().anyMatch(this::awaitsDeletion)) {
       return Progress.WAITING;
     }
     waitingSinceNanos = OptionalLong.empty();
@@ -176,11 +176,11 @@ final class Installation {
     all.apply(step);
   }
 
-  /** A disconnected switch delays nothing, and the last deletions only have to be committed. */
+  /** A disconnected switch delays nothing. */
   private boolean awaitsDeletion(FlowRule rule) {
     return context.network().topology().connected().contains(rule.dpid())
         && (context.rules().get(rule.key()).isPresent()
-            || (!steps.isEmpty() && context.rules().isBeingRemoved(rule.key())));
+            || context.rules().isBeingRemoved(rule.key()));
   }
 
   private Progress progressOf(FlowRule rule) {

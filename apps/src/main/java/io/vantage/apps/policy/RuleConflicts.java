@@ -106,7 +106,13 @@ public record RuleConflicts(NetworkView view) {
   }
 
   private static Optional<String> contradiction(FlowRule rule, FlowRule line) {
-    if (line.drops() && !rule.drops() && precedes(rule, line)) {
+    if (Policy.blocks(line)) {
+      return Optional.of(
+          (precedes(rule, line)
+                  ? "may let denied packets pass. Otherwise, "
+                  : "has no effect, because ")
+              + line.purpose().text());
+    } else if (line.drops() && !rule.drops() && precedes(rule, line)) {
       return Optional.of(
           "may let packets pass that the firewall denies. To keep the firewall in force, use table "
               + Stage.FORWARDING.ordinal());

@@ -119,7 +119,7 @@ final class DistributedRouter implements HostRules {
 
   private Stream<Record> factsAbout(Subnet subnet) {
     List<Record> facts = new ArrayList<>();
-    facts.add(new Gateway(subnet.prefix(), subnet.gateway(), RouterApp.MAC));
+    facts.add(new Gateway(subnet.prefix(), subnet.gateway(), RouterApp.MAC, subnet.vlan()));
     subnet.responders().forEach(each -> facts.add(each.fact()));
     Topology topology = context.network().topology();
     for (Host host : subnet.isOutside() ? topology.hosts() : List.<Host>of()) {

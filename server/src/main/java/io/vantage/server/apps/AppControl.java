@@ -197,6 +197,11 @@ public final class AppControl implements AutoCloseable {
             .orElse("APP");
   }
 
+  /** Returns whether the configuration file starts an app. */
+  public boolean runsByDefault(String name) {
+    return reconciler.configured.contains(name);
+  }
+
   /** Returns all apps by name. */
   public Map<String, DesiredApp> list() {
     return reconciler.desired();

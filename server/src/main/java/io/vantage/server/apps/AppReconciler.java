@@ -47,7 +47,7 @@ final class AppReconciler implements AutoCloseable {
   private final Network network;
   private final NetworkView view;
   private final Apps apps;
-  private final Set<String> configured;
+  final Set<String> configured;
   private final Jars jars;
   private final Optional<Path> log;
   private final ScheduledExecutorService worker = Async.thread("apps");

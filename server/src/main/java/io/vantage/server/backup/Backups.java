@@ -12,6 +12,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Assignment;
+import io.vantage.network.FactStore;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AddToCounter;
@@ -26,6 +27,7 @@ import io.vantage.network.store.NetworkTypes;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.apps.AppControl;
+import io.vantage.server.apps.DesiredApp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -124,7 +126,7 @@ public record Backups(
       }
       Optional<DesiredState> state = view.desired(data);
       if (state.isPresent()) {
-        return withoutInternals(state.get());
+        return withoutInternals(state.get(), app -> false);
       }
     }
     throw ApiException.unavailable("a switch is between two partitions on this replica. Try again");
@@ -140,14 +142,18 @@ public record Backups(
     return all;
   }
 
-  private DesiredState withoutInternals(DesiredState state) {
+  private DesiredState withoutInternals(DesiredState state, Predicate<String> skipsFactsOf) {
     return new DesiredState(
         state.switches(),
         state.meters().stream().filter(meter -> !isInternalOwner.test(meter.owner())).toList(),
         state.groups().stream().filter(group -> !isInternalOwner.test(group.owner())).toList(),
         state.flows().stream().filter(rule -> !isInternalOwner.test(rule.owner())).toList(),
         Maps.filterKeys(
-            state.entries(), key -> !isInternalOwner.test(key.app()) && !isIntentStatus(key)),
+            state.entries(),
+            key ->
+                !isInternalOwner.test(key.app())
+                    && !isIntentStatus(key)
+                    && FactStore.publisherOf(key).filter(skipsFactsOf).isEmpty()),
         Maps.filterKeys(
             state.configuration(), key -> !isInternalKey.test(key) && !key.equals(RESTORED_KEY)));
   }
@@ -168,8 +174,17 @@ public record Backups(
    * @param dryRun whether to only compute the changes, without applying them
    */
   public Difference restore(BackupFile backup, boolean dryRun) {
+    // A running app keeps its own facts true. Older ones could open a denial for a moment.
+    Predicate<String> willRun =
+        app ->
+            Optional.ofNullable(backup.state().configuration().get(DesiredApp.key(app)))
+                .flatMap(DesiredApp::parse)
+                .map(DesiredApp::run)
+                .orElseGet(() -> apps.runsByDefault(app));
     Difference difference =
-        new Difference(read(false), assignPartitions(withoutInternals(backup.state())));
+        new Difference(
+            withoutInternals(read(false), willRun),
+            assignPartitions(withoutInternals(backup.state(), willRun)));
     if (!dryRun) {
       backup.jars().forEach(jar -> Await.result(apps.jars.share(jar), TIMEOUT, NO_MAJORITY));
       apply(difference);

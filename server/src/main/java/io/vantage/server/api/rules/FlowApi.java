@@ -4,6 +4,7 @@ import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
@@ -202,8 +203,9 @@ public interface FlowApi {
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
-          // The user must see every rule that its switch has refused.
+          // The user must see every rule that its switch has refused, or that blocks it.
           entry.state() != FlowState.FAILED
+              && !Policy.blocks(entry.rule())
               && entry.rule().purpose().kind() != Purpose.Kind.REQUESTED,
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Resources;
+import io.vantage.apps.facts.RuleLimit;
 import io.vantage.apps.intent.IntentStatus;
 import io.vantage.cluster.OverloadedException;
 import io.vantage.cluster.PartitionId;
@@ -19,8 +20,10 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.MatchText;
+import io.vantage.network.FactStore;
 import io.vantage.network.NetworkCommand.AddFlows;
 import io.vantage.network.NetworkCommand.SetConfiguration;
+import io.vantage.network.NetworkView;
 import io.vantage.network.store.DesiredState;
 import io.vantage.network.store.LocalView;
 import io.vantage.network.store.NetworkCommands;
@@ -382,5 +385,19 @@ class BackupCommandsTest {
       assertThat(succeed(other, "restore", backup)).contains("... and 99000 more", "added 100000,");
       assertThat(succeed(other, "import", edited)).endsWith("added 0, changed 1 and removed 0\n");
     }
+  }
+
+  @Test
+  void shouldRestoreOnlyTheFactsOfStoppedApps() {
+    Path backup = directory.resolve("facts.backup");
+    NetworkView view = api.network.view();
+    succeed(api, "app", "start", "limits");
+    succeed(api, "backup", backup);
+    FactStore.nextChanges(view, "limits", List.of(new RuleLimit(1))).forEach(api::submit);
+    FactStore.nextChanges(view, "mirror", List.of(new RuleLimit(2))).forEach(api::submit);
+
+    succeed(api, "restore", backup);
+
+    assertThat(FactStore.read(view, RuleLimit.class).values()).containsOnly("limits");
   }
 }
