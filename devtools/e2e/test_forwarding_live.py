@@ -23,6 +23,7 @@ import pytest
 from harness import (
     LAUNCHER,
     LiveTest,
+    await_convergence,
     await_discovery,
     await_paths,
     eventually,
@@ -45,6 +46,7 @@ SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(
 PORTS = (5001, 5002)
 NEVER_DROPPED = 9
 API = "127.0.0.1"
+SILENT = ("02:00:00:00:00:99", "10.0.0.99")  # a receiver that never sends
 
 
 def ofctl(*words: str) -> str:
@@ -83,8 +85,8 @@ def await_addresses(net: Any, frames: Frames) -> None:
     """Waits until Vantage knows every IP address. The probes do not ensure that, because they use no ARP."""
 
     def all_known() -> bool:
-        known = {address for host in vantage("hosts")["hosts"] for address in host["addresses"]}
-        missing = [host for host in net.hosts if host.IP() not in known]
+        known = [(address, host["mac"]) for host in vantage("hosts")["hosts"] for address in host["addresses"]]
+        missing = [host for host in net.hosts if (host.IP(), host.MAC()) not in known]
         for host in missing:
             frames.announce(host)
         return not missing
@@ -128,6 +130,39 @@ def await_moves(net: Any, forest: Forest) -> None:
             eventually(lambda s=switch, h=host: has_followed(s, h), f"{switch} follows {host}", 60)
 
 
+@contextlib.contextmanager
+def legacy_switch(forest: Forest, await_ports: Callable[[], None] = lambda: None) -> Iterator[None]:
+    """Closes a loop with a Linux bridge, and checks at the end that its spanning tree protocol has found that loop."""
+
+    def link(command: str) -> str:
+        return subprocess.check_output(["ip", "-details", "link", *command.split()], text=True)
+
+    def states() -> list[str]:
+        return sorted(re.findall(r"bridge_slave state (\w+)", link("show master legacy")))
+
+    with contextlib.ExitStack() as cleanup:
+        link("add legacy type bridge stp_state 1 forward_delay 200 hello_time 100")
+        cleanup.callback(link, "delete legacy")
+        for number, switch in enumerate(forest.legacy_uplinks, 200):
+            port = f"uplink{number}"
+            link(f"add legacy{number} up master legacy type veth peer name {port}")
+            cleanup.callback(link, f"delete {port}")
+            link(f"set {port} up")
+            openvswitch.vsctl("add-port", switch, port, "--", "set", "interface", port, f"ofport_request={number}")
+        await_ports()
+        link("set legacy up")
+        yield
+        eventually(lambda: states() == ["blocking", "forwarding"], "STP blocks one uplink")
+
+
+def run_and_end_abruptly(forest: Forest, replicas: int) -> None:
+    """Leaves the links and hosts of a network behind, because its bridges go before its cables, as with 'mn -c'."""
+    with network(forest, replicas) as net, contextlib.closing(Frames(net)) as frames:
+        await_addresses(net, frames)
+        openvswitch.vsctl(*(word for switch in net.switches for word in ("--", "del-br", switch.name)))
+    eventually(lambda: not any(switch["connected"] for switch in vantage("switches")["switches"]), "switches gone")
+
+
 class Forest(Topo):
     """A random network without loops, in one to three parts, with random drop rules."""
 
@@ -155,6 +190,13 @@ class Forest(Topo):
         self.drops = [(chance.choice(names), f"udp,{match()}") for match in matches + chance.sample(matches, 2)]
         self.drops += [(chance.choice(names), f"{kind},udp_dst={PORTS[0]}") for kind in ("udp6", "udp,dl_vlan=7")]
         self.moves = {host: chance.choice(names) for host in chance.sample(list(self.switch_of), 2)}
+        self.has_predecessor = chance.random() < 0.5
+        root = self.upwards[chance.choice(names)][-1]
+        self.legacy_uplinks = chance.choices([name for name in names if self.upwards[name][-1] == root], k=2)
+        # One host of each part has the same MAC address, as the interfaces of a router may have.
+        for staying in sorted(sorted(part - set(self.moves)) for part in self.parts()):
+            if staying:
+                self.nodeInfo(chance.choice(staying))["mac"] = "00:00:5e:00:01:01"
 
     def parts(self) -> list[set[str]]:
         """Returns the hosts of each part."""
@@ -175,7 +217,7 @@ class Forest(Topo):
 
 @dataclass(frozen=True)
 class Probe:
-    """One frame of the comparison. The target is a host, 'broadcast' or 'multicast'."""
+    """One frame of the comparison. The target is a host, 'silent', 'broadcast' or 'multicast'."""
 
     source: str
     target: str
@@ -186,7 +228,7 @@ class Probe:
 def probes_of(forest: Forest, seed: int) -> list[Probe]:
     """Returns frames of all kinds between all hosts. The first ones meet unknown hosts, and the later ones rules."""
     hosts = forest.hosts()
-    every = itertools.product(hosts, [*hosts, "broadcast", "multicast"], PORTS, KINDS)
+    every = itertools.product(hosts, [*hosts, "silent", "broadcast", "multicast"], PORTS, KINDS)
     probes = [Probe(*fields) for fields in every if fields[0] != fields[1]]
     random.Random(seed).shuffle(probes)
     return probes
@@ -195,7 +237,7 @@ def probes_of(forest: Forest, seed: int) -> list[Probe]:
 def send_all(net: Any, frames: Frames, probes: list[Probe]) -> Callable[[], dict[Probe, tuple[Counter[str], set[str]]]]:
     """Sends the probes. The result returns who has received each one so far, and which links it has crossed."""
     addresses = {host.name: (host.MAC(), host.IP()) for host in net.hosts}
-    addresses |= {"broadcast": BROADCAST, "multicast": MULTICAST}
+    addresses |= {"silent": SILENT, "broadcast": BROADCAST, "multicast": MULTICAST}
     numbers = {}
     for probe in probes:
         numbers[probe] = frames.send(net[probe.source], addresses[probe.target], probe.port, kind=probe.kind)
@@ -242,6 +284,7 @@ class DifferentialTest(LiveTest):
         with network(forest, 0) as net, contextlib.closing(Frames(net)) as frames:
             for switch in net.switches:
                 ofctl("add-flow", switch.name, "priority=0,actions=NORMAL")
+                openvswitch.vsctl("set", "bridge", switch.name, "other-config:forward-bpdu=true")
             for name, match in forest.drops:
                 ofctl("add-flow", name, f"priority=200,{match},actions=drop")
             await_broadcasts(net, frames, forest.parts())
@@ -251,19 +294,23 @@ class DifferentialTest(LiveTest):
                 await_broadcasts(net, frames, forest.parts())  # These follow the probes through every queue.
                 return {probe: received for probe, (received, _) in outcomes().items()}
 
-            before = observe()
+            with legacy_switch(forest):
+                before = observe()
             self.assertTrue(any(before.values()) and not all(before.values()), "some frames arrive, and some do not")
             move_hosts(net, frames, forest)
             return [before, observe()]
 
     def check_vantage(self, seed: int, replicas: int, expected: list[dict[Probe, Counter[str]]]) -> None:
         forest = Forest(seed)
+        if forest.has_predecessor:
+            run_and_end_abruptly(Forest(seed + 1000), replicas)
         with network(forest, replicas) as net, contextlib.closing(Frames(net)) as frames:
             for name, match in forest.drops:
                 rule = {"priority": 200, "match": match, "actions": "drop"}
                 vantage(f"switches/{name[1:]}/flows?wait=ADDED&timeoutMs=120000", "POST", rule)
             await_broadcasts(net, frames, forest.parts())
-            self.check_frames(net, frames, forest, expected[0])
+            with legacy_switch(forest, await_convergence):
+                self.check_frames(net, frames, forest, expected[0])
             await_addresses(net, frames)
             for probe, received in expected[0].items():
                 if probe.kind == "IPv4" and probe.target in net:

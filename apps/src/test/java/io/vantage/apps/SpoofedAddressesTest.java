@@ -13,6 +13,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Purpose;
 import io.vantage.northbound.App;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -104,7 +105,12 @@ class SpoofedAddressesTest {
       fabric.advance(Duration.ofSeconds(3));
 
       assertThat(fabric.network().view().topology().hostsAt(FLOODED)).hasSize(BURST);
-      assertThat(fabric.rules(2)).isEqualTo(before);
+      assertThat(fabric.rules(2))
+          .isSubsetOf(before)
+          .containsAll(
+              before.stream()
+                  .filter(rule -> rule.purpose().kind() != Purpose.Kind.PLUMBING)
+                  .toList());
     }
   }
 

@@ -303,6 +303,17 @@ public sealed interface NetworkCommand {
     }
   }
 
+  /**
+   * Is like {@link UpdateHost}, but never moves the host away from another switch, which may be in
+   * another LAN.
+   */
+  record UpdateHostAtSwitch(Host host) implements ForSwitch {
+    @Override
+    public DatapathId dpid() {
+      return host.location().dpid();
+    }
+  }
+
   /** Removes addresses from a host, if it is still at this port. */
   record RemoveAddresses(
       ConnectPoint location, MacAddress mac, int vlan, Set<InetAddress> addresses)

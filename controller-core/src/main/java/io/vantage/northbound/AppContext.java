@@ -66,16 +66,19 @@ public interface AppContext {
   }
 
   /**
-   * Registers a handler for the packet-ins of the switches that this replica leads. Installed apps
-   * get a packet first, ordered by name. Then built-in apps get it, in the order of their start.
+   * Registers a handler for the packet-ins of the switches that this replica leads. It also
+   * {@linkplain #requestUnmatchedPackets requests} the packets that no rule forwards. Installed
+   * apps get a packet first, ordered by name. Then built-in apps get it, in the order of their
+   * start.
    */
   default void onPacketIn(PacketHandler handler) {
+    requestUnmatchedPackets(dpid -> true);
     onPacketIn(PacketKind.ORDINARY, handler);
   }
 
   /**
    * Registers a handler for one kind of packet-in, for example for packets whose time to live has
-   * expired.
+   * expired. It requests no packets.
    */
   void onPacketIn(PacketKind kind, PacketHandler handler);
 
@@ -94,6 +97,7 @@ public interface AppContext {
   default void onPacketIn(Match match, PacketHandler handler) {
     var unused = requestPackets(match, dpid -> true);
     onPacketIn(
+        PacketKind.ORDINARY,
         (packet, from) ->
             paths().isEntry(packet.receivedAt())
                 && new PacketFields(packet).meets(match)
@@ -110,6 +114,12 @@ public interface AppContext {
    * rule of the default priority. Requested packets are lost while no replica runs.
    */
   NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> switches);
+
+  /**
+   * Requests the frames for unknown hosts until the app stops. The switches would otherwise flood
+   * them, and they still do if no handler claims them.
+   */
+  void requestUnmatchedPackets(Predicate<DatapathId> switches);
 
   /**
    * Registers a listener that runs on the app's thread when this replica becomes a switch's master.
@@ -305,6 +315,12 @@ public interface AppContext {
    * @return whether the host has answered within about 100 ms. The future never fails
    */
   CompletableFuture<Boolean> confirm(Host host, InetAddress address);
+
+  /**
+   * Raises the alarm "blocked" at a port whose frames the app drops. It ends a minute after the
+   * last call. The message should say what to do.
+   */
+  void reportBlocked(ConnectPoint port, String message);
 
   /** Removes a host from the network's state, unless it has since been seen elsewhere. */
   void forget(Host host);

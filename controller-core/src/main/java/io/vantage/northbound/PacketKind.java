@@ -14,7 +14,13 @@ public enum PacketKind {
   /**
    * A copy of a frame that the switch has already forwarded. It only shows who has sent the frame.
    */
-  COPY;
+  COPY,
+
+  /** A frame whose addresses may be forged. Only the app that checks them should handle it. */
+  UNCHECKED;
+
+  /** The cookie of the rules that send an {@link #UNCHECKED} frame. */
+  public static final long UNCHECKED_COOKIE = 0x756e_6368L;
 
   /** The cookie of the rules that send a {@link #COPY}. */
   public static final long COPY_COOKIE = 0x636f_7079L;
@@ -27,6 +33,9 @@ public enum PacketKind {
 
   /** Returns the kind of a packet-in, which must have a complete Ethernet header. */
   public static PacketKind of(PacketIn packet) {
+    if (packet.cookie() == UNCHECKED_COOKIE) {
+      return UNCHECKED;
+    }
     return packet.reason() == PacketIn.INVALID_TTL
         ? EXPIRED_TTL
         : EthernetHeader.isDiscovery(packet.data())

@@ -357,7 +357,9 @@ public final class RuleReconciler implements Recomputation {
     Topology before = lastTopology;
     lastTopology = context.network().topology();
     List.copyOf(hosts).stream()
-        .flatMap(key -> Stream.concat(before.host(key).stream(), lastTopology.host(key).stream()))
+        .flatMap(
+            key ->
+                Stream.concat(before.entriesOf(key).stream(), lastTopology.entriesOf(key).stream()))
         .flatMap(host -> host.addresses().stream())
         .distinct()
         .flatMap(address -> lastTopology.hostsWith(address).stream())

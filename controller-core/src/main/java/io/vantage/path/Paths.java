@@ -1,20 +1,14 @@
 package io.vantage.path;
 
 import com.google.common.base.Suppliers;
-import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.topology.Topology;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Supplier;
-import org.jgrapht.alg.util.UnionFind;
 
 /**
  * Finds shortest paths in the current topology. A shortest path has the fewest links, and ties are
@@ -80,8 +74,7 @@ public final class Paths {
    * domain.
    */
   public boolean areJoined(DatapathId one, DatapathId other) {
-    Map<DatapathId, DatapathId> components = routes().components.get();
-    return components.getOrDefault(one, one).equals(components.getOrDefault(other, other));
+    return topology.get().areJoined(one, other);
   }
 
   /** Returns whether no link starts or ends at the port. */
@@ -115,10 +108,6 @@ public final class Paths {
     final Topology topology;
     private final Supplier<Mesh> mesh = Suppliers.memoize(this::mesh);
 
-    /** Maps each switch with a link to one representative switch of its connected component. */
-    private final Supplier<Map<DatapathId, DatapathId>> components =
-        Suppliers.memoize(this::components);
-
     Routes(Topology topology) {
       this.topology = topology;
     }
@@ -130,16 +119,6 @@ public final class Paths {
 
     private Mesh mesh() {
       return new Mesh(topology.connected(), topology.links());
-    }
-
-    private Map<DatapathId, DatapathId> components() {
-      Set<DatapathId> linked = new HashSet<>();
-      topology
-          .links()
-          .forEach(link -> Collections.addAll(linked, link.from().dpid(), link.to().dpid()));
-      UnionFind<DatapathId> components = new UnionFind<>(linked);
-      topology.links().forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
-      return Maps.toMap(linked, components::find);
     }
   }
 }

@@ -45,6 +45,7 @@ import io.vantage.runtime.delivery.PacketRouter;
 import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.runtime.flooding.DiscoveredPorts;
 import io.vantage.runtime.flooding.Edges;
+import io.vantage.runtime.flooding.LoopAlarms;
 import io.vantage.runtime.flooding.PortLists;
 import io.vantage.runtime.hosts.HostAging;
 import io.vantage.runtime.hosts.HostLearning;
@@ -94,6 +95,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final LongSupplier nanoTime;
   private final Edges edges;
   private final SharedPorts sharedPorts;
+  private final LoopAlarms loops;
   private final PacketRouter router;
   private final Confirmations confirmations;
   private final HostProbes probes;
@@ -132,6 +134,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             paths,
             discovery,
             new FloodTree(view::topology, sharedPorts::all, this::areAllPartitionsLed, nanoTime));
+    this.loops = new LoopAlarms(network, edges, time.clock());
     this.switches = new MasteredSwitches(new Masters(cluster, view));
 
     ConflictDetection conflicts = new ConflictDetection(nanoTime);
@@ -149,9 +152,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             nanoTime,
             this::onProbeResult);
     this.replyProbes = new ReplyProbes(switches);
-    this.hosts = new HostLearning(network, paths, router, probes, timer, time);
+    this.hosts = new HostLearning(network, router, probes, timer, time);
     this.removedRules = new RemovedRules(view);
-    this.aging = new HostAging(network, switches, edges, probes, hosts, nanoTime);
+    this.aging = new HostAging(network, switches, edges, probes, nanoTime);
     this.apps =
         new Apps(
             switches,
@@ -176,7 +179,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
 
   private void onProbeResult(Host host, boolean answered) {
     if (answered) {
-      hosts.learn(host);
+      hosts.learnFromProbe(host);
     }
     aging.markAlive(host);
   }
@@ -217,6 +220,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     attempt("release the packets of late apps", apps::releaseLatePackets);
     if (++ticks % TICKS_PER_SECOND == 0) {
       attempt("record unmanaged switches", () -> sharedPorts.check(edges.discovery()::medium));
+      attempt("report loops", loops::check);
       attempt("age out hosts", aging::tick);
       attempt("limit the number of hosts per port", hosts::enforceHostLimit);
     }
@@ -406,7 +410,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private void offer(PacketIn received, SwitchHandle from) {
     PacketIn packet = from.version() == OpenFlowVersion.OF_1_0 ? withCookie(received) : received;
     PacketKind kind = PacketKind.of(packet);
-    if (kind == PacketKind.EXPIRED_TTL || kind == PacketKind.LLDP) {
+    if (kind != PacketKind.ORDINARY && kind != PacketKind.COPY) {
       apps.offer(packet, from);
       return;
     }

@@ -171,7 +171,7 @@ class PortsTest {
     ByteBuffer frames =
         ByteBuffer.allocate(31)
             .putInt(12)
-            .put("HVANT\16\2%s\2r1".formatted(claimed).getBytes(UTF_8));
+            .put("HVANT\17\2%s\2r1".formatted(claimed).getBytes(UTF_8));
     frames.putInt(11).put((byte) 'R').putLong(1).put("\1x".getBytes(UTF_8));
 
     assertThat(answer(peerPort, who, frames.array(), 5).endsWith("F")).isEqualTo(served);

@@ -9,6 +9,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Egress;
+import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
@@ -22,7 +23,10 @@ final class ReceiverGuard implements PacketInterceptor {
   /** The rules of each switch, by descending priority. */
   private final Function<DatapathId, List<FlowRule>> filters;
 
+  private final NetworkView view;
+
   ReceiverGuard(AppContext context) {
+    view = context.network();
     OwnRules own = context.rules();
     filters =
         own.cache(ReceiverRules::isFilter, dpid -> own.on(dpid, ReceiverRules::isFilter).toList());
@@ -36,12 +40,11 @@ final class ReceiverGuard implements PacketInterceptor {
   @Override
   public List<Action> onPacketOut(DatapathId dpid, byte[] frame, List<Action> actions) {
     if (!EthernetHeader.isComplete(frame)
-        || !EthernetHeader.isMulticast(EthernetHeader.dst(frame))
         || Frames.isOwn(new MacAddress(EthernetHeader.src(frame)))) {
       return actions;
     }
     List<FlowRule> rules = filters.apply(dpid);
-    return rules.isEmpty()
+    return rules.isEmpty() || hasKnownReceiver(frame)
         ? actions
         : actions.stream()
             .filter(
@@ -50,6 +53,10 @@ final class ReceiverGuard implements PacketInterceptor {
                         .filter(port -> drops(rules, new PacketFields(port, 0, frame)))
                         .isEmpty())
             .toList();
+  }
+
+  private boolean hasKnownReceiver(byte[] frame) {
+    return !view.topology().hostsWith(new MacAddress(EthernetHeader.dst(frame))).isEmpty();
   }
 
   private static boolean drops(List<FlowRule> rules, PacketFields packet) {

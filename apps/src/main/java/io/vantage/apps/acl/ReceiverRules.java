@@ -25,10 +25,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Stops broadcasts and multicasts from reaching the hosts that the access list protects. Such a
- * frame does not name its receivers, so the list is applied once more at their ports, as if the
- * frame were addressed to the hosts there. Each {@link FilteredPort} leads the floods of the
- * switches through these rules, and {@link ReceiverGuard} applies them to packet-outs.
+ * Stops flooded frames from reaching the hosts that the access list protects. Such a frame does not
+ * name its receivers, so the list is applied once more at their ports, as if the frame were
+ * addressed to the hosts there. Each {@link FilteredPort} leads the floods of the switches through
+ * these rules, and {@link ReceiverGuard} applies them to packet-outs.
  */
 record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   /** All multicast addresses, and the two broadcast addresses of IPv4. */
@@ -77,6 +77,18 @@ record ReceiverRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, P
     }
     List<FlowRule> all = new ArrayList<>(list.rules());
     for (ConnectPoint port : portsWithDeniedReceivers) {
+      hostsAt(port)
+          .map(Host::mac)
+          .distinct()
+          .forEach(
+              mac ->
+                  all.add(
+                      ruleAboveTheList(
+                              Stage.RECEIVERS,
+                              Match.of(Field.IN_PORT.is(port.port()), Field.ETH_DST.is(mac)))
+                          .purpose(Purpose.plumbing("flooded frames that name their receiver"))
+                          .output(port.port())
+                          .build()));
       Neighbours.DISCOVERY.forEach(
           match ->
               all.add(

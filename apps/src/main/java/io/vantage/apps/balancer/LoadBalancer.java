@@ -31,6 +31,7 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
@@ -78,7 +79,7 @@ final class LoadBalancer {
 
   void start() {
     context.configure(Balancer.Settings.DEFAULT, this::applySettings);
-    context.onPacketIn(this::handle);
+    context.onPacketIn(PacketKind.ORDINARY, this::handle);
     context.every(TICK, this::check);
     context.reportPendingWork(this::awaitsFirstCheck);
   }

@@ -19,6 +19,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.Switch;
 import java.net.InetAddress;
@@ -133,7 +134,7 @@ final class DhcpResponder {
 
   void start() {
     context.configure(DhcpSettings.DEFAULT, this::applySettings);
-    context.onPacketIn(this::handle);
+    context.onPacketIn(PacketKind.ORDINARY, this::handle);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Lists;
+import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -20,7 +21,6 @@ import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -40,9 +40,11 @@ final class DestinationRules {
   private static final Duration DRAIN_TIME = Duration.ofMillis(250);
 
   private static final int MAX_DRAINING = 65_536;
+  private static final Predicate<FlowEntry> IS_CONFIRMED = entry -> !entry.isPending();
 
   volatile boolean multipath;
   final Guards guards;
+  final UnicastFloods floods;
 
   private final AppContext context;
   private final BiConsumer<DatapathId, HostKey> retry;
@@ -54,9 +56,10 @@ final class DestinationRules {
    *
    * @param retry gets a rule that keeps its old path for now, and must be built again soon
    */
-  DestinationRules(AppContext context, BiConsumer<DatapathId, HostKey> retry) {
+  DestinationRules(AppContext context, RuleDemand demand, BiConsumer<DatapathId, HostKey> retry) {
     this.context = context;
     this.retry = retry;
+    this.floods = new UnicastFloods(context, demand);
     this.draining = new ExpiringSet<>(MAX_DRAINING, DRAIN_TIME, context::nanoTime);
     this.linksChangedNanos = context.nanoTime();
     this.guards = new Guards(context);
@@ -86,6 +89,21 @@ final class DestinationRules {
     return all.isEmpty() || (multipath && sw.hasOvsExtensions()) ? all : all.subList(0, 1);
   }
 
+  /** Returns the output ports for a switch that has no rule towards a host yet. Thread-safe. */
+  List<Integer> firstPorts(SwitchInfo sw, Host host, ForwardingGraph graph) {
+    return safePorts(sw, host, graph, IS_CONFIRMED);
+  }
+
+  private List<Integer> safePorts(
+      SwitchInfo sw, Host host, ForwardingGraph graph, Predicate<FlowEntry> counts) {
+    List<Integer> shortest = ports(sw, host, graph);
+    List<Integer> onTree =
+        !shortest.isEmpty() && floods.existFor(host, graph, counts)
+            ? graph.portsOnTree(sw.id(), host.location())
+            : List.of();
+    return onTree.isEmpty() ? shortest : onTree;
+  }
+
   /**
    * Each switch seeds its hash differently, or a connection would make the same choice everywhere.
    */
@@ -104,7 +122,7 @@ final class DestinationRules {
     Match labelled =
         Match.of(
             Field.METADATA.is(TableLayout.FRAGMENT_BIT, TableLayout.FRAGMENT_BIT),
-            Field.ETH_DST.parse("00:00:00:00:00:00/01:00:00:00:00:00"),
+            MatchField.UNICAST,
             MatchField.IPV6);
     return DesiredRules.rule(
             sw,
@@ -116,25 +134,60 @@ final class DestinationRules {
         .build();
   }
 
-  /** Returns the rule that a switch should have now, if there is a path. */
+  /** Returns the rule that a switch should have now. */
   Optional<FlowRule.Builder> of(SwitchInfo sw, Host host, ForwardingGraph graph) {
     HostKey key = HostKey.of(host);
-    List<Integer> ports = ports(sw, host, graph);
-    if (ports.isEmpty() || (guards.packets(sw.id(), host).isPresent() && !guards.isInPlace(host))) {
-      return Optional.empty();
+    List<Integer> shortest = ports(sw, host, graph);
+    if (shortest.isEmpty()) {
+      return withoutPath(sw, key, graph);
     }
-    List<Integer> old = stored(sw, host).map(DestinationRules::portsOf).orElse(ports);
-    if (!old.containsAll(ports)
-        && delivers(sw.id(), old, host, graph, any -> true)
-        && !(hasDrained(key)
-            && delivers(sw.id(), ports, host, graph, next -> isFinal(next, host, graph)))) {
+    if (guards.packets(sw.id(), host).isPresent() && !guards.isInPlace(host)) {
+      return Optional.of(placeholder(sw, key));
+    }
+    List<Integer> ports =
+        stored(sw, host)
+            .map(ForwardingLayout::portsOf)
+            .map(old -> old.containsAll(shortest) ? shortest : nextPorts(sw, host, graph, old))
+            .orElseGet(() -> firstPorts(sw, host, graph));
+    if (!ports.equals(shortest)) {
       retry.accept(sw.id(), key);
-      ports = old;
     }
     return Optional.of(
         ForwardingLayout.ruleTo(sw, key)
             .purpose(Purpose.internal("path to " + host.mac()))
             .actions(output(sw.id(), ports)));
+  }
+
+  private List<Integer> nextPorts(
+      SwitchInfo sw, Host host, ForwardingGraph graph, List<Integer> old) {
+    if (!delivers(sw.id(), old, host, graph, any -> true)) {
+      return safePorts(sw, host, graph, any -> true);
+    }
+    List<Integer> shortest = ports(sw, host, graph);
+    boolean isReady =
+        hasDrained(HostKey.of(host))
+            && delivers(sw.id(), shortest, host, graph, next -> isFinal(next, host, graph))
+            && !floods.existFor(host, graph, IS_CONFIRMED);
+    return isReady ? shortest : old;
+  }
+
+  /**
+   * Returns the rule that a switch needs for a moment after a host has gone or become unreachable.
+   */
+  Optional<FlowRule.Builder> withoutPath(SwitchInfo sw, HostKey host, ForwardingGraph graph) {
+    if (ForwardingLayout.storedRuleTo(context.rules(), sw, host).isEmpty()
+        || floods.areSafeFor(host, sw, graph)) {
+      return Optional.empty();
+    }
+    retry.accept(sw.id(), host);
+    return Optional.of(placeholder(sw, host));
+  }
+
+  /** Keeps a switch from flooding the frames for a host. */
+  private static FlowRule.Builder placeholder(SwitchInfo sw, HostKey host) {
+    return ForwardingLayout.ruleTo(sw, host)
+        .purpose(Purpose.internal("changing path to " + host.mac()))
+        .output(PortNumbers.CONTROLLER);
   }
 
   private boolean hasDrained(HostKey host) {
@@ -145,7 +198,10 @@ final class DestinationRules {
   private boolean isFinal(SwitchInfo sw, Host host, ForwardingGraph graph) {
     return !sw.connected()
         || stored(sw, host)
-            .map(entry -> !entry.isPending() && ports(sw, host, graph).containsAll(portsOf(entry)))
+            .map(
+                entry ->
+                    !entry.isPending()
+                        && ports(sw, host, graph).containsAll(ForwardingLayout.portsOf(entry)))
             .orElse(true);
   }
 
@@ -186,7 +242,7 @@ final class DestinationRules {
                 .map(
                     sw ->
                         stored(sw, host)
-                            .map(DestinationRules::portsOf)
+                            .map(ForwardingLayout::portsOf)
                             .orElseGet(() -> ports(sw, host, graph)))
                 .orElse(List.of());
         if (onward.isEmpty() || neighbour.get().id().equals(start)) {
@@ -202,17 +258,5 @@ final class DestinationRules {
 
   private Optional<FlowEntry> stored(SwitchInfo sw, Host host) {
     return ForwardingLayout.storedRuleTo(context.rules(), sw, HostKey.of(host));
-  }
-
-  private static List<Integer> portsOf(FlowEntry entry) {
-    List<Integer> ports = new ArrayList<>();
-    for (Action action : entry.rule().actions()) {
-      if (action instanceof Action.Bundle bundle) {
-        ports.addAll(bundle.members());
-      } else if (action instanceof Action.Output output) {
-        ports.add(output.port());
-      }
-    }
-    return ports;
   }
 }

@@ -5,6 +5,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
@@ -33,7 +34,9 @@ final class FloodRules {
       Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
   private static final MatchField BROADCAST = Field.ETH_DST.is(MacAddress.BROADCAST);
 
-  /** Bridges never forward frames to these addresses (IEEE 802.1Q, section 8.6.3). */
+  private static final MatchField BPDU = Field.ETH_DST.parse("01:80:c2:00:00:00");
+
+  /** See {@link io.vantage.model.packet.EthernetHeader#isLinkLocal}. */
   private static final MatchField LINK_LOCAL =
       Field.ETH_DST.parse("01:80:c2:00:00:00/ff:ff:ff:ff:ff:f0");
 
@@ -73,9 +76,15 @@ final class FloodRules {
               .build());
     }
     if (hasMasks) {
+      rules.add(notFlooded(sw, "frames that must stay on their link", LINK_LOCAL).build());
       rules.add(
-          exception(sw, LINK_LOCAL)
-              .purpose(Purpose.plumbing("frames that must stay on their link"))
+          DesiredRules.rule(
+                  sw,
+                  Stage.FLOOD,
+                  ForwardingLayout.BPDUS,
+                  Match.of(BPDU),
+                  Purpose.plumbing("the spanning tree protocol of other switches"))
+              .actions(sw.hasAllTables() ? outputs : List.of(TO_CONTROLLER))
               .build());
     }
     if (sw.hasAllTables()) {
@@ -114,6 +123,42 @@ final class FloodRules {
       rules.add(rule.build());
     }
     return rules;
+  }
+
+  /**
+   * Returns the rules that also flood the frames for unknown hosts. The frames of apps still go to
+   * the controller, because a routed one, for example, may have yet to pass NAT.
+   */
+  static List<FlowRule> forUnknownReceivers(SwitchInfo sw, List<FloodPort> ports) {
+    List<FlowRule> rules = new ArrayList<>();
+    rules.add(
+        notFlooded(sw, "frames to apps", Frames.isOwn(Field.ETH_DST))
+            .actions(TO_CONTROLLER)
+            .build());
+    rules.add(
+        notFlooded(sw, "frames of apps", Frames.isOwn(Field.ETH_SRC), MatchField.UNICAST)
+            .actions(TO_CONTROLLER)
+            .build());
+    ports.stream()
+        .filter(FloodPort::isOpen)
+        .map(port -> Match.of(Field.IN_PORT.is(port.port().port())))
+        .forEach(
+            from ->
+                rules.add(
+                    DesiredRules.rule(
+                            sw,
+                            Stage.DESTINATIONS,
+                            ForwardingLayout.TO_UNKNOWN_HOST,
+                            from,
+                            Purpose.plumbing("frames for unknown hosts"))
+                        .gotoTable(sw.table(Stage.FLOOD))
+                        .build()));
+    return rules;
+  }
+
+  private static FlowRule.Builder notFlooded(SwitchInfo sw, String purpose, MatchField... match) {
+    return DesiredRules.rule(
+        sw, Stage.FLOOD, ForwardingLayout.NOT_FLOODED, Match.of(match), Purpose.plumbing(purpose));
   }
 
   private static Action output(int port, Set<Integer> guarded) {

@@ -1,6 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.facts.RuleLimit;
@@ -10,6 +9,7 @@ import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
+import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.packet.EthernetFrame;
@@ -104,7 +104,8 @@ final class Forwarder implements HostRules {
     followed = graph.get();
     unmanaged = new UnmanagedSwitches(context, graph);
     destinations =
-        new DestinationRules(context, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
+        new DestinationRules(
+            context, demand, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
     missed = new MissedPackets(context, graph, destinations, this::need);
   }
 
@@ -117,6 +118,7 @@ final class Forwarder implements HostRules {
         Input.events(this::hostAtClosedPort),
         Input.value(() -> followed.tree, SpanningTree::differences),
         Input.value(() -> isForming),
+        Input.value(demand::hasRoomForAll),
         filteredPorts.affecting((fact, rules) -> rules.request(fact.port().dpid())),
         segments,
         virtualAddresses);
@@ -128,7 +130,7 @@ final class Forwarder implements HostRules {
         Input.value(() -> followed, (before, now) -> switchesWithPaths()),
         destinations.guards);
     context.configure(Forwarding.Settings.DEFAULT, this::applySettings);
-    context.onPacketIn(this::onMiss);
+    context.onPacketIn(PacketKind.ORDINARY, this::onMiss);
     context.onPacketIn(PacketKind.COPY, this::onCopy);
     context.every(COST_INTERVAL, () -> graph.updateCosts(settings.pathMetric()));
     context.reportPendingWork(() -> isForming);
@@ -194,21 +196,35 @@ final class Forwarder implements HostRules {
                         && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
             .map(Port::number)
             .collect(Collectors.toSet());
+    List<FloodPort> ports = portStates.of(sw, topology, followed);
     Set<Integer> withEgress = Egress.of(context.network(), sw.id()).ports();
     List<FlowRule> rules =
         new ArrayList<>(
             FloodRules.of(
                 sw,
-                portStates.of(sw, topology, followed),
+                ports,
                 filtered,
                 port -> segments.all().isEmpty() || withEgress.contains(port)));
     if (!rules.isEmpty()) {
       rules.addAll(new SourceRules(sw).common(topology, followed, virtualAddresses.all()));
+      if (destinations.floods.areWantedOn(sw) && hasOpenTree(sw, ports)) {
+        rules.addAll(FloodRules.forUnknownReceivers(sw, ports));
+      }
       if (settings.multipath() && sw.hasOvsExtensions()) {
         rules.add(DestinationRules.fragmentsToController(sw));
       }
     }
     return DesiredRules.of(rules);
+  }
+
+  /** While a port of the tree is still closed, the controller delivers what a flood would lose. */
+  private boolean hasOpenTree(SwitchInfo sw, List<FloodPort> ports) {
+    Set<ConnectPoint> open =
+        ports.stream().filter(FloodPort::isOpen).map(FloodPort::port).collect(Collectors.toSet());
+    return followed.topology.linksFrom(sw.id()).stream()
+        .map(Link::from)
+        .filter(followed.tree.ports::contains)
+        .allMatch(open::contains);
   }
 
   @Override
@@ -218,13 +234,13 @@ final class Forwarder implements HostRules {
 
   @Override
   public Collection<HostKey> hostsOn(SwitchInfo sw) {
-    return demand.isTooLarge()
-        ? context
+    Stream<HostKey> withRules =
+        context
             .rules()
-            .on(sw.id(), FlowRule::hasTimeout)
-            .flatMap(rule -> ForwardingLayout.destinationOf(rule).stream())
-            .toList()
-        : Lists.transform(context.network().topology().hosts(), HostKey::of);
+            .on(sw.id(), rule -> rule.hasTimeout() || !demand.isTooLarge())
+            .flatMap(rule -> ForwardingLayout.destinationOf(rule).stream());
+    List<Host> known = demand.isTooLarge() ? List.of() : context.network().topology().hosts();
+    return Stream.concat(known.stream().map(HostKey::of), withRules).toList();
   }
 
   @Override
@@ -232,7 +248,7 @@ final class Forwarder implements HostRules {
     Topology topology = context.network().topology();
     Optional<Host> host =
         topology
-            .host(key)
+            .hostSeenFrom(sw.id(), key)
             .filter(
                 known ->
                     demand.wants(
@@ -240,7 +256,8 @@ final class Forwarder implements HostRules {
                         known,
                         needs.contains(new Need(sw.id(), key))));
     if (host.isEmpty()) {
-      return List.of();
+      return destinations.withoutPath(sw, key, followed).map(FlowRule.Builder::build).stream()
+          .toList();
     }
     int timeout = demand.timeoutSeconds(sw.id(), host.get());
     List<FlowRule> rules = new ArrayList<>(new SourceRules(sw).of(host.get(), topology));
@@ -271,7 +288,7 @@ final class Forwarder implements HostRules {
               context
                   .network()
                   .topology()
-                  .host(frame.src(), frame.vlan())
+                  .hostSeenFrom(port.dpid(), new HostKey(frame.src(), frame.vlan()))
                   .filter(host -> host.location().equals(port))
                   .ifPresent(host -> need(port, host));
               learner.learnWhenSettled(frame, packet, from);

@@ -32,6 +32,7 @@ final class ForwardingGraph {
   final SpanningTree tree;
 
   private final Supplier<NextHops> nextHops;
+  private final Supplier<NextHops> nextHopsOnTree;
 
   /**
    * Computes the graph.
@@ -41,6 +42,17 @@ final class ForwardingGraph {
   ForwardingGraph(SpanningTree tree, Map<Link, Long> costs) {
     this.topology = tree.topology;
     this.tree = tree;
+    this.nextHopsOnTree =
+        Suppliers.memoize(
+            () ->
+                new NextHops(
+                    Sets.filter(
+                        topology.links(),
+                        link ->
+                            isUsable(link)
+                                && tree.ports.contains(link.from())
+                                && tree.ports.contains(link.to())),
+                    link -> 1));
     this.nextHops =
         Suppliers.memoize(
             () ->
@@ -87,10 +99,20 @@ final class ForwardingGraph {
 
   /** Returns the ports by which the shortest paths to a location leave a switch. */
   List<Integer> ports(DatapathId from, ConnectPoint location) {
+    return firstPorts(nextHops, from, location);
+  }
+
+  /** Returns the port by which a flooded frame gets to a location, or none. */
+  List<Integer> portsOnTree(DatapathId from, ConnectPoint location) {
+    return firstPorts(nextHopsOnTree, from, location).stream().limit(1).toList();
+  }
+
+  private List<Integer> firstPorts(
+      Supplier<NextHops> paths, DatapathId from, ConnectPoint location) {
     Map<DatapathId, ConnectPoint> exits = new HashMap<>();
     exits(location).forEach(exit -> exits.put(exit.dpid(), exit));
     return exits.containsKey(from)
         ? List.of(exits.get(from).port())
-        : nextHops.get().ports(from, exits.keySet());
+        : paths.get().ports(from, exits.keySet());
   }
 }

@@ -3,6 +3,7 @@ package io.vantage.apps.forwarding;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
@@ -12,6 +13,8 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.HostKey;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.OwnRules;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,18 +24,23 @@ import java.util.Optional;
 final class ForwardingLayout {
 
   // In the table of destinations.
-  private static final int TO_HOST_IN_ANY_VLAN = TableLayout.DESTINATION_PRIORITY;
+  static final int TO_UNKNOWN_HOST = TableLayout.DESTINATION_PRIORITY;
+  private static final int TO_HOST_IN_ANY_VLAN = TO_UNKNOWN_HOST + 1;
   private static final int TO_HOST = TO_HOST_IN_ANY_VLAN + 1;
   static final int FLOOD_FROM_PORT = TO_HOST + 1;
   static final int EXCEPTION = FLOOD_FROM_PORT + 1;
 
+  // In the table of floods, whose outputs have the priority EXCEPTION.
+  static final int NOT_FLOODED = EXCEPTION + 1;
+  static final int BPDUS = NOT_FLOODED + 1;
+
   // In the table of sources.
-  static final int UNKNOWN_SOURCE = TableLayout.DESTINATION_PRIORITY;
+  static final int UNKNOWN_SOURCE = TableLayout.DESTINATION_PRIORITY + 1;
   static final int KNOWN_SOURCE = UNKNOWN_SOURCE + 1;
   static final int UNKNOWN_ADDRESS = KNOWN_SOURCE + 1;
   static final int KNOWN_ADDRESS = UNKNOWN_ADDRESS + 1;
   static final int FROM_LINK = KNOWN_ADDRESS + 1;
-  static final int FROM_BLOCKED_LAN = FROM_LINK + 1;
+  static final int FROM_BLOCKED_LAN = Math.max(FROM_LINK, BPDUS) + 1;
   static final int PROBES = FROM_BLOCKED_LAN + 1;
 
   private ForwardingLayout() {}
@@ -64,10 +72,23 @@ final class ForwardingLayout {
    * app.
    */
   static Optional<HostKey> destinationOf(FlowRule rule) {
-    if (rule.priority() > TO_HOST) {
+    if (rule.priority() > TO_HOST || rule.priority() == TO_UNKNOWN_HOST) {
       return Optional.empty();
     }
     int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
     return rule.match().get(Field.ETH_DST).map(to -> new HostKey(to.mac(), vlan));
+  }
+
+  /** Returns the output ports of a rule towards a host. */
+  static List<Integer> portsOf(FlowEntry entry) {
+    List<Integer> ports = new ArrayList<>();
+    for (Action action : entry.rule().actions()) {
+      if (action instanceof Action.Bundle bundle) {
+        ports.addAll(bundle.members());
+      } else if (action instanceof Action.Output output) {
+        ports.add(output.port());
+      }
+    }
+    return ports;
   }
 }

@@ -8,6 +8,7 @@ import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Field;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.Switch;
@@ -51,7 +52,7 @@ final class HostLearner {
     Topology topology = context.network().topology();
     SwitchInfo sw = topology.switches().get(from.id());
     topology
-        .host(frame.src(), frame.vlan())
+        .hostSeenFrom(from.id(), new HostKey(frame.src(), frame.vlan()))
         .filter(host -> host.location().dpid().equals(from.id()) && sw.hasAllTables())
         .ifPresent(
             host ->

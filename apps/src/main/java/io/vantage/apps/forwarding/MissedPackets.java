@@ -13,6 +13,7 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.Action;
+import io.vantage.model.rule.FlowState;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
@@ -51,6 +52,7 @@ final class MissedPackets {
   private final ExpiringSet<HostKey> probed;
   private final PortRateLimiter probeLimiter;
   private final Function<DatapathId, Map<Integer, FloodPort>> floodPorts;
+  private final Function<DatapathId, Boolean> isOpening;
 
   /**
    * Creates the handler.
@@ -75,6 +77,20 @@ final class MissedPackets {
             "searches for unknown receivers", 200, Duration.ofMillis(50), context::nanoTime);
     this.floodPorts =
         context.rules().cache(FloodPort::isStoredIn, dpid -> FloodPort.stored(context, dpid));
+    this.isOpening =
+        context
+            .rules()
+            .cache(
+                FloodPort::isStoredIn,
+                dpid ->
+                    !context
+                        .rules()
+                        .entries(
+                            dpid,
+                            entry ->
+                                FloodPort.isStoredIn(entry.rule())
+                                    && entry.state() == FlowState.PENDING_ADD)
+                        .isEmpty());
   }
 
   void handle(EthernetFrame frame, PacketIn packet, Switch from) {
@@ -90,11 +106,12 @@ final class MissedPackets {
   private boolean forward(EthernetFrame frame, PacketIn packet, Switch from, boolean isUrgent) {
     Topology topology = context.network().topology();
     SwitchInfo sw = topology.switches().get(packet.dpid());
-    Optional<Host> receiver = topology.host(frame.dst(), frame.vlan());
+    Optional<Host> receiver =
+        topology.hostSeenFrom(from.id(), new HostKey(frame.dst(), frame.vlan()));
     List<Integer> ports =
         receiver
             .filter(any -> sw != null)
-            .map(host -> destinations.ports(sw, host, graph.get()))
+            .map(host -> destinations.firstPorts(sw, host, graph.get()))
             .orElse(List.of());
     if (ports.isEmpty()) {
       return Frames.isOwn(frame.dst()) || searchOrFlood(frame, packet, from, isUrgent);
@@ -158,7 +175,7 @@ final class MissedPackets {
     if (context
         .network()
         .topology()
-        .host(frame.src(), frame.vlan())
+        .hostSeenFrom(from.id(), new HostKey(frame.src(), frame.vlan()))
         .filter(sender -> sender.addresses().contains(ip.src()))
         .isPresent()) {
       flood(packet.withData(Frames.request(frame.src(), ip.src(), ip.dst(), frame.vlan())), from);
@@ -169,6 +186,9 @@ final class MissedPackets {
 
   /** Returns false if the packet must wait until the state of its port is known. */
   private boolean flood(PacketIn packet, Switch from) {
+    if (isOpening.apply(packet.dpid())) {
+      return false; // The switch would flood the reply without the new ports.
+    }
     Map<Integer, FloodPort> ports = floodPorts.apply(packet.dpid());
     FloodPort ingress = ports.get(packet.inPort());
     if (ingress != null && ingress.isOpen()) {

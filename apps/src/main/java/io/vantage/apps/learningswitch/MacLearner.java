@@ -19,6 +19,7 @@ import io.vantage.network.SharedPorts;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.MacTable;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
 import io.vantage.path.Path;
 import java.time.Duration;
@@ -90,7 +91,7 @@ final class MacLearner {
           }
         });
     context.every(Duration.ofSeconds(HARD_TIMEOUT_SECONDS), generation::incrementAndGet);
-    context.onPacketIn(this::handle);
+    context.onPacketIn(PacketKind.ORDINARY, this::handle);
     // The rules of an earlier instance of the app may use links that have changed since.
     flushTask.request();
   }
@@ -159,7 +160,11 @@ final class MacLearner {
     long key = (long) vlan << 48 | host;
     if (ports.get(key) == MacTable.UNKNOWN) {
       Neighbours.reachable(
-              new MacAddress(host), vlan, context.network().topology(), context.paths())
+              packet.dpid(),
+              new MacAddress(host),
+              vlan,
+              context.network().topology(),
+              context.paths())
           .flatMap(
               known -> context.floodTree().current().path(packet.receivedAt(), known.location()))
           .map(Path::firstOutput)

@@ -128,12 +128,13 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
   List<List<MatchField>> conditions(
       boolean v4, Field eth, Field ip, NamedHosts namedHosts, boolean strict) {
     List<List<MatchField>> alternatives = new ArrayList<>();
-    List<Host> hosts = hosts(namedHosts.topology());
+    List<Host> hosts = namedHosts.owners(this);
     Optional<MacAddress> gateway = namedHosts.gatewayMac();
     if (!hosts.isEmpty() && gateway.isPresent()) {
       // In another subnet, the router's MAC address stands in for that of the host.
       otherAddresses(hosts, v4)
           .filter(other -> !other.address().isLinkLocalAddress())
+          .filter(other -> hosts.stream().anyMatch(host -> namedHosts.owns(host, other.address())))
           .forEach(other -> alternatives.add(List.of(eth.is(gateway.get()), ip.is(other))));
     }
     if (prefix.isEmpty()) {

@@ -4,6 +4,7 @@ import io.vantage.apps.facts.Gateway;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
+import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
 import io.vantage.network.NetworkEvent;
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
 public final class NamedHosts implements Input {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_SEARCHES = 100;
+
+  /** Marks the stored keys that are not in the settings, but further addresses of named hosts. */
+  private static final String SOLE_OWNER = "sole owner of ";
 
   private final AppContext context;
   private final Facts<Gateway> gateways;
@@ -92,11 +96,23 @@ public final class NamedHosts implements Input {
     return !ports.stream().allMatch(context.paths()::isEdge);
   }
 
-  /** Returns whether the entries of the named hosts differ from those at the last call. */
+  /**
+   * Returns whether the entries of the named hosts and their rivals differ from those at the last
+   * call.
+   */
   private boolean haveChanged() {
     List<Host> before = lastSeen;
     Topology topology = topology();
-    lastSeen = named.stream().flatMap(host -> entries(host, topology)).toList();
+    lastSeen =
+        named.stream()
+            .flatMap(host -> entries(host, topology))
+            .flatMap(
+                host ->
+                    Stream.concat(
+                        topology.hostsWith(host.mac()).stream(),
+                        host.addresses().stream()
+                            .flatMap(address -> topology.hostsWith(address).stream())))
+            .toList();
     return !lastSeen.equals(before);
   }
 
@@ -143,13 +159,52 @@ public final class NamedHosts implements Input {
   }
 
   /**
+   * Returns the entries of a host, without those that seem forged. Such an entry is new, and has
+   * the MAC address of an older host at another port.
+   */
+  List<Host> owners(Endpoint endpoint) {
+    Topology topology = topology();
+    List<MacAddress> accepted =
+        endpoint
+            .hostAddress()
+            .flatMap(address -> storedMacs.get(address.getHostAddress()))
+            .orElse(List.of());
+    return endpoint.hosts(topology).stream()
+        .filter(
+            host ->
+                accepted.contains(host.mac())
+                    || topology.hostsWith(host.mac()).stream()
+                        .noneMatch(
+                            other ->
+                                !endpoint.includes(other)
+                                    && !other.location().equals(host.location())
+                                    && other.sinceMillis() <= host.sinceMillis()))
+        .toList();
+  }
+
+  /**
+   * Returns whether a further address of a named host is its own. If several hosts claim it, it
+   * belongs to the one that once had it alone.
+   */
+  boolean owns(Host host, InetAddress address) {
+    String key = SOLE_OWNER + address.getHostAddress();
+    boolean wasAlone = storedMacs.get(key).equals(Optional.of(List.of(host.mac())));
+    boolean isAlone =
+        topology().hostsWith(address).stream().allMatch(each -> each.mac().equals(host.mac()));
+    if (isAlone && !wasAlone) {
+      storedMacs.put(key, List.of(host.mac()));
+    }
+    return isAlone || wasAlone;
+  }
+
+  /**
    * Returns the MAC addresses of the hosts that have the endpoint's IP address. If no host has it
    * now, returns the last known ones.
    */
   List<MacAddress> macs(Endpoint host) {
     String key = host.hostAddress().orElseThrow().getHostAddress();
     List<MacAddress> stored = storedMacs.get(key).orElse(List.of());
-    List<MacAddress> current = host.hosts(topology()).stream().map(Host::mac).distinct().toList();
+    List<MacAddress> current = owners(host).stream().map(Host::mac).distinct().toList();
     if (!current.isEmpty() && !current.equals(stored)) {
       storedMacs.put(key, current);
     }
@@ -177,7 +232,13 @@ public final class NamedHosts implements Input {
       return;
     }
     storedMacs.all().keySet().stream()
-        .filter(key -> !addressesInSettings.containsKey(key))
+        .filter(
+            key ->
+                key.startsWith(SOLE_OWNER)
+                    ? topology()
+                        .hostsWith(IpPrefix.parse(key.substring(SOLE_OWNER.length())).address())
+                        .isEmpty()
+                    : !addressesInSettings.containsKey(key))
         .forEach(storedMacs::remove);
     searched.retainAll(new HashSet<>(addressesInSettings.values()));
     List<InetAddress> unseen =

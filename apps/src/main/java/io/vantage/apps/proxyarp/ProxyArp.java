@@ -11,6 +11,7 @@ import io.vantage.model.packet.TransportHeader.NeighbourAdvertisement;
 import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Switch;
 import java.util.Optional;
 
@@ -32,7 +33,8 @@ public final class ProxyArp implements App {
   @Override
   public void start(AppContext context) {
     Neighbours neighbours = new Neighbours(context);
-    context.onPacketIn((packet, from) -> handle(packet, from, context, neighbours));
+    context.onPacketIn(
+        PacketKind.ORDINARY, (packet, from) -> handle(packet, from, context, neighbours));
   }
 
   private static boolean handle(

@@ -3,6 +3,7 @@ package io.vantage.apps.reactive;
 import io.vantage.apps.support.HeldPackets;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
@@ -16,6 +17,7 @@ import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
+import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.northbound.Switch;
@@ -55,7 +57,7 @@ final class ReactiveForwarder {
   }
 
   void start() {
-    context.onPacketIn(this::handle);
+    context.onPacketIn(PacketKind.ORDINARY, this::handle);
     // If the path of a pair changes, its rules go, and its next packet installs the new ones.
     RuleReconciler.onMasters(context, HostRules.NONE)
         .dependsOn(Input.events(ReactiveForwarder::mayChangePaths))
@@ -119,11 +121,12 @@ final class ReactiveForwarder {
   }
 
   private Optional<Path> path(ConnectPoint from, HostPair pair) {
-    return locate(pair.dst(), pair.vlan()).flatMap(to -> context.paths().toHost(from, to));
+    return locate(from.dpid(), pair.dst(), pair.vlan())
+        .flatMap(to -> context.paths().toHost(from, to));
   }
 
-  private Optional<ConnectPoint> locate(MacAddress mac, int vlan) {
-    return Neighbours.reachable(mac, vlan, context.network().topology(), context.paths())
+  private Optional<ConnectPoint> locate(DatapathId from, MacAddress mac, int vlan) {
+    return Neighbours.reachable(from, mac, vlan, context.network().topology(), context.paths())
         .map(Host::location);
   }
 
@@ -159,13 +162,13 @@ final class ReactiveForwarder {
   private boolean isOutdated(FlowRule rule, HostPair pair) {
     Topology topology = context.network().topology();
     List<FlowRule> current =
-        locate(pair.src(), pair.vlan())
+        locate(rule.dpid(), pair.src(), pair.vlan())
             .flatMap(from -> path(from, pair))
             .map(path -> pair.rules(path, topology))
             .orElse(List.of());
     if (current.isEmpty()) {
       // The rule may still work if a switch has only lost its controller.
-      return !installing.contains(pair) && locate(pair.dst(), pair.vlan()).isEmpty();
+      return !installing.contains(pair) && locate(rule.dpid(), pair.dst(), pair.vlan()).isEmpty();
     }
     return !current.contains(rule)
         || (rule.equals(current.get(0))

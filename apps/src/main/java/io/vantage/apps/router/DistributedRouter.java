@@ -99,8 +99,8 @@ final class DistributedRouter implements HostRules {
     context.every(NextHopMonitor.INTERVAL, () -> nextHops.check(rules.table));
     context.reportPendingWork(() -> rebuildSoon.isRequested() || failoverTask.isRequested());
     context.onPacketIn(PacketKind.COPY, this::onCopy);
-    context.onPacketIn(advertisements::handle);
-    context.onPacketIn(responder::handle);
+    context.onPacketIn(PacketKind.ORDINARY, advertisements::handle);
+    context.onPacketIn(PacketKind.ORDINARY, responder::handle);
     context.onPacketIn(PacketKind.EXPIRED_TTL, responder::handle);
   }
 
@@ -193,7 +193,7 @@ final class DistributedRouter implements HostRules {
   @Override
   public List<FlowRule> rulesFor(SwitchInfo sw, HostKey key) {
     Topology topology = context.network().topology();
-    Optional<Host> known = topology.host(key);
+    Optional<Host> known = topology.hostSeenFrom(sw.id(), key);
     if (known.isEmpty() || !sw.hasOvsExtensions()) {
       return List.of();
     }

@@ -15,6 +15,7 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.HostKey;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PacketKind;
@@ -141,7 +142,7 @@ final class Responder {
             && context
                 .network()
                 .topology()
-                .host(frame.src(), frame.vlan())
+                .hostSeenFrom(port.dpid(), new HostKey(frame.src(), frame.vlan()))
                 .filter(
                     host ->
                         table().subnets().stream()

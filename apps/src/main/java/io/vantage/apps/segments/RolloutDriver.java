@@ -5,6 +5,7 @@ import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.network.NetworkView;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
@@ -175,7 +176,8 @@ final class RolloutDriver {
     boolean canTag = topology.switches().get(host.location().dpid()).hasOvsExtensions();
     boolean isComplete = true;
     for (int vlan : vlans) {
-      Optional<Host> known = topology.host(host.mac(), vlan);
+      Optional<Host> known =
+          topology.hostSeenFrom(host.location().dpid(), new HostKey(host.mac(), vlan));
       boolean isMissing =
           known
               .map(

@@ -1,6 +1,7 @@
 package io.vantage.apps.support;
 
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.EthernetFrame;
@@ -12,6 +13,7 @@ import io.vantage.model.packet.TransportHeader.NeighbourSolicitation;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.ExpiringSet;
@@ -100,7 +102,7 @@ public final class Neighbours {
   }
 
   private boolean isAddressKnown(Host host, InetAddress address) {
-    Optional<Host> known = context.network().topology().host(host.mac(), host.vlan());
+    Optional<Host> known = context.network().topology().entryOf(host);
     return known.isPresent() && known.get().addresses().contains(address);
   }
 
@@ -183,9 +185,12 @@ public final class Neighbours {
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }
 
-  /** Returns a known host that can be reached. */
-  public static Optional<Host> reachable(MacAddress mac, int vlan, Topology topology, Paths paths) {
-    return topology.host(mac, vlan).filter(host -> isReachable(host, topology, paths));
+  /** Returns a known host as a switch sees it, if it can be reached. */
+  public static Optional<Host> reachable(
+      DatapathId from, MacAddress mac, int vlan, Topology topology, Paths paths) {
+    return topology
+        .hostSeenFrom(from, new HostKey(mac, vlan))
+        .filter(host -> isReachable(host, topology, paths));
   }
 
   /**

@@ -106,6 +106,16 @@ public final class RuleDemand implements Input {
     return isTooLarge || fullSwitches.contains(dpid) || crowdedPorts.contains(host.location());
   }
 
+  /** Returns whether all hosts get rules, and there is room for at least one host per switch. */
+  public boolean hasRoomForAll() {
+    long switches = context.network().topology().switches().size();
+    return !isTooLarge && crowdedPorts.isEmpty() && switches * switches <= limit.getAsInt();
+  }
+
+  public boolean isFull(DatapathId dpid) {
+    return fullSwitches.contains(dpid);
+  }
+
   public boolean isTooLarge() {
     return isTooLarge;
   }

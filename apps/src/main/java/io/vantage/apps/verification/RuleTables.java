@@ -94,6 +94,7 @@ final class RuleTables {
     boolean isLeaving = packet.meets(Egress.LEAVING);
     boolean passesOn =
         rule.gotoTable().isPresent()
+            || rule.actions().contains(new Action.Resubmit(rule.table()))
             || (!rule.drops()
                 && rule.actions().stream().allMatch(Action.Conntrack.class::isInstance));
     if (rejectedEarlier.isEmpty() && passesOn && (isLeaving || isPlumbing(rule))) {

@@ -14,6 +14,7 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.packet.TcpSegment;
 import io.vantage.model.packet.TransportHeader;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -140,6 +141,11 @@ public record TestTraffic(
     if (unknown.isPresent()) {
       return List.of(unknown.get());
     }
+    if (!mayBeService
+        && senders.stream().noneMatch(sender -> isInLanOf(receivers, sender, tracer.topology))
+        && tracer.topology.entriesOf(HostKey.of(receivers.get(0))).size() > 1) {
+      return List.of(Trace.unknown("no links join the switches of these hosts"));
+    }
     MacAddress mac = mayBeService ? MacAddress.ZERO : receivers.get(0).mac();
     List<Trace> traces = new ArrayList<>();
     for (List<InetAddress> addresses :
@@ -169,11 +175,19 @@ public record TestTraffic(
   }
 
   static List<Host> hosts(Endpoint endpoint, Topology topology) {
-    return endpoint
-        .prefix()
-        .filter(any -> endpoint.mac().isEmpty())
-        .map(one -> topology.hostsWith(one.address()))
-        .orElseGet(() -> endpoint.hosts(topology));
+    List<Host> owners =
+        endpoint.prefix().map(one -> topology.hostsWith(one.address())).orElse(List.of());
+    // The hosts of other LANs may have the same MAC address.
+    return endpoint.mac().isEmpty()
+        ? owners
+        : endpoint.hosts(topology).stream()
+            .filter(host -> owners.isEmpty() || isInLanOf(owners, host, topology))
+            .toList();
+  }
+
+  private static boolean isInLanOf(List<Host> hosts, Host other, Topology topology) {
+    return hosts.stream()
+        .anyMatch(host -> topology.areJoined(host.location().dpid(), other.location().dpid()));
   }
 
   private static Optional<Trace> traceIfUnknown(Endpoint endpoint, List<Host> hosts) {

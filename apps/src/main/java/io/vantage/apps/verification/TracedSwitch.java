@@ -12,6 +12,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
@@ -23,8 +24,9 @@ import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
-import io.vantage.network.DampedPort;
 import io.vantage.network.Egress;
+import io.vantage.network.PortAlarm;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.PacketKind;
 import io.vantage.path.Path;
@@ -64,6 +66,14 @@ final class TracedSwitch implements Pipeline.Tables {
 
   @Override
   public Optional<FlowRule> lookup(int table, PacketFields packet) {
+    if (table == Stage.FLOOD.ordinal()
+        && tables
+            .matching(table, packet)
+            .map(tables::originalRule)
+            .anyMatch(RuleTables::isPlumbing)) {
+      // Of all flooded copies, only the one that a forwarding app would deliver matters.
+      return Optional.of(FlowRule.on(id).output(PortNumbers.CONTROLLER).build());
+    }
     // A requested packet continues unless its app claims it, which a trace cannot know.
     Optional<FlowRule> matched =
         tables
@@ -287,7 +297,7 @@ final class TracedSwitch implements Pipeline.Tables {
   private Optional<Host> receiver(byte[] frame) {
     MacAddress mac = new MacAddress(EthernetHeader.dst(frame));
     return topology
-        .host(mac, EthernetHeader.vlan(frame))
+        .hostSeenFrom(id, new HostKey(mac, EthernetHeader.vlan(frame)))
         .or(() -> topology.hostsWith(mac).stream().findFirst());
   }
 
@@ -311,7 +321,7 @@ final class TracedSwitch implements Pipeline.Tables {
                             paths.areJoined(one, port.dpid())
                                 || paths.areJoined(other, port.dpid()))
                     .map(port -> "port " + port + " is down"),
-                DampedPort.all(tracer.view, System.currentTimeMillis()).stream()
+                PortAlarm.damped(tracer.view, System.currentTimeMillis()).stream()
                     .map(damped -> "port " + damped.port() + " flaps"))
             .limit(MAX_CAUSES)
             .collect(Collectors.joining(" and "));

@@ -71,6 +71,7 @@ class LimitsTest {
   void shouldLimitAHostWhereItIsAttachedAndFollowIt() {
     fabric.addSwitch(1, 2);
     fabric.addSwitch(2, 2);
+    fabric.connect(at(1, 2), at(2, 2));
     FakeHost host = fabric.addHost(1, at(1, 1));
     configure("host=10.0.0.1 kbps=1000 burst=200");
     learn(host);

@@ -83,6 +83,7 @@ class NeighboursTest {
     two.take(shared);
     three.take(shared);
     claim(shared);
+    fabric.advance(Duration.ofSeconds(2)); // The alarm needs a commit.
     long before = fabric.applied();
 
     for (int i = 0; i < 10; i++) {
@@ -281,14 +282,12 @@ class NeighboursTest {
   }
 
   @Test
-  void shouldInformWhoeverSendsToAHostOfYesterdayWhoHasItsAddressNow() {
+  void shouldAnnounceWhoHasTheAddressOfAnUnpluggedHostNow() {
     fabric.introduce(one, two);
     fabric.network().apply(TestNetwork.removePort(at(2, HOST_PORT).dpid(), HOST_PORT));
     three.take(two.address());
-    fabric.rest();
 
-    one.sendUdp(two, 53);
-    fabric.rest();
+    fabric.advance(Duration.ofSeconds(12)); // one round of probes
 
     assertThat(one.neighbour(two.address())).contains(three.mac());
     assertThat(fabric.known(two).orElseThrow().addresses()).isEmpty();

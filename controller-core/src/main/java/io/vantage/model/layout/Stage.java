@@ -36,7 +36,7 @@ public enum Stage {
    * controller.
    */
   DESTINATIONS("forwarding"),
-  /** Floods the broadcasts and multicasts that {@link #DESTINATIONS} sends here. */
+  /** Floods the frames that {@link #DESTINATIONS} sends here. */
   FLOOD("forwarding"),
   /**
    * Checks the source address of the packets to the router, which {@link #DESTINATIONS} sends here.

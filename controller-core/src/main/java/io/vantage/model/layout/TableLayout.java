@@ -10,8 +10,8 @@ package io.vantage.model.layout;
 public final class TableLayout {
   // Priorities, from lowest to highest. Rules that users add have priority 100 by default.
 
-  /** The first of eight priorities of the app "forwarding". */
-  public static final int DESTINATION_PRIORITY = 2;
+  /** The first of nine priorities of the app "forwarding". */
+  public static final int DESTINATION_PRIORITY = 1;
 
   /** The priority of the apps "reactive" and "learning-switch". */
   public static final int FORWARDING_PRIORITY = 10;
@@ -81,6 +81,12 @@ public final class TableLayout {
 
   /** The first of four priorities that carry mirrored copies to another switch. */
   public static final int REMOTE_MIRROR_PRIORITY = 45_000;
+
+  /**
+   * The first of sixteen priorities that check the addresses of senders, before anything else sees
+   * their frames.
+   */
+  public static final int PORT_SECURITY_PRIORITY = 50_000;
 
   /** The first of six priorities of the app "segments" in its own table. */
   public static final int SEGMENT_PRIORITY = 65_530;

@@ -59,11 +59,12 @@ public final class EthernetHeader {
   }
 
   /**
-   * Returns whether the address is one of {@code 01:80:c2:00:00:00} to {@code 0f}, which no bridge
-   * forwards (IEEE 802.1Q, table 8-1).
+   * Returns whether the address is one of {@code 01:80:c2:00:00:01} to {@code 0f}, which no bridge
+   * forwards (IEEE 802.1Q, table 8-1). BPDUs, whose address ends in {@code 00}, are forwarded, so
+   * that other switches can find the loops that lead through ours.
    */
   public static boolean isLinkLocal(long address) {
-    return address >>> 4 == 0x0180_c200_000L;
+    return address >>> 4 == 0x0180_c200_000L && (address & 0xf) != 0;
   }
 
   /** Returns whether a frame of any length belongs to link discovery: LLDP or BDDP. */

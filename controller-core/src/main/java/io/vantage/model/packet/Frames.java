@@ -56,6 +56,11 @@ public final class Frames {
     return address.value() >>> 24 == CONTROLLER.value() >>> 24;
   }
 
+  /** Returns the same test as a condition on a field. */
+  public static MatchField isOwn(Field field) {
+    return field.is(CONTROLLER.value() >>> 24 << 24, 0xffff_ff00_0000L);
+  }
+
   /**
    * Returns a frame with any payload.
    *

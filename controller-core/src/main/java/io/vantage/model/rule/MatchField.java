@@ -22,6 +22,7 @@ import java.util.Optional;
  */
 public record MatchField(Field field, long high, long value, long highMask, long mask) {
   public static final MatchField IPV4 = Field.ETH_TYPE.is(0x0800);
+  public static final MatchField UNICAST = Field.ETH_DST.is(0, 1L << 40);
   public static final MatchField ARP = Field.ETH_TYPE.is(0x0806);
   public static final MatchField IPV6 = Field.ETH_TYPE.is(0x86dd);
   public static final MatchField MPLS = Field.ETH_TYPE.is(0x8847);

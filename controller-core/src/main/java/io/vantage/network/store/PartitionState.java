@@ -110,6 +110,8 @@ final class PartitionState {
     register(25, NetworkCommand.UpdateLink.class, c -> topology.updateLink(c.link()));
     register(26, NetworkCommand.RemoveLink.class, c -> topology.removeLink(c.link()));
     register(27, NetworkCommand.UpdateHost.class, c -> topology.updateHost(c.host()));
+    register(
+        139, NetworkCommand.UpdateHostAtSwitch.class, c -> topology.updateHostAtSwitch(c.host()));
     register(28, NetworkCommand.RemoveHost.class, topology::removeHost);
     register(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
     register(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));

@@ -137,7 +137,8 @@ final class SwitchCopies {
       draft.set(
           key,
           visible(machines, store -> store.host(key), SwitchCopies::switchOf)
-              .max(HostKey.BY_SIGHTING));
+              .sorted(HostKey.BY_SIGHTING.reversed())
+              .toList());
     }
     for (DatapathId id : switches) {
       draft.set(

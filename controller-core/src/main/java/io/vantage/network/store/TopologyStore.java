@@ -18,9 +18,11 @@ import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.PortChanged;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.SwitchState;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,7 +42,9 @@ final class TopologyStore {
   /** The offset that is added to the Raft term to form each switch's OpenFlow generation ID. */
   final Map<DatapathId, Long> generationOffsets = new ConcurrentHashMap<>();
 
-  private final ConcurrentSkipListMap<HostKey, Host> hosts = new ConcurrentSkipListMap<>();
+  /** The entries of each host, the latest first. A switch has at most one of them. */
+  private final ConcurrentSkipListMap<HostKey, List<Host>> hosts = new ConcurrentSkipListMap<>();
+
   private final Map<DatapathId, Set<HostKey>> hostsBySwitch = new ConcurrentHashMap<>();
   private final SwitchCopies changes;
   private final Consumer<NetworkEvent> events;
@@ -52,21 +56,24 @@ final class TopologyStore {
 
   /** Returns the hosts by MAC address, then VLAN. */
   Collection<Host> hosts() {
-    return hosts.values();
+    return hosts.values().stream().flatMap(List::stream).toList();
   }
 
   /** Returns the hosts at a switch, by MAC address, then VLAN. */
   List<Host> hostsAt(DatapathId dpid) {
     return hostsBySwitch.getOrDefault(dpid, Set.of()).stream()
         .sorted()
-        .flatMap(key -> host(key).stream())
+        .flatMap(key -> hostAt(dpid, key).stream())
         .toList();
   }
 
-  /** Returns a collection with the host, or an empty one. */
-  Collection<Host> host(HostKey key) {
-    Host host = hosts.get(key);
-    return host == null ? List.of() : List.of(host);
+  /** Returns the entries of a host, the latest first. */
+  List<Host> host(HostKey key) {
+    return hosts.getOrDefault(key, List.of());
+  }
+
+  private Optional<Host> hostAt(DatapathId dpid, HostKey key) {
+    return host(key).stream().filter(host -> host.location().dpid().equals(dpid)).findFirst();
   }
 
   /** Returns a collection with the switch, or an empty one. */
@@ -179,10 +186,21 @@ final class TopologyStore {
    * are merged, because replicas may have seen different ones.
    */
   void updateHost(Host reported) {
+    HostKey key = HostKey.of(reported);
+    update(
+        hostAt(reported.location().dpid(), key).or(() -> host(key).stream().findFirst()), reported);
+  }
+
+  /** Does the same, but leaves the host's entries at other switches alone. */
+  void updateHostAtSwitch(Host reported) {
+    update(hostAt(reported.location().dpid(), HostKey.of(reported)), reported);
+  }
+
+  private void update(Optional<Host> entry, Host reported) {
     ConnectPoint location = reported.location();
     DatapathId id = location.dpid();
     SwitchState at = requireSwitch(id, "host %s at unknown switch %s", reported.mac(), id);
-    Host old = hosts.get(HostKey.of(reported));
+    Host old = entry.orElse(null);
     boolean known = old != null && old.location().equals(location);
     boolean portExists = known || at.ports().containsKey(location);
     rejectUnless(portExists, "host %s at unknown port %s", reported.mac(), location);
@@ -191,37 +209,49 @@ final class TopologyStore {
       host = host.withSinceMillis(Math.max(old.sinceMillis(), reported.sinceMillis()));
     }
     if (old == null || HostKey.BY_SIGHTING.compare(host, old) >= 0) {
-      put(host);
+      put(entry, host);
     }
   }
 
   void removeAddresses(NetworkCommand.RemoveAddresses remove) {
-    Host old = hosts.get(new HostKey(remove.mac(), remove.vlan()));
-    if (old != null && old.location().equals(remove.location())) {
-      put(old.withAddresses(difference(old.addresses(), remove.addresses())));
-    }
+    hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
+        .filter(old -> old.location().equals(remove.location()))
+        .ifPresent(
+            old ->
+                put(
+                    Optional.of(old),
+                    old.withAddresses(difference(old.addresses(), remove.addresses()))));
   }
 
-  private void put(Host host) {
-    Host old = store(host);
-    if (!host.equals(old)) {
+  private void put(Optional<Host> old, Host host) {
+    if (!old.equals(Optional.of(host))) {
+      store(old, host);
       changes.changed(HostKey.of(host));
-      ConnectPoint before = old == null ? host.location() : old.location();
-      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, before));
+      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, old.orElse(host).location()));
     }
   }
 
-  /** Stores a host without an event. Returns its previous entry, or null. */
-  private Host store(Host host) {
+  /** Adds or replaces an entry in one step, without an event. */
+  private void store(Optional<Host> old, Host host) {
     HostKey key = HostKey.of(host);
-    Host old = hosts.put(key, host);
-    hostsBySwitch
-        .computeIfAbsent(host.location().dpid(), first -> ConcurrentHashMap.newKeySet())
-        .add(key);
-    if (old != null && !old.location().dpid().equals(host.location().dpid())) {
-      removeFromIndex(old);
-    }
-    return old;
+    DatapathId dpid = host.location().dpid();
+    List<Host> entries = new ArrayList<>(host(key));
+    old.ifPresent(entries::remove);
+    entries.add(host);
+    entries.sort(HostKey.BY_SIGHTING.reversed());
+    hosts.put(key, List.copyOf(entries));
+    hostsBySwitch.computeIfAbsent(dpid, first -> ConcurrentHashMap.newKeySet()).add(key);
+    old.filter(before -> !before.location().dpid().equals(dpid)).ifPresent(this::removeFromIndex);
+  }
+
+  private void delete(Host host) {
+    hosts.compute(
+        HostKey.of(host),
+        (key, entries) ->
+            entries.size() == 1
+                ? null
+                : entries.stream().filter(other -> !other.equals(host)).toList());
+    removeFromIndex(host);
   }
 
   private void removeFromIndex(Host host) {
@@ -233,12 +263,9 @@ final class TopologyStore {
   }
 
   void removeHost(NetworkCommand.RemoveHost remove) {
-    Host old = hosts.get(new HostKey(remove.mac(), remove.vlan()));
-    if (old != null
-        && old.location().dpid().equals(remove.dpid())
-        && old.sinceMillis() <= remove.sinceMillis()) {
-      forget(old);
-    }
+    hostAt(remove.dpid(), new HostKey(remove.mac(), remove.vlan()))
+        .filter(old -> old.sinceMillis() <= remove.sinceMillis())
+        .ifPresent(this::forget);
   }
 
   void raiseGeneration(DatapathId dpid, long observed, long term) {
@@ -261,8 +288,7 @@ final class TopologyStore {
   void drop(DatapathId dpid) {
     switches.remove(dpid);
     generationOffsets.remove(dpid);
-    hostsBySwitch.getOrDefault(dpid, Set.of()).forEach(hosts::remove);
-    hostsBySwitch.remove(dpid);
+    hostsAt(dpid).forEach(this::delete);
   }
 
   /** Restores a value of a snapshot or of a copied switch, without checks or events. */
@@ -270,12 +296,8 @@ final class TopologyStore {
     switches.put(state.sw().id(), state);
   }
 
-  /** Restores a host, unless it was seen later elsewhere. */
   void restore(Host host) {
-    Host known = hosts.get(HostKey.of(host));
-    if (known == null || HostKey.BY_SIGHTING.compare(known, host) < 0) {
-      store(host);
-    }
+    store(hostAt(host.location().dpid(), HostKey.of(host)), host);
   }
 
   void restore(Snapshots.Generation generation) {
@@ -341,8 +363,7 @@ final class TopologyStore {
   }
 
   private void forget(Host host) {
-    hosts.remove(HostKey.of(host));
-    removeFromIndex(host);
+    delete(host);
     changes.changed(HostKey.of(host));
     events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
   }

@@ -27,9 +27,13 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
           .thenComparing(InetAddress::getAddress, Arrays::compare);
 
   static final HostTable EMPTY =
-      new HostTable(TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER), TreePMap.empty());
+      new HostTable(0, TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER), TreePMap.empty());
 
-  final TreePMap<HostKey, Host> byKey;
+  /** The entries of each host, one for each LAN, the latest first. */
+  final TreePMap<HostKey, List<Host>> byKey;
+
+  private final int size;
+
   private final TreePMap<InetAddress, TreePSet<HostKey>> byAddress;
   private final TreePMap<ConnectPoint, TreePSet<HostKey>> byLocation;
 
@@ -37,9 +41,11 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   private final Supplier<List<Host>> sorted = Suppliers.memoize(this::sort);
 
   private HostTable(
-      TreePMap<HostKey, Host> byKey,
+      int size,
+      TreePMap<HostKey, List<Host>> byKey,
       TreePMap<InetAddress, TreePSet<HostKey>> byAddress,
       TreePMap<ConnectPoint, TreePSet<HostKey>> byLocation) {
+    this.size = size;
     this.byKey = byKey;
     this.byAddress = byAddress;
     this.byLocation = byLocation;
@@ -49,33 +55,37 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   static HostTable of(Collection<Host> hosts) {
     HostTable table = EMPTY;
     for (Host host : hosts.stream().sorted(HostKey.BY_SIGHTING).toList()) {
-      table = table.with(host);
+      table = table.with(HostKey.of(host), List.of(host));
     }
     return table;
   }
 
-  /** Returns a table with this host added or replaced, or the same table if nothing changes. */
-  HostTable with(Host host) {
-    HostKey key = HostKey.of(host);
-    if (host.equals(byKey.get(key))) {
+  /** Returns a table in which a host has these entries, or the same table if nothing changes. */
+  HostTable with(HostKey key, List<Host> entries) {
+    List<Host> old = entriesOf(key);
+    if (entries.equals(old)) {
       return this;
     }
-    HostTable others = without(key);
+    TreePMap<InetAddress, TreePSet<HostKey>> addresses = byAddress;
+    TreePMap<ConnectPoint, TreePSet<HostKey>> locations = byLocation;
+    for (Host host : old) {
+      addresses = minus(addresses, host.addresses(), key);
+      locations = minus(locations, Set.of(host.location()), key);
+    }
+    for (Host host : entries) {
+      addresses = plus(addresses, host.addresses(), key);
+      locations = plus(locations, Set.of(host.location()), key);
+    }
     return new HostTable(
-        byKey.plus(key, host),
-        plus(others.byAddress, host.addresses(), key),
-        plus(others.byLocation, Set.of(host.location()), key));
+        size - old.size() + entries.size(),
+        entries.isEmpty() ? byKey.minus(key) : byKey.plus(key, entries),
+        addresses,
+        locations);
   }
 
-  HostTable without(HostKey key) {
-    Host old = byKey.get(key);
-    if (old == null) {
-      return this;
-    }
-    return new HostTable(
-        byKey.minus(key),
-        minus(byAddress, old.addresses(), key),
-        minus(byLocation, Set.of(old.location()), key));
+  List<Host> entriesOf(HostKey key) {
+    List<Host> entries = byKey.get(key);
+    return entries == null ? List.of() : entries;
   }
 
   private static <T> TreePMap<T, TreePSet<HostKey>> plus(
@@ -89,23 +99,30 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   private static <T> TreePMap<T, TreePSet<HostKey>> minus(
       TreePMap<T, TreePSet<HostKey>> index, Set<T> indexKeys, HostKey key) {
     for (T indexKey : indexKeys) {
-      TreePSet<HostKey> others = index.get(indexKey).minus(key);
+      TreePSet<HostKey> others = index.getOrDefault(indexKey, TreePSet.empty()).minus(key);
       index = others.isEmpty() ? index.minus(indexKey) : index.plus(indexKey, others);
     }
     return index;
   }
 
   List<Host> having(InetAddress address) {
-    return byAddress.getOrDefault(address, TreePSet.empty()).stream().map(byKey::get).toList();
+    return byAddress.getOrDefault(address, TreePSet.empty()).stream()
+        .flatMap(key -> entriesOf(key).stream())
+        .filter(host -> host.addresses().contains(address))
+        .toList();
   }
 
   List<Host> having(MacAddress mac) {
-    return List.copyOf(
-        byKey.subMap(new HostKey(mac, 0), new HostKey(mac, Integer.MAX_VALUE)).values());
+    return byKey.subMap(new HostKey(mac, 0), new HostKey(mac, Integer.MAX_VALUE)).values().stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   List<Host> at(ConnectPoint port) {
-    return byLocation.getOrDefault(port, TreePSet.empty()).stream().map(byKey::get).toList();
+    return byLocation.getOrDefault(port, TreePSet.empty()).stream()
+        .flatMap(key -> entriesOf(key).stream())
+        .filter(host -> host.location().equals(port))
+        .toList();
   }
 
   /** Returns the keys of the hosts at any port of a switch. */
@@ -119,7 +136,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   }
 
   private List<Host> sort() {
-    return List.copyOf(byKey.values());
+    return byKey.values().stream().flatMap(List::stream).toList();
   }
 
   @Override
@@ -129,6 +146,6 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
 
   @Override
   public int size() {
-    return byKey.size();
+    return size;
   }
 }

@@ -4,19 +4,29 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.ForwardingSortedSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jgrapht.alg.util.UnionFind;
 
 /** An immutable sorted set of links that can be searched by the switch at either end. */
 final class LinkTable extends ForwardingSortedSet<Link> {
   private final NavigableSet<Link> links;
   private final Supplier<NavigableSet<Link>> reversed;
+
+  /** Maps each switch with a link to one representative switch of its connected component. */
+  private final Supplier<Map<DatapathId, DatapathId>> components =
+      Suppliers.memoize(this::components);
 
   /**
    * Creates a table.
@@ -42,6 +52,22 @@ final class LinkTable extends ForwardingSortedSet<Link> {
 
   List<Link> to(DatapathId dpid) {
     return from(dpid, reversed.get()).stream().map(Link::reversed).toList();
+  }
+
+  boolean areJoined(DatapathId one, DatapathId other) {
+    return one.equals(other)
+        || components
+            .get()
+            .getOrDefault(one, one)
+            .equals(components.get().getOrDefault(other, other));
+  }
+
+  private Map<DatapathId, DatapathId> components() {
+    Set<DatapathId> linked = new HashSet<>();
+    links.forEach(link -> Collections.addAll(linked, link.from().dpid(), link.to().dpid()));
+    UnionFind<DatapathId> components = new UnionFind<>(linked);
+    links.forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
+    return Maps.toMap(linked, components::find);
   }
 
   boolean hasLinkFrom(ConnectPoint port) {

@@ -1,6 +1,7 @@
 package io.vantage.network.topology;
 
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.vantage.model.ConnectPoint;
@@ -29,7 +30,8 @@ import java.util.function.Predicate;
  * @param links the directed links between ports that are up. Links of a disconnected switch are
  *     included, because it may still forward, and its neighbours' ports must not be mistaken for
  *     edge ports.
- * @param hosts the hosts, sorted by MAC address and VLAN, each at its latest location
+ * @param hosts the hosts, sorted by MAC address and VLAN, each at its latest location. If a MAC
+ *     address is used in several {@linkplain #areJoined LANs}, it has an entry in each
  */
 public record Topology(
     long version,
@@ -49,7 +51,42 @@ public record Topology(
 
   /** Returns the host with this key, if known. */
   public Optional<Host> host(HostKey key) {
-    return Optional.ofNullable(((HostTable) hosts).byKey.get(key));
+    return Optional.ofNullable(Iterables.getFirst(entriesOf(key), null));
+  }
+
+  /**
+   * Returns the host with this key as a switch sees it: the one in its own LAN, or else the latest
+   * one.
+   */
+  public Optional<Host> hostSeenFrom(DatapathId dpid, HostKey key) {
+    List<Host> entries = entriesOf(key);
+    return entries.size() < 2
+        ? Optional.ofNullable(Iterables.getFirst(entries, null))
+        : entries.stream()
+            .filter(host -> areJoined(dpid, host.location().dpid()))
+            .findFirst()
+            .or(() -> host(key));
+  }
+
+  /**
+   * Returns the stored entry for a host that has been seen, which may have another location and
+   * other addresses.
+   */
+  public Optional<Host> entryOf(Host seen) {
+    return hostSeenFrom(seen.location().dpid(), HostKey.of(seen));
+  }
+
+  /** Returns the hosts with this key, one for each LAN, the latest first. */
+  public List<Host> entriesOf(HostKey key) {
+    return ((HostTable) hosts).entriesOf(key);
+  }
+
+  /**
+   * Returns whether links join two switches. Otherwise they are in separate LANs, which may use the
+   * same addresses.
+   */
+  public boolean areJoined(DatapathId one, DatapathId other) {
+    return ((LinkTable) links).areJoined(one, other);
   }
 
   /** Returns a host that has this address, if one is known. A host without a VLAN is preferred. */
@@ -106,6 +143,11 @@ public record Topology(
   public boolean isUp(ConnectPoint location) {
     Port port = ports.get(location);
     return port != null && port.up();
+  }
+
+  /** Returns whether the port is up, and its switch is connected. */
+  public boolean isInService(ConnectPoint location) {
+    return isUp(location) && switches.get(location.dpid()).connected();
   }
 
   /** Returns the same topology with only some of its links. */

@@ -13,6 +13,7 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,38 @@ public final class TopologyDraft {
   private LinkTable linkTable = LinkTable.of(links);
   private HostTable hosts = HostTable.EMPTY;
 
+  /**
+   * The hosts that are stored at several switches, the latest entry first. The links decide which
+   * entries count.
+   */
+  private final Map<HostKey, List<Host>> atSeveralSwitches = new HashMap<>();
+
+  private LinkTable linksOfLastBuild = linkTable;
+
   public Topology build(long version) {
+    if (linkTable != linksOfLastBuild) {
+      linksOfLastBuild = linkTable;
+      atSeveralSwitches.forEach(this::showLatestOfEachLan);
+    }
     return new Topology(version, switches, ports, linkTable, hosts);
   }
 
-  /** Sets or removes a host. */
-  public void set(HostKey key, Optional<Host> host) {
-    hosts = host.map(hosts::with).orElseGet(() -> hosts.without(key));
+  private void showLatestOfEachLan(HostKey key, List<Host> entries) {
+    List<Host> shown = new ArrayList<>();
+    for (Host entry : entries) {
+      if (shown.stream()
+          .noneMatch(
+              later -> linkTable.areJoined(later.location().dpid(), entry.location().dpid()))) {
+        shown.add(entry);
+      }
+    }
+    hosts = hosts.with(key, List.copyOf(shown));
+  }
+
+  /** Sets all stored entries of a host, which may be none. The latest must come first. */
+  public void set(HostKey key, List<Host> entries) {
+    atSeveralSwitches.compute(key, (same, before) -> entries.size() > 1 ? entries : null);
+    showLatestOfEachLan(key, entries);
   }
 
   /** Sets or removes a switch with its ports and the links that start there. */

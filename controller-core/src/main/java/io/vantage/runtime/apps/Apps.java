@@ -102,7 +102,10 @@ public final class Apps implements AutoCloseable {
     this.requests =
         new PacketRequests(
             app -> new AppRuntime(app, Isolation.NONE, this, time, contextFactory),
-            () -> running.stream().anyMatch(Apps::forwards));
+            stage ->
+                stage == Stage.FLOOD
+                    ? runtime(stage.owner()).isPresent()
+                    : running.stream().anyMatch(Apps::forwards));
   }
 
   /** Returns the key of an app's settings in the configuration that the cluster shares. */
@@ -300,7 +303,9 @@ public final class Apps implements AutoCloseable {
    */
   private boolean isInTransit(PacketIn packet, AppRuntime app) {
     return PacketRequests.isResumed(packet)
-        || (packet.reason() == PacketIn.NO_MATCH
+        || ((packet.reason() == PacketIn.NO_MATCH
+                || packet.table() == Stage.DESTINATIONS.ordinal()
+                || packet.table() == Stage.FLOOD.ordinal())
             && runtime(Stage.DESTINATIONS.owner()).isPresent()
             && !app.context.paths().isEntry(packet.receivedAt()));
   }

@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -49,19 +48,19 @@ public final class PacketRequests implements AutoCloseable {
   private final List<Request> requests = new CopyOnWriteArrayList<>();
   final AppRuntime runtime;
   private final AppContext context;
-  private final BooleanSupplier anAppForwards;
+  private final Predicate<Stage> isForwarded;
   private volatile Optional<RuleReconciler> reconciler = Optional.empty();
 
-  private record Request(Match match, Predicate<DatapathId> switches) {}
+  private record Request(Stage stage, Match match, Predicate<DatapathId> switches) {}
 
   /**
    * Creates the registry, which runs like a hidden app.
    *
-   * @param anAppForwards whether a built-in app forwards. Otherwise the packets reach the
-   *     controller anyway, and need no rules
+   * @param isForwarded whether a built-in app forwards the packets of a stage. Otherwise the
+   *     packets reach the controller anyway, and need no rules
    */
-  PacketRequests(Function<App, AppRuntime> runtimes, BooleanSupplier anAppForwards) {
-    this.anAppForwards = anAppForwards;
+  PacketRequests(Function<App, AppRuntime> runtimes, Predicate<Stage> isForwarded) {
+    this.isForwarded = isForwarded;
     this.runtime =
         runtimes.apply(
             new App() {
@@ -95,8 +94,8 @@ public final class PacketRequests implements AutoCloseable {
             }));
   }
 
-  NetworkView.Subscription add(Match match, Predicate<DatapathId> switches) {
-    Request request = new Request(match, switches);
+  NetworkView.Subscription add(Stage stage, Match match, Predicate<DatapathId> switches) {
+    Request request = new Request(stage, match, switches);
     requests.add(request);
     update();
     return () -> {
@@ -127,18 +126,21 @@ public final class PacketRequests implements AutoCloseable {
     Set<FlowRule> rules = new LinkedHashSet<>();
     for (Request request : requests) {
       // Only a rule of the app itself can give a packet metadata, and that rule can send it too.
-      if (anAppForwards.getAsBoolean()
+      if (isForwarded.test(request.stage)
+          && (request.stage == Stage.FORWARDING || sw.hasOvsExtensions())
           && request.switches.test(sw.id())
           && request.match.get(Field.METADATA).isEmpty()) {
         topology.portsOf(sw.id()).stream()
             .filter(port -> context.paths().isEntry(port.connectPoint()))
-            .forEach(port -> rule(sw, request.match, port.number()).ifPresent(rules::add));
+            .forEach(
+                port ->
+                    rule(sw, request.stage, request.match, port.number()).ifPresent(rules::add));
       }
     }
     return List.copyOf(rules);
   }
 
-  private static Optional<FlowRule> rule(SwitchInfo sw, Match requested, int port) {
+  private static Optional<FlowRule> rule(SwitchInfo sw, Stage stage, Match requested, int port) {
     // If the switch cannot resume a packet, the packet skips all rules below this one.
     int priority =
         sw.hasOvsExtensions() ? TableLayout.REQUEST_PRIORITY : TableLayout.FORWARDING_PRIORITY + 1;
@@ -150,7 +152,7 @@ public final class PacketRequests implements AutoCloseable {
             any ->
                 DesiredRules.rule(
                         sw,
-                        Stage.FORWARDING,
+                        stage,
                         priority,
                         sw.hasOvsExtensions() ? match.and(NOT_RESUMED) : match,
                         Purpose.plumbing("packets that an app has requested"))
@@ -177,7 +179,7 @@ public final class PacketRequests implements AutoCloseable {
         .filter(each -> each.field().compareTo(Field.REG0) >= 0)
         .forEach(register -> actions.add(new Action.SetField(register)));
     actions.add(new Action.SetField(Field.METADATA.is(metadata(packet) | TableLayout.RESUMED_BIT)));
-    actions.add(new Action.Resubmit(sw.table(Stage.FORWARDING)));
+    actions.add(new Action.Resubmit(Math.min(packet.table(), sw.table(Stage.DESTINATIONS))));
     return from.packetOut(packet, actions);
   }
 

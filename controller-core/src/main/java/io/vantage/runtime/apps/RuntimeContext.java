@@ -16,17 +16,20 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
+import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Meter;
 import io.vantage.network.Confirmations;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateMap;
 import io.vantage.network.store.NetworkCommands;
@@ -167,7 +170,13 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public NetworkView.Subscription requestPackets(Match match, Predicate<DatapathId> onSwitches) {
-    return registrations.track(app.apps.requests.add(match, onSwitches));
+    return registrations.track(app.apps.requests.add(Stage.FORWARDING, match, onSwitches));
+  }
+
+  @Override
+  public void requestUnmatchedPackets(Predicate<DatapathId> onSwitches) {
+    registrations.track(
+        app.apps.requests.add(Stage.FLOOD, Match.of(MatchField.UNICAST), onSwitches));
   }
 
   @Override
@@ -427,6 +436,12 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public CompletableFuture<Boolean> confirm(Host host, InetAddress address) {
     return app.forApp(probes.confirm(host, address));
+  }
+
+  @Override
+  public void reportBlocked(ConnectPoint port, String message) {
+    PortAlarm.raise(PortAlarm.Kind.BLOCKED, port, message, view, clock().millis())
+        .ifPresent(commits::submit);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vantage.runtime.flooding;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.PortNumbers;
+import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.FloodTree;
 import io.vantage.path.Paths;
@@ -45,7 +46,11 @@ public record Edges(
   public boolean isNewPortOf(MacAddress mac, int vlan, ConnectPoint port) {
     return isUndecided(port)
         && paths.isEdge(port)
-        && topology.get().host(mac, vlan).filter(host -> !isUp(host.location())).isPresent();
+        && topology
+            .get()
+            .hostSeenFrom(port.dpid(), new HostKey(mac, vlan))
+            .filter(host -> !isUp(host.location()))
+            .isPresent();
   }
 
   /** Returns whether the port has links that cross an unmanaged switch. */

@@ -5,10 +5,12 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
+import io.vantage.model.Port;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.RemoveHost;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
@@ -17,6 +19,7 @@ import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.flooding.Edges;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Removes hosts that no longer answer. Each host on a switch that this replica leads is probed once
@@ -53,7 +57,7 @@ public final class HostAging {
   private final MasteredSwitches switches;
   private final Edges edges;
   private final HostProbes probes;
-  private final HostLearning hosts;
+
   private final LongSupplier nanoTime;
 
   /** The number of consecutive rounds without a reply. */
@@ -63,11 +67,14 @@ public final class HostAging {
   private final Queue<HostKey> unplugged = EvictingQueue.create(MAX_UNPLUGGED);
 
   /** The packets that a silent host had sent at the last check. */
-  private final Map<HostKey, Long> packetsSent = new ConcurrentHashMap<>();
+  private final Map<Key, Long> packetsSent = new ConcurrentHashMap<>();
 
   /** The counters of the rules, which are read from a switch at most once per round. */
   private final Map<DatapathId, CompletableFuture<List<FlowCounters>>> counters =
       new ConcurrentHashMap<>();
+
+  /** The MAC addresses that deleted ports have had, while hosts are still known there. */
+  private final Map<ConnectPoint, MacAddress> deletedPorts = new HashMap<>();
 
   private List<Host> hostsOfRound = List.of();
   private int nextIndex;
@@ -78,13 +85,12 @@ public final class HostAging {
       MasteredSwitches switches,
       Edges edges,
       HostProbes probes,
-      HostLearning hosts,
       LongSupplier nanoTime) {
     this.network = network;
     this.switches = switches;
     this.edges = edges;
     this.probes = probes;
-    this.hosts = hosts;
+
     this.nanoTime = nanoTime;
     this.nextRoundNanos = nanoTime.getAsLong() + ROUND.toNanos();
   }
@@ -98,9 +104,13 @@ public final class HostAging {
   }
 
   /** Identifies one address of a host. The address is empty for a host that cannot be probed. */
-  private record Key(MacAddress mac, int vlan, Optional<InetAddress> address) {
+  private record Key(HostKey host, DatapathId dpid, Optional<InetAddress> address) {
     static Key of(Host host, InetAddress address) {
-      return new Key(host.mac(), host.vlan(), Optional.of(address));
+      return new Key(HostKey.of(host), host.location().dpid(), Optional.of(address));
+    }
+
+    static Key of(Host host) {
+      return new Key(HostKey.of(host), host.location().dpid(), Optional.empty());
     }
   }
 
@@ -111,6 +121,7 @@ public final class HostAging {
   public void portChanged(NetworkEvent.PortChanged changed) {
     Topology topology = network.view().topology();
     ConnectPoint port = changed.port().connectPoint();
+    forgetHostsIfReplaced(changed, topology.hostsAt(port));
     if (!topology.isUp(port)) {
       topology.hostsAt(port).forEach(host -> unplugged.add(HostKey.of(host)));
       return;
@@ -129,6 +140,22 @@ public final class HostAging {
     }
   }
 
+  /**
+   * A deleted port keeps its hosts, because it may return. They go if another port takes its
+   * number.
+   */
+  private void forgetHostsIfReplaced(NetworkEvent.PortChanged changed, List<Host> hosts) {
+    Port port = changed.port();
+    MacAddress before = deletedPorts.remove(port.connectPoint());
+    if (changed.change() == NetworkEvent.Change.REMOVED) {
+      deletedPorts.put(port.connectPoint(), port.mac());
+    } else if (before != null
+        && !before.equals(port.mac())
+        && switches.masters.remote(port.dpid()).isEmpty()) {
+      hosts.forEach(host -> network.submit(new RemoveHost(host)));
+    }
+  }
+
   /** Probes the next hosts of the round. Must be called once a second. */
   public void tick() {
     if (nextIndex == hostsOfRound.size() && !beginRound()) {
@@ -139,7 +166,7 @@ public final class HostAging {
             hostsOfRound.size(), nextIndex + 1 + hostsOfRound.size() / (int) ROUND.toSeconds());
     for (int sent = 0; nextIndex < last && sent < MAX_PROBES_PER_TICK; nextIndex++) {
       Host scheduled = hostsOfRound.get(nextIndex);
-      sent += hosts.storedEntryOf(scheduled).map(this::check).orElse(0);
+      sent += network.view().topology().entryOf(scheduled).map(this::check).orElse(0);
     }
   }
 
@@ -151,13 +178,17 @@ public final class HostAging {
     Topology topology = network.view().topology();
     hostsOfRound = topology.hosts();
     counters.clear();
-    packetsSent.keySet().removeIf(key -> topology.host(key).isEmpty());
+    deletedPorts.keySet().removeIf(port -> topology.hostsAt(port).isEmpty());
+    Predicate<Key> isGone =
+        key ->
+            topology
+                .hostSeenFrom(key.dpid, key.host)
+                .filter(host -> host.location().dpid().equals(key.dpid) && isOnMasteredSwitch(host))
+                .isEmpty();
+    packetsSent.keySet().removeIf(isGone);
     nextIndex = 0;
     nextRoundNanos = now + ROUND.toNanos();
-    missedRounds
-        .keySet()
-        .removeIf(
-            key -> topology.host(key.mac, key.vlan).filter(this::isOnMasteredSwitch).isEmpty());
+    missedRounds.keySet().removeIf(isGone);
     return true;
   }
 
@@ -174,7 +205,7 @@ public final class HostAging {
       network.submit(new RemoveHost(host));
       return 0;
     }
-    Key unprobed = new Key(host.mac(), host.vlan(), Optional.empty());
+    Key unprobed = Key.of(host);
     if (host.addresses().isEmpty() || !edges.isEdge(host.location())) {
       if (missedRounds.merge(unprobed, 1, Integer::sum) >= UNPROBED_ROUNDS) {
         removeIfIdle(host);
@@ -198,7 +229,7 @@ public final class HostAging {
     if (gone.equals(host.addresses())) {
       removeIfIdle(host);
     } else if (!gone.isEmpty()) {
-      hosts.removeAddresses(host, gone);
+      network.submit(new NetworkCommand.RemoveAddresses(host, gone));
     }
   }
 
@@ -224,8 +255,7 @@ public final class HostAging {
                                   .mapToLong(FlowCounters::packets)
                                   .sum();
                           if (packets == 0
-                              || Objects.equals(
-                                  packetsSent.put(HostKey.of(host), packets), packets)) {
+                              || Objects.equals(packetsSent.put(Key.of(host), packets), packets)) {
                             network.submit(new RemoveHost(host));
                           }
                         }));

@@ -1,26 +1,21 @@
 package io.vantage.runtime.hosts;
 
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
-import io.vantage.model.packet.Frames;
 import io.vantage.network.Network;
-import io.vantage.network.NetworkCommand.RemoveAddresses;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.RemoveHost;
 import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.network.Receipt;
 import io.vantage.network.topology.HostKey;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.PortRateLimiter;
-import io.vantage.path.Paths;
 import io.vantage.runtime.delivery.PacketRouter;
-import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -51,25 +46,16 @@ public final class HostLearning {
   /** Maximum number of host addresses at one port. A host without an address counts as one. */
   static final int MAX_PER_PORT = 4_096;
 
-  /** The minimum time between two attempts of a host to take the same address from other hosts. */
-  private static final Duration CLAIM_INTERVAL = Duration.ofSeconds(10);
-
-  /** How many current owners of an address are probed when another host claims it. */
-  private static final int MAX_OWNERS_PROBED = 4;
-
   private static final Duration MOVE_INTERVAL = Duration.ofMillis(500);
   private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final int MAX_IN_FLIGHT = 16_384;
 
   private final Network network;
-  private final Paths paths;
-  private final PacketRouter router;
-  private final HostProbes probes;
+  private final AddressConflicts conflicts;
   private final ScheduledExecutorService timer;
   private final Clock clock;
   private final ExpiringSet<HostKey> recentlyMoved;
-  private final ExpiringSet<Claim> claims;
   private final PortRateLimiter rateLimiter;
 
   /** Ports whose hosts have changed since they were last counted. */
@@ -78,33 +64,51 @@ public final class HostLearning {
   /** The hosts with a command in flight, each with its latest report. Guarded by its own lock. */
   private final Map<HostKey, Host> inFlight = new HashMap<>();
 
-  private record Claim(HostKey host, InetAddress address) {}
-
   public HostLearning(
       Network network,
-      Paths paths,
       PacketRouter router,
       HostProbes probes,
       ScheduledExecutorService timer,
       TimeSource time) {
     this.network = network;
-    this.paths = paths;
-    this.router = router;
-    this.probes = probes;
+    this.conflicts = new AddressConflicts(network, router, probes, timer, time, this::learn);
     this.timer = timer;
     this.clock = time.clock();
     this.recentlyMoved = new ExpiringSet<>(MAX_IN_FLIGHT, MOVE_INTERVAL, time.nanoTime());
-    this.claims = new ExpiringSet<>(MAX_IN_FLIGHT, CLAIM_INTERVAL, time.nanoTime());
+
     this.rateLimiter = new PortRateLimiter("host updates", BURST, INTERVAL, time.nanoTime());
   }
 
+  /** Records a host that has sent a frame. */
   public void learn(Host reported) {
-    if (!HostProbes.isKnown(reported, network.view().topology())
-        && tryStart(
-            reported,
-            storedEntryOf(reported).filter(host -> mayFlap(reported, host)).isPresent())) {
-      submit(reported);
+    learn(reported, /* isProbeReply= */ false);
+  }
+
+  private void learn(Host reported, boolean isProbeReply) {
+    if (HostProbes.isKnown(reported, network.view().topology())) {
+      return;
     }
+    Optional<Host> known = storedEntryOf(reported);
+    // A reply that only returns a host must not cause the next probe, or duplicates would take
+    // turns for ever.
+    known
+        .filter(
+            host ->
+                !host.location().equals(reported.location())
+                    && network.view().topology().isInService(host.location()))
+        .filter(host -> !(isProbeReply && host.addresses().containsAll(reported.addresses())))
+        .ifPresent(host -> conflicts.checkMove(host, reported));
+    Host believed = conflicts.withoutDoubtfulAddresses(reported);
+    if (!HostProbes.isKnown(believed, network.view().topology())
+        && tryStart(believed, known.filter(host -> mayFlap(believed, host)).isPresent())) {
+      submit(believed);
+    }
+  }
+
+  /** Records a host that has answered a probe. */
+  public void learnFromProbe(Host reported) {
+    conflicts.answered(reported);
+    learn(reported, /* isProbeReply= */ true);
   }
 
   /**
@@ -119,9 +123,18 @@ public final class HostLearning {
             .containsAll(reported.addresses());
   }
 
-  /** Returns the current entry of the host in the topology. */
-  Optional<Host> storedEntryOf(Host reported) {
-    return network.view().topology().host(reported.mac(), reported.vlan());
+  /**
+   * Returns the entry that a report updates. A host at a working port of another LAN is another
+   * host.
+   */
+  private Optional<Host> storedEntryOf(Host reported) {
+    Topology topology = network.view().topology();
+    return topology
+        .entryOf(reported)
+        .filter(
+            known ->
+                topology.areJoined(known.location().dpid(), reported.location().dpid())
+                    || !topology.isInService(known.location()));
   }
 
   /**
@@ -149,10 +162,15 @@ public final class HostLearning {
 
   private void submit(Host reported) {
     Optional<Host> known = storedEntryOf(reported);
+    boolean isAlsoInOtherLans =
+        network.view().topology().entriesOf(HostKey.of(reported)).size()
+            > (known.isPresent() ? 1 : 0);
     long now = clock.millis();
     Host host =
         known.map(before -> merge(before, reported, now)).orElse(reported.withSinceMillis(now));
-    CompletableFuture<Receipt> update = network.submit(new UpdateHost(host));
+    CompletableFuture<Receipt> update =
+        network.submit(
+            isAlsoInOtherLans ? new NetworkCommand.UpdateHostAtSwitch(host) : new UpdateHost(host));
     known
         .filter(before -> !before.location().dpid().equals(host.location().dpid()))
         .ifPresent(before -> update.thenRun(() -> network.submit(new RemoveHost(before))));
@@ -168,7 +186,10 @@ public final class HostLearning {
                 finish(reported);
               }
             });
-    resolveConflicts(reported);
+    conflicts.checkAddresses(reported);
+    known
+        .filter(before -> !network.view().topology().isInService(before.location()))
+        .ifPresent(before -> conflicts.checkInherited(reported));
   }
 
   /**
@@ -228,51 +249,5 @@ public final class HostLearning {
 
   private static int addressCount(Host host) {
     return Math.max(1, host.addresses().size());
-  }
-
-  /**
-   * Handles a host that claims addresses of other hosts. A previous owner that no longer answers
-   * loses the address. The change is announced with a gratuitous ARP or an unsolicited
-   * advertisement, because other hosts would use their stale cache entries for half a minute or
-   * more.
-   *
-   * <p>An owner that answers keeps its address, because claims may be forged and routers share
-   * addresses. A host's claim is ignored if the same host has just made the same claim, because the
-   * address would otherwise flap between two hosts.
-   */
-  private void resolveConflicts(Host claimant) {
-    SetMultimap<Host, InetAddress> owners = LinkedHashMultimap.create();
-    for (InetAddress address : claimant.addresses()) {
-      List<Host> others =
-          network.view().topology().hostsWith(address).stream()
-              .filter(
-                  other -> other.vlan() == claimant.vlan() && !other.mac().equals(claimant.mac()))
-              .filter(other -> paths.areJoined(other.location().dpid(), claimant.location().dpid()))
-              .limit(MAX_OWNERS_PROBED)
-              .toList();
-      if (!others.isEmpty() && claims.add(new Claim(HostKey.of(claimant), address))) {
-        others.forEach(other -> owners.put(other, address));
-      }
-    }
-    for (Host other : owners.keySet()) {
-      probes
-          .releasedAddresses(other, owners.get(other))
-          .thenAccept(taken -> transferAddresses(taken, other, claimant));
-    }
-  }
-
-  private void transferAddresses(Set<InetAddress> addresses, Host from, Host to) {
-    removeAddresses(from, addresses);
-    for (InetAddress address : addresses) {
-      router.broadcast(Frames.announcement(to.mac(), address, to.vlan()), to.location());
-    }
-  }
-
-  /** Removes addresses from a host, unless it has moved. */
-  void removeAddresses(Host host, Set<InetAddress> addresses) {
-    storedEntryOf(host)
-        .filter(stored -> stored.location().equals(host.location()))
-        .filter(stored -> !Collections.disjoint(stored.addresses(), addresses))
-        .ifPresent(stored -> network.submit(new RemoveAddresses(stored, addresses)));
   }
 }

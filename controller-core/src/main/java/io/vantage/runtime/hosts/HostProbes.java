@@ -246,7 +246,7 @@ public final class HostProbes {
   /** Returns whether the host is known at this location, with at least these addresses. */
   public static boolean isKnown(Host seen, Topology topology) {
     return topology
-        .host(seen.mac(), seen.vlan())
+        .entryOf(seen)
         .filter(host -> host.location().equals(seen.location()))
         .filter(host -> host.addresses().containsAll(seen.addresses()))
         .isPresent();

@@ -37,7 +37,8 @@ public record ProbeReplyFilter(NetworkView view, PacketRouter router) {
     InetAddress address = Iterables.getOnlyElement(claim.addresses());
     Optional<Host> elsewhere =
         topology
-            .host(claim.mac(), claim.vlan())
+            .entryOf(claim)
+            .filter(host -> topology.areJoined(host.location().dpid(), reply.dpid()))
             .filter(
                 host ->
                     !host.location().equals(claim.location()) && topology.isUp(host.location()));

@@ -330,6 +330,13 @@ class NetworkStateMachineTest {
   void shouldShowAHostWhereItWasSeenLastWhicheverPartitionSaysSo() {
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 1, 100)));
     assertDone(P2, new NetworkCommand.UpdateHost(host(B, 2, 200)));
+    assertThat(view.topology().hosts())
+        .as("in separate LANs")
+        .containsExactly(host(B, 2, 200), host(A, 1, 100));
+
+    assertDone(
+        P1,
+        new NetworkCommand.UpdateLink(new Link(new ConnectPoint(A, 2), new ConnectPoint(B, 1))));
     assertThat(view.topology().hosts()).containsExactly(host(B, 2, 200));
 
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 3, 300)));

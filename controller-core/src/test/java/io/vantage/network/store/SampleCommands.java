@@ -80,7 +80,9 @@ final class SampleCommands {
         new SwitchInfo(SWITCH, OpenFlowVersion.OF_1_0, SwitchDescription.UNKNOWN, 1, false);
     return List.of(
         new NetworkCommand.DeclareSwitch(sw),
-        new NetworkCommand.UpdatePorts(SWITCH, List.of(), List.of(PortNumbers.LOCAL)));
+        new NetworkCommand.UpdatePorts(SWITCH, List.of(), List.of(PortNumbers.LOCAL)),
+        new NetworkCommand.UpdateHostAtSwitch(
+            new Host(MAC, 0, Set.of(), new ConnectPoint(SWITCH, 1), 1)));
   }
 
   private static List<NetworkCommand> conditional() {

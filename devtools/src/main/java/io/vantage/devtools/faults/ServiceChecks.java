@@ -12,8 +12,8 @@ import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
-import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.StateKey;
 import io.vantage.server.admin.Health;
 import io.vantage.southbound.Cookies;
@@ -64,7 +64,9 @@ final class ServiceChecks {
       }
       difference("links", ring.links(), view.topology().links()).ifPresent(problems::add);
       problems.addAll(ring.hosts.misplaced(view));
-      DampedPort.stored(view).forEach(each -> problems.add("port " + each.port() + " is damped"));
+      PortAlarm.stored(view)
+          .filter(each -> each.kind() == PortAlarm.Kind.DAMPED)
+          .forEach(each -> problems.add("port " + each.port() + " is damped"));
     }
     world.withoutDirectory.forEach(id -> problems.add(id + " runs without its directory"));
     return problems;

@@ -2,15 +2,17 @@ package io.vantage.openflow.discovery;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
-import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.openflow.session.SwitchContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +28,8 @@ final class FlapDamping {
   private static final int STABLE_ROUNDS = 2;
 
   /**
-   * The maximum number of {@link DampedPort} entries that are written to the replicated state in
-   * one round. The rest follow in later rounds.
+   * The maximum number of {@link PortAlarm} entries that are written to the replicated state in one
+   * round. The rest follow in later rounds.
    */
   private static final int MAX_WRITES_PER_ROUND = 100;
 
@@ -37,8 +39,7 @@ final class FlapDamping {
   /** For each port, the latest probe rounds in which it went down or its link went silent. */
   private final Map<Integer, Deque<Integer>> losses = new HashMap<>();
 
-  /** The wall-clock time at which each port was damped. */
-  private final Map<Integer, Long> damped = new HashMap<>();
+  private final Set<Integer> damped = new HashSet<>();
 
   private int round;
   private int writesInRound;
@@ -55,9 +56,9 @@ final class FlapDamping {
   void start() {
     losses.clear();
     damped.clear();
-    for (DampedPort each : DampedPort.all(view, context.clock().millis())) {
+    for (PortAlarm each : PortAlarm.damped(view, context.clock().millis())) {
       if (each.port().dpid().equals(context.dpid())) {
-        damped.put(each.port().port(), each.sinceMillis());
+        damped.add(each.port().port());
         losses.put(each.port().port(), new ArrayDeque<>(List.of(round)));
       }
     }
@@ -71,21 +72,20 @@ final class FlapDamping {
       rounds.remove();
     }
     boolean flaps = rounds.size() == FLAP_THRESHOLD && round - rounds.getFirst() <= WINDOW_ROUNDS;
-    if (flaps && damped.putIfAbsent(port, context.clock().millis()) == null) {
+    if (flaps && damped.add(port)) {
       LOG.warn("Port {} flaps, and is not used until it is stable", connectPoint(port));
       publish(port);
     }
   }
 
   boolean isDamped(int port) {
-    return damped.containsKey(port);
+    return damped.contains(port);
   }
 
   /** Returns whether either end of a link into this switch is damped. */
   boolean isDamped(Link link) {
     return isDamped(link.to().port())
-        || DampedPort.at(link.from(), view)
-            .filter(otherEnd -> otherEnd.isValid(context.clock().millis()))
+        || PortAlarm.at(PortAlarm.Kind.DAMPED, link.from(), view, context.clock().millis())
             .isPresent();
   }
 
@@ -93,22 +93,21 @@ final class FlapDamping {
   void endRound() {
     round++;
     writesInRound = 0;
-    damped.keySet().removeIf(port -> round - losses.get(port).getLast() > STABLE_ROUNDS);
+    damped.removeIf(port -> round - losses.get(port).getLast() > STABLE_ROUNDS);
     losses.values().removeIf(rounds -> round - rounds.getLast() > WINDOW_ROUNDS);
-    damped.keySet().forEach(this::publish);
-    DampedPort.stored(view)
+    damped.forEach(this::publish);
+    PortAlarm.stored(view)
         .filter(each -> each.port().dpid().equals(context.dpid()))
-        .filter(each -> !isDamped(each.port().port()))
+        .filter(each -> each.kind() == PortAlarm.Kind.DAMPED && !isDamped(each.port().port()))
         .forEach(each -> write(each.remove(view)));
   }
 
   private void publish(int port) {
-    long now = context.clock().millis();
-    if (DampedPort.at(connectPoint(port), view)
-        .filter(known -> Math.abs(now - known.renewedMillis()) < DampedPort.VALID_MILLIS / 2)
-        .isEmpty()) {
-      write(new DampedPort(connectPoint(port), damped.get(port), now).put(view));
-    }
+    String message =
+        "the port or its link flaps, and is not used until it is stable. Check the cable";
+    PortAlarm.raise(
+            PortAlarm.Kind.DAMPED, connectPoint(port), message, view, context.clock().millis())
+        .ifPresent(this::write);
   }
 
   private void write(NetworkCommand command) {

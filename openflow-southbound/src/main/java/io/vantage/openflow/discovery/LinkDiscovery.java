@@ -9,7 +9,9 @@ import io.vantage.model.LinkMedium;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.topology.Topology;
+import io.vantage.northbound.ExpiringSet;
 import io.vantage.openflow.session.Pacer;
 import io.vantage.runtime.flooding.DiscoveredPorts;
 import java.time.Clock;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -69,6 +72,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
   /** The number of BDDP probes that each port has received since its last direct probe. */
   private final Map<ConnectPoint, Integer> indirectProbes = new ConcurrentHashMap<>();
 
+  private final ExpiringSet<ConnectPoint> looped;
   private final AtomicLong version = new AtomicLong();
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
   private final ConcurrentMap<ConnectPoint, Long> upSince = new ConcurrentHashMap<>();
@@ -89,6 +93,9 @@ public final class LinkDiscovery implements DiscoveredPorts {
     this.clock = clock;
     this.random = random;
     this.interval = interval;
+    this.looped =
+        new ExpiringSet<>(
+            PORTS_PER_SECOND, MIN_ROUND, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
   }
 
   /**
@@ -257,6 +264,16 @@ public final class LinkDiscovery implements DiscoveredPorts {
   private void updateVersionIf(boolean hasChanged) {
     if (hasChanged) {
       version.incrementAndGet();
+    }
+  }
+
+  /** Raises an alarm about a port that receives its own probes, which may come in a storm. */
+  void reportLoopBehind(ConnectPoint port) {
+    if (looped.add(port)) {
+      String message =
+          "the port receives its own frames, so there is a loop behind it. Remove a cable there, or turn on STP";
+      PortAlarm.raise(PortAlarm.Kind.LOOP, port, message, network.view(), clock.millis())
+          .ifPresent(network::submit);
     }
   }
 

@@ -229,8 +229,11 @@ public final class SwitchDiscovery {
     long age = context.clock().millis() - probe.sentMillis();
     Link link = new Link(probe.from(), to);
     UpPort up = ports.get(to.port());
-    if (up == null || probe.from().equals(to)) {
-      // The port is down, or the probe returned to the port that sent it.
+    if (up == null) {
+      return;
+    }
+    if (probe.from().equals(to)) {
+      discovery.reportLoopBehind(to);
       return;
     }
     if (Math.abs(age) > CLOCK_TOLERANCE.toMillis() && !sightings.isKnown(link)) {

@@ -143,9 +143,36 @@ public final class SwitchReporter {
     check();
   }
 
+  /**
+   * Removes the links into deleted or replaced ports, and the hosts at replaced ones. That must
+   * come first, because the old ports are unknown once the new ones are reported. The switch at the
+   * other end of a link cannot do it, because it may be gone for ever.
+   */
+  private List<NetworkCommand> leftoversOfOldPorts(Topology topology) {
+    List<NetworkCommand> removals = new ArrayList<>();
+    topology.linksTo(sw.id()).stream()
+        .filter(
+            link ->
+                !ports.containsKey(link.to().port()) || isReplaced(topology.ports().get(link.to())))
+        .forEach(link -> removals.add(new NetworkCommand.RemoveLink(link)));
+    topology.portsOf(sw.id()).stream()
+        .filter(this::isReplaced)
+        .flatMap(port -> topology.hostsAt(port.connectPoint()).stream())
+        .forEach(host -> removals.add(new NetworkCommand.RemoveHost(host)));
+    return removals;
+  }
+
+  private boolean isReplaced(Port stored) {
+    return stored != null
+        && !ports.getOrDefault(stored.number(), stored).mac().equals(stored.mac());
+  }
+
   private List<NetworkCommand> changes(Topology topology) {
     DatapathId id = sw.id();
-    List<NetworkCommand> changes = new ArrayList<>();
+    List<NetworkCommand> changes = leftoversOfOldPorts(topology);
+    if (!changes.isEmpty()) {
+      return changes;
+    }
     boolean known = sw.equals(topology.switches().get(id));
     boolean hasManyPorts = ports.size() > PORTS_PER_COMMAND;
     if (!known || (reportAll && !hasManyPorts)) {

@@ -9,8 +9,8 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
-import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.names.Names;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.PortNumber;
@@ -153,10 +153,16 @@ public record Alarms(
   }
 
   private Stream<AlarmResponse> ofPorts() {
-    String flaps =
-        "the port or its link flaps, and is not used until it is stable. Check the cable";
-    return DampedPort.all(state.view(), System.currentTimeMillis()).stream()
-        .map(damped -> alarm(damped.port(), AlarmKind.DAMPED, damped.sinceMillis(), flaps));
+    return PortAlarm.active(state.view(), System.currentTimeMillis())
+        .map(
+            each ->
+                alarm(
+                    each.port(),
+                    AlarmKind.valueOf(each.kind().name()),
+                    each.sinceMillis(),
+                    each.kind() == PortAlarm.Kind.BLOCKED
+                        ? each.message()
+                        : state.names().insertInto(each.message())));
   }
 
   private static AlarmResponse alarm(Optional<DatapathId> dpid, AlarmKind kind, String message) {

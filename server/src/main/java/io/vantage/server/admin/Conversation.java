@@ -16,6 +16,7 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.GatewayMode;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.network.TraceApi.Reach;
@@ -357,8 +358,24 @@ public final class Conversation {
             : "It is not certain that %s can reach %s, because %s.";
     return new TraceVerdict(
         problem.outcome,
-        checks.names().insertInto(claim.formatted(from, to, problem.cause)),
+        checks.names().insertInto(claim.formatted(from, to, problem.cause)) + blockedPorts(),
         problem.at);
+  }
+
+  /** The frames that an app drops at a port cannot show a host's new address or location. */
+  private String blockedPorts() {
+    return PortAlarm.active(checks.hosts().state().view(), System.currentTimeMillis())
+        .filter(alarm -> alarm.kind() == PortAlarm.Kind.BLOCKED)
+        .findFirst()
+        .map(
+            alarm ->
+                checks
+                    .names()
+                    .insertInto(
+                        " Note that frames from "
+                            + alarm.port()
+                            + " are being blocked (see 'vantage alarm list')."))
+        .orElse("");
   }
 
   private TraceVerdict success(TestTraffic traffic) {

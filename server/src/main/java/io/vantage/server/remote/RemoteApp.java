@@ -1,6 +1,7 @@
 package io.vantage.server.remote;
 
 import io.vantage.apps.support.Neighbours;
+import io.vantage.model.DatapathId;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -72,15 +74,17 @@ final class RemoteApp {
     @Override
     public void start(AppContext context) {
       RemoteApp app = new RemoteApp(this, context);
-      lease.subscription().filters().stream()
-          .filter(filter -> !filter.match().equals(Match.ANY))
-          .forEach(
-              filter ->
-                  context.requestPackets(
-                      filter.match(),
-                      dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid)));
+      for (var filter : lease.subscription().filters()) {
+        Predicate<DatapathId> switches =
+            dpid -> filter.switches().isEmpty() || filter.switches().contains(dpid);
+        if (filter.match().equals(Match.ANY)) {
+          context.requestUnmatchedPackets(switches);
+        } else {
+          context.requestPackets(filter.match(), switches);
+        }
+      }
       Stream.of(PacketKind.values())
-          .filter(kind -> kind != PacketKind.COPY)
+          .filter(kind -> kind != PacketKind.COPY && kind != PacketKind.UNCHECKED)
           .forEach(kind -> context.onPacketIn(kind, app::handle));
       context.onError(refusal -> app.sendHome(new RemoteCalls.SwitchRefusal(name(), refusal)));
       if (lease.subscription().removals()) {

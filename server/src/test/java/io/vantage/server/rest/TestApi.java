@@ -34,7 +34,6 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.Assignment;
-import io.vantage.network.DampedPort;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.AssignSwitch;
@@ -46,6 +45,7 @@ import io.vantage.network.NetworkCommand.UpdateHost;
 import io.vantage.network.NetworkCommand.UpdateLink;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateKey;
 import io.vantage.network.store.LocalView;
@@ -389,7 +389,14 @@ public final class TestApi implements AutoCloseable {
 
   /** Raises an alarm about port 2 of the first switch. */
   public void raiseAlarm() {
-    submit(new DampedPort(new ConnectPoint(S1, 2), 1000, System.currentTimeMillis()).put(view));
+    submit(
+        new PortAlarm(
+                PortAlarm.Kind.DAMPED,
+                new ConnectPoint(S1, 2),
+                "the port or its link flaps",
+                1000,
+                System.currentTimeMillis())
+            .put(view));
   }
 
   /** Sets the status of a stored intent like the intents app. */

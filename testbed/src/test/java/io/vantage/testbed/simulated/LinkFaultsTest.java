@@ -12,10 +12,10 @@ import io.vantage.model.ConnectPoint;
 import io.vantage.model.Port;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.network.DampedPort;
 import io.vantage.network.NetworkEvent.Change;
 import io.vantage.network.NetworkEvent.LinkChanged;
 import io.vantage.network.NetworkView;
+import io.vantage.network.PortAlarm;
 import io.vantage.server.Controller;
 import io.vantage.simulator.Machine;
 import io.vantage.simulator.Simulation;
@@ -133,7 +133,9 @@ class LinkFaultsTest {
   }
 
   private static List<ConnectPoint> damped(NetworkView view) {
-    return DampedPort.all(view, System.currentTimeMillis()).stream().map(DampedPort::port).toList();
+    return PortAlarm.damped(view, System.currentTimeMillis()).stream()
+        .map(PortAlarm::port)
+        .toList();
   }
 
   private boolean everywhere(Predicate<NetworkView> condition) {

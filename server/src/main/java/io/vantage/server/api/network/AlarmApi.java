@@ -14,6 +14,8 @@ public interface AlarmApi {
   /** The kinds of alarms. */
   enum AlarmKind {
     DAMPED,
+    LOOP,
+    ADDRESS_CONFLICT,
     UNREACHABLE,
     DUPLICATE_ID,
     UNSUPPORTED_VERSION,
