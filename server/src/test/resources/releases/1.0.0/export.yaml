@@ -23,6 +23,8 @@ apps:
     running: false
   mirror:
     running: false
+  port-security:
+    running: false
   proxy-arp:
     running: false
   reactive:
