@@ -5,11 +5,12 @@ from __future__ import annotations
 import contextlib
 import itertools
 import subprocess
+import time
 from typing import Any
 
 import pytest
 from harness import LAUNCHER, LiveTest, await_convergence, eventually, kill_replica, vantage
-from test_forwarding_live import NEVER_DROPPED, network
+from test_forwarding_live import NEVER_DROPPED, await_broadcasts, network
 
 # isort: split
 from frames import BROADCAST, Frames
@@ -49,6 +50,18 @@ class NeighboursTest(LiveTest):
         self.net["h1"].cmd("bridge link set dev h1-eth0 hairpin on")
 
         eventually(lambda: "loop behind it" in str(vantage("alarms")), "an alarm")
+
+    def test_should_not_flood_in_a_loop_when_link_ports_get_new_addresses(self) -> None:
+        ports = [link.intf1 for link in self.net.links if {link.intf1.node, link.intf2.node} <= {*self.net.switches}]
+        with contextlib.closing(Frames(self.net)) as frames:
+            sent = []
+            for number, port in enumerate(ports):
+                port.cmd(f"ip link set {port} address 02:00:00:00:77:0{number}")
+                for _ in range(100):
+                    sent.append(frames.send(self.net["h1"], BROADCAST, NEVER_DROPPED))
+                    time.sleep(0.02)
+            await_broadcasts(self.net, frames, [{"h1", "h2", "h3"}])
+            self.assertEqual({count for number in sent for count in frames.hosts(number).values()}, {1})
 
     def test_should_admit_a_leased_address(self) -> None:
         host = self.net["h1"]

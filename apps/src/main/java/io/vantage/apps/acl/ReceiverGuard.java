@@ -10,6 +10,8 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
+import io.vantage.network.topology.HostKey;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.PacketInterceptor;
@@ -44,7 +46,7 @@ final class ReceiverGuard implements PacketInterceptor {
       return actions;
     }
     List<FlowRule> rules = filters.apply(dpid);
-    return rules.isEmpty() || hasKnownReceiver(frame)
+    return rules.isEmpty() || hasKnownReceiver(dpid, frame)
         ? actions
         : actions.stream()
             .filter(
@@ -55,8 +57,16 @@ final class ReceiverGuard implements PacketInterceptor {
             .toList();
   }
 
-  private boolean hasKnownReceiver(byte[] frame) {
-    return !view.topology().hostsWith(new MacAddress(EthernetHeader.dst(frame))).isEmpty();
+  private boolean hasKnownReceiver(DatapathId dpid, byte[] frame) {
+    Topology topology = view.topology();
+    return topology
+        .hostSeenFrom(
+            dpid,
+            new HostKey(new MacAddress(EthernetHeader.dst(frame)), EthernetHeader.vlan(frame)))
+        .filter(
+            host ->
+                topology.isUp(host.location()) && topology.areJoined(dpid, host.location().dpid()))
+        .isPresent();
   }
 
   private static boolean drops(List<FlowRule> rules, PacketFields packet) {

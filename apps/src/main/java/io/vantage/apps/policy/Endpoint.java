@@ -128,7 +128,10 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
   List<List<MatchField>> conditions(
       boolean v4, Field eth, Field ip, NamedHosts namedHosts, boolean strict) {
     List<List<MatchField>> alternatives = new ArrayList<>();
-    List<Host> hosts = namedHosts.owners(this);
+    List<Host> hosts =
+        hosts(namedHosts.topology()).stream()
+            .filter(host -> mac.isPresent() || namedHosts.macs(this).contains(host.mac()))
+            .toList();
     Optional<MacAddress> gateway = namedHosts.gatewayMac();
     if (!hosts.isEmpty() && gateway.isPresent()) {
       // In another subnet, the router's MAC address stands in for that of the host.

@@ -39,6 +39,9 @@ public final class NamedHosts implements Input {
   private static final Duration CLEANUP_INTERVAL = Duration.ofSeconds(5);
   private static final int MAX_SEARCHES = 100;
 
+  /** A host that a forged frame has moved is back at its own port within this time. */
+  private static final Duration MOVE_CHECK_TIME = Duration.ofSeconds(5);
+
   /** Marks the stored keys that are not in the settings, but further addresses of named hosts. */
   private static final String SOLE_OWNER = "sole owner of ";
 
@@ -159,27 +162,19 @@ public final class NamedHosts implements Input {
   }
 
   /**
-   * Returns the entries of a host, without those that seem forged. Such an entry is new, and has
-   * the MAC address of an older host at another port.
+   * Returns whether a host that claims a named address may have forged its MAC address. That is so
+   * if the MAC address is also known without the named one, at another port or since just now.
    */
-  List<Host> owners(Endpoint endpoint) {
+  private boolean mayBeForged(Host claimant, Endpoint named) {
     Topology topology = topology();
-    List<MacAddress> accepted =
-        endpoint
-            .hostAddress()
-            .flatMap(address -> storedMacs.get(address.getHostAddress()))
-            .orElse(List.of());
-    return endpoint.hosts(topology).stream()
-        .filter(
-            host ->
-                accepted.contains(host.mac())
-                    || topology.hostsWith(host.mac()).stream()
-                        .noneMatch(
-                            other ->
-                                !endpoint.includes(other)
-                                    && !other.location().equals(host.location())
-                                    && other.sinceMillis() <= host.sinceMillis()))
-        .toList();
+    return Stream.concat(
+            topology.hostsWith(claimant.mac()).stream(), topology.displacedHosts().stream())
+        .filter(other -> other.mac().equals(claimant.mac()) && !named.includes(other))
+        .anyMatch(
+            other ->
+                !other.location().equals(claimant.location())
+                    || Math.abs(context.clock().millis() - other.sinceMillis())
+                        < MOVE_CHECK_TIME.toMillis());
   }
 
   /**
@@ -204,7 +199,12 @@ public final class NamedHosts implements Input {
   List<MacAddress> macs(Endpoint host) {
     String key = host.hostAddress().orElseThrow().getHostAddress();
     List<MacAddress> stored = storedMacs.get(key).orElse(List.of());
-    List<MacAddress> current = owners(host).stream().map(Host::mac).distinct().toList();
+    List<MacAddress> current =
+        host.hosts(topology()).stream()
+            .filter(claimant -> stored.contains(claimant.mac()) || !mayBeForged(claimant, host))
+            .map(Host::mac)
+            .distinct()
+            .toList();
     if (!current.isEmpty() && !current.equals(stored)) {
       storedMacs.put(key, current);
     }

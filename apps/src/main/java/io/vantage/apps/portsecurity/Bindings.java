@@ -65,8 +65,9 @@ final class Bindings implements Input {
   }
 
   boolean isTrusted(ConnectPoint port) {
+    Topology topology = context.network().topology();
     return !PortNumbers.isOrdinary(port.port())
-        || !context.paths().isEdge(port)
+        || (topology.hasLinkFrom(port) && topology.hasLinkTo(port))
         || linesOf(port).anyMatch(line -> line.sender().isEmpty());
   }
 
@@ -111,12 +112,7 @@ final class Bindings implements Input {
     boolean isConfigured =
         lines.stream()
             .flatMap(line -> line.sender().stream())
-            .anyMatch(
-                sender ->
-                    binding
-                        .ip()
-                        .filter(ip -> sender.addresses().contains(IpPrefix.of(ip)))
-                        .isPresent());
+            .anyMatch(sender -> binding.ip().filter(sender::reserves).isPresent());
     List<PortLine> deciding =
         lines.stream()
             .filter(

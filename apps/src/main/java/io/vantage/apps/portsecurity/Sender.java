@@ -35,4 +35,20 @@ record Sender(MacAddress mac, Set<IpPrefix> addresses, boolean mayLearn) {
         ? "no IP address yet"
         : addresses.stream().map(IpPrefix::toString).sorted().collect(Collectors.joining(", "));
   }
+
+  /**
+   * Returns whether other ports must not learn an address. A router's permission for all addresses
+   * reserves none.
+   */
+  boolean reserves(InetAddress address) {
+    return addresses.stream().anyMatch(prefix -> prefix.length() > 0 && prefix.contains(address));
+  }
+
+  /**
+   * The port of a switch that has not connected yet may send too, but only from a link-local
+   * address.
+   */
+  boolean isSurelyAHost() {
+    return addresses.stream().anyMatch(prefix -> !prefix.address().isLinkLocalAddress());
+  }
 }

@@ -78,7 +78,9 @@ record SenderRules(SwitchInfo sw) {
                         Level.DROP_DISCOVERY, discovery(Match.of(MatchField.IPV6), type), FORGED)));
     PROBE_TYPES.forEach(
         type ->
-            rules.add(pass(Level.TRUST, Match.of(Field.ETH_TYPE.is(type), MatchField.UNTAGGED))));
+            rules.add(
+                pass(
+                    Level.PASS_DISCOVERY, Match.of(Field.ETH_TYPE.is(type), MatchField.UNTAGGED))));
     rules.add(trust(PortNumbers.CONTROLLER));
     return rules;
   }
@@ -90,12 +92,22 @@ record SenderRules(SwitchInfo sw) {
   /** Returns the rules of a port that is not trusted. */
   List<FlowRule> of(int port, List<Sender> senders) {
     Match atPort = Match.of(Field.IN_PORT.is(port));
-    return senders.isEmpty()
-        ? List.of(learn(atPort))
-        : senders.stream()
-            .flatMap(
-                sender -> forSender(atPort.and(Field.ETH_SRC.is(sender.mac())), sender).stream())
-            .toList();
+    List<FlowRule> rules = new ArrayList<>();
+    senders.forEach(
+        sender -> rules.addAll(forSender(atPort.and(Field.ETH_SRC.is(sender.mac())), sender)));
+    if (senders.isEmpty()) {
+      rules.add(learn(atPort));
+    } else if (senders.stream().anyMatch(Sender::isSurelyAHost)) {
+      PROBE_TYPES.forEach(
+          type ->
+              rules.add(
+                  rule(
+                          Level.TRUST,
+                          atPort.and(Field.ETH_TYPE.is(type)),
+                          Purpose.plumbing("probes with which a host could fake a link"))
+                      .build()));
+    }
+    return rules;
   }
 
   private List<FlowRule> forSender(Match from, Sender sender) {
@@ -120,7 +132,7 @@ record SenderRules(SwitchInfo sw) {
     return rules;
   }
 
-  /** Lets a host ask a DHCP server, join groups, and check that an address is free. */
+  /** Lets a host ask a DHCP server, join groups, and check that an IPv4 address is free. */
   private List<FlowRule> beforeFirstAddress(Match from, MacAddress mac) {
     Match ipv6 =
         from.and(MatchField.IPV6, Field.IPV6_SRC.parse("::"), Field.IPV6_DST.parse("ff02::/16"));
@@ -136,7 +148,12 @@ record SenderRules(SwitchInfo sw) {
         pass(
             Level.PASS_DISCOVERY,
             from.and(MatchField.ARP, Field.ARP_SHA.is(mac), Field.ARP_SPA.parse("0.0.0.0"))),
-        pass(Level.PASS_DISCOVERY, discovery(ipv6, SOLICITATION)),
+        rule(
+                Level.PASS_DISCOVERY,
+                discovery(ipv6, SOLICITATION),
+                Purpose.plumbing(
+                    "checks for duplicates, which could disable another host's address"))
+            .build(),
         pass(Level.PASS_IP, ipv6.and(MatchField.ICMPV6)));
   }
 

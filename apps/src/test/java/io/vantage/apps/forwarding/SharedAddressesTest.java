@@ -18,6 +18,7 @@ import io.vantage.network.PortAlarm;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,5 +158,41 @@ class SharedAddressesTest {
         .singleElement()
         .asString()
         .contains("closes a loop", at(1, 5).toString(), at(3, 5).toString());
+  }
+
+  private void assertVictimStaysAllowed() {
+    for (int i = 0; i < 150; i++) {
+      fabric.advance(Duration.ofMillis(100));
+      assertThat(fabric.rules(1))
+          .noneMatch(
+              rule ->
+                  rule.drops() && rule.match().fields().contains(Field.ETH_SRC.is(victim.mac())));
+    }
+    assertThat(fabric.known(victim)).map(Host::addresses).contains(Set.of(victim.address()));
+  }
+
+  @Test
+  void shouldNotExtendADenialIfAForgerUsesTwoVlans() {
+    announce(fabric, hosts);
+    deny("src=10.0.0.2");
+
+    forger.send(Frames.announcement(victim.mac(), forger.address(), 5));
+    fabric.rest();
+    forger.send(Frames.announcement(victim.mac(), forger.address(), 0));
+
+    assertVictimStaysAllowed();
+  }
+
+  @Test
+  void shouldNotExtendADenialWhenTheLansOfForgerAndVictimJoin() {
+    announce(fabric, hosts);
+    deny("src=10.0.0.2");
+    fabric.cut(at(1, 2), at(2, 1));
+    forger.send(Frames.announcement(victim.mac(), forger.address(), 0));
+    fabric.rest();
+
+    fabric.mend(at(1, 2), at(2, 1));
+
+    assertVictimStaysAllowed();
   }
 }

@@ -27,10 +27,14 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
           .thenComparing(InetAddress::getAddress, Arrays::compare);
 
   static final HostTable EMPTY =
-      new HostTable(0, TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER), TreePMap.empty());
+      new HostTable(
+          0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(ADDRESS_ORDER), TreePMap.empty());
 
   /** The entries of each host, one for each LAN, the latest first. */
   final TreePMap<HostKey, List<Host>> byKey;
+
+  /** The stored entries that later ones of the same LAN hide. */
+  final TreePMap<HostKey, List<Host>> displaced;
 
   private final int size;
 
@@ -42,10 +46,12 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
 
   private HostTable(
       int size,
+      TreePMap<HostKey, List<Host>> displaced,
       TreePMap<HostKey, List<Host>> byKey,
       TreePMap<InetAddress, TreePSet<HostKey>> byAddress,
       TreePMap<ConnectPoint, TreePSet<HostKey>> byLocation) {
     this.size = size;
+    this.displaced = displaced;
     this.byKey = byKey;
     this.byAddress = byAddress;
     this.byLocation = byLocation;
@@ -55,15 +61,15 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
   static HostTable of(Collection<Host> hosts) {
     HostTable table = EMPTY;
     for (Host host : hosts.stream().sorted(HostKey.BY_SIGHTING).toList()) {
-      table = table.with(HostKey.of(host), List.of(host));
+      table = table.with(HostKey.of(host), List.of(host), List.of());
     }
     return table;
   }
 
   /** Returns a table in which a host has these entries, or the same table if nothing changes. */
-  HostTable with(HostKey key, List<Host> entries) {
+  HostTable with(HostKey key, List<Host> entries, List<Host> hidden) {
     List<Host> old = entriesOf(key);
-    if (entries.equals(old)) {
+    if (entries.equals(old) && hidden.equals(displaced.getOrDefault(key, List.of()))) {
       return this;
     }
     TreePMap<InetAddress, TreePSet<HostKey>> addresses = byAddress;
@@ -78,6 +84,7 @@ final class HostTable extends AbstractList<Host> implements RandomAccess {
     }
     return new HostTable(
         size - old.size() + entries.size(),
+        hidden.isEmpty() ? displaced.minus(key) : displaced.plus(key, hidden),
         entries.isEmpty() ? byKey.minus(key) : byKey.plus(key, entries),
         addresses,
         locations);

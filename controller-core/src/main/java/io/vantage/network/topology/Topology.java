@@ -82,6 +82,14 @@ public record Topology(
   }
 
   /**
+   * Returns the hosts that are not listed, because a link has joined their LAN with one where their
+   * key was seen later.
+   */
+  public List<Host> displacedHosts() {
+    return ((HostTable) hosts).displaced.values().stream().flatMap(List::stream).toList();
+  }
+
+  /**
    * Returns whether links join two switches. Otherwise they are in separate LANs, which may use the
    * same addresses.
    */

@@ -64,7 +64,11 @@ public final class TopologyDraft {
         shown.add(entry);
       }
     }
-    hosts = hosts.with(key, List.copyOf(shown));
+    hosts =
+        hosts.with(
+            key,
+            List.copyOf(shown),
+            entries.stream().filter(entry -> !shown.contains(entry)).toList());
   }
 
   /** Sets all stored entries of a host, which may be none. The latest must come first. */

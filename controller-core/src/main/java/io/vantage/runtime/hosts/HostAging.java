@@ -1,6 +1,7 @@
 package io.vantage.runtime.hosts;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -77,6 +78,7 @@ public final class HostAging {
   private final Map<ConnectPoint, MacAddress> deletedPorts = new HashMap<>();
 
   private List<Host> hostsOfRound = List.of();
+  private Map<Host, Integer> secondsDisplaced = Map.of();
   private int nextIndex;
   private long nextRoundNanos;
 
@@ -158,6 +160,7 @@ public final class HostAging {
 
   /** Probes the next hosts of the round. Must be called once a second. */
   public void tick() {
+    checkDisplacedHosts();
     if (nextIndex == hostsOfRound.size() && !beginRound()) {
       return;
     }
@@ -168,6 +171,29 @@ public final class HostAging {
       Host scheduled = hostsOfRound.get(nextIndex);
       sent += network.view().topology().entryOf(scheduled).map(this::check).orElse(0);
     }
+  }
+
+  /**
+   * A displaced host returns if it answers. It is not asked at once, because an ordinary move
+   * displaces an entry for a moment too.
+   */
+  private void checkDisplacedHosts() {
+    Map<Host, Integer> before = secondsDisplaced;
+    secondsDisplaced =
+        Maps.toMap(
+            network.view().topology().displacedHosts().stream()
+                .filter(this::isOnMasteredSwitch)
+                .limit(MAX_PROBES_PER_TICK)
+                .toList(),
+            host -> before.getOrDefault(host, -1) + 1);
+    secondsDisplaced.forEach(
+        (host, seconds) -> {
+          if (seconds > SILENT_ROUNDS) {
+            network.submit(new RemoveHost(host));
+          } else if (seconds > 0) {
+            host.addresses().forEach(address -> probes.confirm(host, address));
+          }
+        });
   }
 
   private boolean beginRound() {

@@ -196,12 +196,21 @@ public final class HostLearning {
    * Merges a report into the known entry. A new location always gets a later time than the old one,
    * even if the clocks of the replicas differ.
    */
-  private static Host merge(Host known, Host reported, long now) {
+  private Host merge(Host known, Host reported, long now) {
     return known.location().equals(reported.location())
         ? reported.withSinceMillis(known.sinceMillis())
         : reported
-            .withAddedAddresses(known.addresses())
+            .withAddedAddresses(isDisplaced(reported) ? Set.of() : known.addresses())
             .withSinceMillis(Math.max(now, known.sinceMillis() + 1));
+  }
+
+  /** A host that returns to its displaced entry still has its own addresses there. */
+  private boolean isDisplaced(Host reported) {
+    return network.view().topology().displacedHosts().stream()
+        .anyMatch(
+            host ->
+                HostKey.of(host).equals(HostKey.of(reported))
+                    && host.location().equals(reported.location()));
   }
 
   /** Ends a command, successful or not, and continues with the reports that arrived meanwhile. */

@@ -179,10 +179,13 @@ public final class SwitchDiscovery {
       return;
     }
     UpPort known = ports.get(port.number());
-    if (known != null) {
+    if (known != null && known.port.mac().equals(port.mac())) {
       known.port = port;
       return;
     }
+    portRemoved(
+        port.number()); // A port with a new address has lost its links, and must be probed anew.
+
     UpPort up = new UpPort(port);
     ports.put(port.number(), up);
     if (port.number() == PortNumbers.LOCAL) {
