@@ -49,7 +49,7 @@ public final class Neighbours {
    * probed for only one IPv4 and one IPv6 address at a time, because a router sends packets from
    * many addresses.
    */
-  private record ProbeKey(MacAddress mac, boolean isV4) {}
+  private record ProbeKey(MacAddress mac, ConnectPoint port, boolean isV4) {}
 
   public Neighbours(AppContext context) {
     this.context = context;
@@ -82,7 +82,7 @@ public final class Neighbours {
         && frame.payload() instanceof Ip ip
         && isUnicast(ip.src())
         && !isAddressKnown(sender, ip.src())
-        && recentProbes.add(new ProbeKey(sender.mac(), ip.src() instanceof Inet4Address))) {
+        && recentProbes.add(new ProbeKey(sender.mac(), at, ip.src() instanceof Inet4Address))) {
       var unused =
           context
               .confirm(sender, ip.src())

@@ -195,4 +195,18 @@ class SharedAddressesTest {
 
     assertVictimStaysAllowed();
   }
+
+  @Test
+  void shouldDropTheAddressesOfAnEarlierNetworkOnceAHostShowsItsOwn() {
+    announce(fabric, hosts);
+    fabric.unplug(victim.location());
+    fabric.move(victim, at(4, 5));
+    victim.take(InetAddresses.forString("10.0.0.77"));
+    victim.broadcastText("no address");
+    fabric.advance(Duration.ofSeconds(2));
+
+    announce(fabric, List.of(victim));
+
+    assertThat(fabric.known(victim)).map(Host::addresses).contains(Set.of(victim.address()));
+  }
 }

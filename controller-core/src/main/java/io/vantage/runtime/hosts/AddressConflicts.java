@@ -56,6 +56,7 @@ final class AddressConflicts {
   private final Consumer<Host> learn;
   private final ExpiringSet<Claim> claims;
   private final ExpiringSet<Move> repeated;
+  private final ExpiringSet<Move> heirs;
   private final ExpiringSet<ConnectPoint> recentAlarms;
 
   /** The moves that are being checked, with all that has been reported from the new port. */
@@ -82,6 +83,7 @@ final class AddressConflicts {
     this.timer = timer;
     this.clock = time.clock();
     this.learn = learn;
+    this.heirs = new ExpiringSet<>(MAX_CLAIMS, HostAging.ROUND, time.nanoTime());
     this.repeated = new ExpiringSet<>(MAX_CLAIMS, MOVE_TIME, time.nanoTime());
     this.claims = new ExpiringSet<>(MAX_CLAIMS, CLAIM_INTERVAL, time.nanoTime());
     this.recentAlarms = new ExpiringSet<>(MAX_CLAIMS, CLAIM_INTERVAL, time.nanoTime());
@@ -141,12 +143,12 @@ final class AddressConflicts {
   }
 
   /**
-   * Checks the addresses that a host has brought from a dead port, because they may be those of an
-   * earlier network. A host that answers for none keeps them all.
+   * Notes that a host has brought addresses from a dead port. They may be those of an earlier
+   * network, so they are probed after its next updates. A host that answers for none keeps them
+   * all.
    */
-  void checkInherited(Host reported) {
-    afterMoveTime(
-        () -> network.view().topology().entryOf(reported).ifPresent(this::removeUnanswered));
+  void inherited(Host reported) {
+    heirs.renew(Move.of(reported));
   }
 
   private void removeUnanswered(Host host) {
@@ -181,6 +183,10 @@ final class AddressConflicts {
    * address would otherwise flap between two hosts.
    */
   void checkAddresses(Host claimant) {
+    if (heirs.contains(Move.of(claimant))) {
+      afterMoveTime(
+          () -> network.view().topology().entryOf(claimant).ifPresent(this::removeUnanswered));
+    }
     SetMultimap<Host, InetAddress> owners = LinkedHashMultimap.create();
     for (InetAddress address : claimant.addresses()) {
       List<Host> others = rivals(claimant, address).limit(MAX_OWNERS_PROBED).toList();

@@ -186,10 +186,11 @@ public final class HostLearning {
                 finish(reported);
               }
             });
-    conflicts.checkAddresses(reported);
+
     known
         .filter(before -> !network.view().topology().isInService(before.location()))
-        .ifPresent(before -> conflicts.checkInherited(reported));
+        .ifPresent(before -> conflicts.inherited(reported));
+    conflicts.checkAddresses(reported);
   }
 
   /**
