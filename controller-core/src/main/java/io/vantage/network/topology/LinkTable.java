@@ -1,23 +1,22 @@
 package io.vantage.network.topology;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.ForwardingSortedSet;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
+import com.google.common.graph.Traverser;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.jgrapht.alg.util.UnionFind;
 
 /** An immutable sorted set of links that can be searched by the switch at either end. */
 final class LinkTable extends ForwardingSortedSet<Link> {
@@ -63,11 +62,20 @@ final class LinkTable extends ForwardingSortedSet<Link> {
   }
 
   private Map<DatapathId, DatapathId> components() {
-    Set<DatapathId> linked = new HashSet<>();
-    links.forEach(link -> Collections.addAll(linked, link.from().dpid(), link.to().dpid()));
-    UnionFind<DatapathId> components = new UnionFind<>(linked);
-    links.forEach(link -> components.union(link.from().dpid(), link.to().dpid()));
-    return Maps.toMap(linked, components::find);
+    Multimap<DatapathId, DatapathId> neighbours = ArrayListMultimap.create();
+    for (Link link : links) {
+      neighbours.put(link.from().dpid(), link.to().dpid());
+      neighbours.put(link.to().dpid(), link.from().dpid());
+    }
+    Map<DatapathId, DatapathId> representatives = new HashMap<>();
+    for (DatapathId first : neighbours.keySet()) {
+      if (!representatives.containsKey(first)) {
+        Traverser.forGraph(neighbours::get)
+            .breadthFirst(first)
+            .forEach(each -> representatives.put(each, first));
+      }
+    }
+    return representatives;
   }
 
   boolean hasLinkFrom(ConnectPoint port) {
