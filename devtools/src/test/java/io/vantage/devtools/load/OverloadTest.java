@@ -340,15 +340,19 @@ class OverloadTest {
             .orElse(new DatapathId(1));
     byte[] question = WireFormat.binary(DatapathId.class).encode(dpid);
     DataOutputStream peer = peer();
-    for (int id = 0; id < 6000; id++) {
-      peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);
-      peer.writeByte('R');
-      peer.writeLong(id);
-      peer.writeByte(subject.length());
-      peer.writeBytes(subject);
-      peer.write(question);
+    try {
+      for (int id = 0; id < 6000; id++) {
+        peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);
+        peer.writeByte('R');
+        peer.writeLong(id);
+        peer.writeByte(subject.length());
+        peer.writeBytes(subject);
+        peer.write(question);
+      }
+      peer.flush();
+    } catch (SocketException evicted) {
+      // A fast replica reaches its limit of unread answers before the last question is sent.
     }
-    peer.flush();
     awaitUpdates(Integer.getInteger("updates", 100));
   }
 }
