@@ -206,4 +206,32 @@ class PortSecurityTest {
     assertThat(announces(forger, "10.0.0.1")).isFalse();
     assertThat(announces(victim, "10.0.0.1")).isTrue();
   }
+
+  @Test
+  void shouldNotLetAHostDisputeAnAddressWithAProbeForDuplicates() {
+    assertThat(announces(forger, "fd00::2")).isTrue();
+
+    assertThat(passes(forger, Frames.request(forger.mac(), ip("::"), ip("fd00::1"), 0))).isFalse();
+  }
+
+  @Test
+  void shouldNotLetAHostRelayTheProbesForLinks() {
+    assertThat(announces(forger, "10.0.0.2")).isTrue();
+    long before = fabric.packetIns();
+
+    forger.send(
+        Frames.ethernet(
+            MacAddress.parse("01:80:c2:00:00:0e"), forger.mac(), 0, 0x88cc, new byte[46]));
+    fabric.rest();
+
+    assertThat(fabric.packetIns()).isEqualTo(before);
+  }
+
+  @Test
+  void shouldKeepAConfiguredPrefixFromOtherPorts() {
+    configure("ports=1/9 mac=00:00:00:00:00:01 ip=10.1.0.0/16");
+
+    assertThat(announces(forger, "10.1.2.3")).isFalse();
+    assertThat(announces(victim, "10.1.2.3")).isTrue();
+  }
 }
