@@ -42,7 +42,7 @@ import java.util.function.Predicate;
  */
 public final class SwitchHandle implements Switch {
   /** How long a switch may keep sending packets only to its former master. */
-  public static final Duration HANDOVER_PERIOD = Duration.ofSeconds(2);
+  public static final Duration HANDOVER_PERIOD = Duration.ofSeconds(6);
 
   private static final byte[] NO_DATA = {};
 

@@ -56,8 +56,11 @@ public final class RoleKeeper {
   private static final int MAX_RAISES = 3;
   private static final Duration VERIFICATION_INTERVAL = Duration.ofSeconds(5);
 
-  /** How long a former master waits for the next one before it requests SLAVE. */
-  private static final Duration DEMOTION_DELAY = Duration.ofSeconds(1);
+  /**
+   * How long a former master waits for the next one before it requests SLAVE. A busy replica needs
+   * seconds to take over a hundred switches, and a switch with only slaves drops its packet-ins.
+   */
+  private static final Duration DEMOTION_DELAY = Duration.ofSeconds(4);
 
   /**
    * The back-off in {@link #reclaimBackoff} is reset after this many successful verifications,
