@@ -88,16 +88,27 @@ def python_apps(_: Program, seconds: float) -> Figures:
     yield "packet-ins per second in Python, one at a time", _packet_ins(1, 1, seconds)
 
 
+def _await_hosts(vantage: Vantage, wanted: float) -> float:
+    """Returns the number of known hosts when it is as wanted, or has not grown for five seconds."""
+    known, since = -1.0, time.monotonic()
+    while known < wanted and time.monotonic() - since < 5:
+        time.sleep(0.2)
+        if (count := vantage.metrics(0)["hosts"]) > known:
+            known, since = count, time.monotonic()
+    return known
+
+
 def hosts(vantage: Vantage, _: float) -> Figures:
     """100,000 hosts announce themselves on 200 switches"""
     with Switches(200, vantage.hosts) as ring:
         await_ring(vantage, ring.count)
         time.sleep(2)  # Hosts are learned only at ports that have been probed for a second.
         elections, began = vantage.elections(), time.monotonic()
+        lost = 0.0  # A replica forwards only 4,096 packet-ins at once to a new leader.
         for first in range(1, 100_001, HOSTS_AT_ONCE):
             ring.execute(f"hosts {first} {HOSTS_AT_ONCE}")
-            until(f"host {first}", lambda f=first: vantage.metrics(0)["hosts"] >= f - 1, READY_SECONDS)
-        until("100,000 hosts", lambda: vantage.has(hosts=100_000), READY_SECONDS)
+            lost = max(lost, first - 1 - _await_hosts(vantage, first - 1 - lost))
+        yield "announcements lost", 100_000 - _await_hosts(vantage, 100_000 - lost)
         yield "100,000 hosts are learned, s", time.monotonic() - began
         yield "elections while they are learned", vantage.elections() - elections
 
