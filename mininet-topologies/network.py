@@ -22,6 +22,8 @@ from openvswitch import RUN_KEY, OpenVSwitchError, controller_states, ensure_ope
 
 KERNEL_DATAPATH = Path("/sys/module/openvswitch")
 VSCTL_DEADLINE_SECONDS = 60
+ETHERNET_MTU, LINK_MTU = 1500, 1504
+"""A link between switches needs room for the tag of a detour, beside that of a host."""
 DEFAULT_PROTOCOLS = "OpenFlow10,OpenFlow13"
 """Controllers negotiate the newer version. The older one lets `ovs-ofctl dump-flows s1` work without options."""
 
@@ -50,7 +52,11 @@ class VantageSwitch(OVSSwitch):
     _connected: dict[str, bool] = {}
     _connected_at = 0.0
 
-    def __init__(self, name: str, **params: Any) -> None:
+    def __init__(self, name: str, bfd: int = 0, **params: Any) -> None:
+        """With `bfd`, the switch checks its links to other such switches at that interval, in milliseconds."""
+        if isinstance(bfd, bool) or not isinstance(bfd, int) or bfd < 0:
+            raise OpenVSwitchError(f"bfd must be an interval in milliseconds, such as bfd=100, not {bfd!r}")
+        self.bfd = bfd
         self.checkSetup()  # Starting Open vSwitch may load the kernel module.
         params.setdefault("protocols", DEFAULT_PROTOCOLS)
         params.setdefault("datapath", default_datapath())
@@ -90,6 +96,16 @@ class VantageSwitch(OVSSwitch):
     def bridgeOpts(self) -> str:
         """Marks the bridge as part of this run."""
         return f"{super().bridgeOpts()} external-ids:{RUN_KEY}={LEDGER.run_id}"
+
+    def intfOpts(self, intf: Intf) -> str:
+        """Adds BFD to the settings of a port."""
+        return super().intfOpts(intf) + self._bfd_command(intf)
+
+    def _bfd_command(self, intf: Intf) -> str:
+        """Both ends need BFD, because a port that gets no answers counts as down."""
+        if not (self.bfd and intf.link and getattr(_peer_of(intf).node, "bfd", 0)):
+            return ""
+        return f" -- set Interface {intf} bfd:enable=true bfd:min_tx={self.bfd} bfd:min_rx={self.bfd}"
 
     @staticmethod
     def vsctl_shell(command: str) -> str:
@@ -131,17 +147,29 @@ class VantageSwitch(OVSSwitch):
         VantageSwitch.controller = endpoints[0] if endpoints else None
         for intf in self.intfList():
             self._fill_in_checksums(intf)
+            self._raise_mtu(intf)
 
     def attach(self, intf: Intf | str) -> None:
         """Adds a port, perhaps given by its name, while the switch is running."""
         super().attach(intf)
-        self._fill_in_checksums(self.nameToIntf[str(intf)])
+        port = self.nameToIntf[str(intf)]
+        self._fill_in_checksums(port)
+        self._raise_mtu(port)
+        if command := self._bfd_command(port):
+            self.vsctl(command)
+
+    def _raise_mtu(self, intf: Intf) -> None:
+        """Gives a link between switches the LINK_MTU, unless the user has chosen another."""
+        mtu = Path("/sys/class/net", intf.name, "mtu")
+        is_link = intf.link and isinstance(_peer_of(intf).node, VantageSwitch)
+        if is_link and mtu.exists() and int(mtu.read_text()) == ETHERNET_MTU:
+            self.cmd("ip link set", intf, "mtu", LINK_MTU)
 
     def _fill_in_checksums(self, intf: Intf) -> None:
         """Makes the host compute checksums. A veth leaves them to hardware that is not there, and TCP would fail."""
         if self.datapath != "user" or not intf.link:
             return
-        peer = intf.link.intf1 if intf.link.intf2 is intf else intf.link.intf2
+        peer = _peer_of(intf)
         if not isinstance(peer.node, Switch):
             _, error, code = peer.node.pexec("ethtool", "-K", peer.name, "tx", "off")
             if code:
@@ -155,6 +183,10 @@ class VantageSwitch(OVSSwitch):
             cls._connected = {name: not rows or any(c["connected"] for c in rows) for name, rows in states.items()}
             cls._connected_at = time.monotonic()
         return cls._connected.get(self.name, False) or self.failMode == "standalone"
+
+
+def _peer_of(intf: Intf) -> Intf:
+    return intf.link.intf1 if intf.link.intf2 is intf else intf.link.intf2
 
 
 def _await_iperf(client: Node, server: str, port: int) -> bool:

@@ -10,7 +10,7 @@ Controller: vantage[,N][,at=auto][,apps=a+b][,dir=DIRECTORY]   N replicas (defau
             Plain 'vantage' uses the replicas that run on this machine already, if there are any
 Topologies: abilene[,HOSTS] internet2[,HOSTS] fattree,K ring,N[,HOSTS] torus[,X,Y[,HOSTS]] zoo,FILE[,HOSTS]
             and Mininet's own linear, tree, single, minimal. FILE is in GraphML, GML or node-link JSON
-Switch:     default, or vantage,protocols=OpenFlow10 | datapath=user | ...
+Switch:     default, or vantage,protocols=OpenFlow10 | datapath=user | bfd=MILLISECONDS | ...
 Link:       bw, delay, jitter, loss and max_queue_size apply, with or without '--link tc'. Scripts import VantageLink
 
 Everything that a run creates is removed when it ends, or at the next start if it was killed with SIGKILL.

@@ -18,6 +18,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
+import link_failures
 import on_emulated_switches as emulated
 import on_openvswitch as real
 import sickness
@@ -69,6 +70,11 @@ BENCHMARKS = {
         ),
         Benchmark(real.burst, functools.partial(Vantage, apps="reactive"), [TestController()]),
         Benchmark(real.repair),
+        Benchmark(
+            link_failures.protection,
+            peers=[link_failures.Unprotected("without protection", CHECKOUT)],
+            variants=[("ring,5",), ("abilene",), ("fattree,4",)],
+        ),
         Benchmark(real.seer, VantageOverWan, [VantageOverWan("without SEER", CHECKOUT, "off")]),
         Benchmark(
             real.seer_changes,

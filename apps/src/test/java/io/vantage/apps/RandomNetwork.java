@@ -247,7 +247,7 @@ final class RandomNetwork implements AutoCloseable {
       case 6 ->
           configure(
               forwarding,
-              new Forwarding.Settings(random.nextBoolean(), "hops", oneOf(List.of(0, 1000))));
+              new Forwarding.Settings(random.nextBoolean(), "hops", oneOf(List.of(0, 1000)), true));
       default ->
           configure(
               router,

@@ -135,7 +135,7 @@ public final class Datapath {
   public Port setPortState(int number, boolean up) {
     CountedPort old = countedPorts.get(number);
     checkArgument(old != null, "switch %s has no port %s", dpid, number);
-    Port port = new Port(dpid, number, old.port.name(), old.port.mac(), up, old.port.speedKbps());
+    Port port = old.port.withUp(up);
     countedPorts.put(number, new CountedPort(port, old.received, old.sent));
     return port;
   }

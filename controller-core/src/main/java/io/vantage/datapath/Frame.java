@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *     storm, in which the copies multiply.
  */
 public record Frame(byte[] bytes, int hopsLeft, AtomicInteger sharedHopsLeft) {
-  private static final int MAX_HOPS = 64;
+  private static final int MAX_HOPS = 255;
   private static final int MAX_SHARED_HOPS = 20_000;
 
   /** Creates a frame, which takes ownership of the array. */

@@ -11,4 +11,8 @@ public record Port(
   public ConnectPoint connectPoint() {
     return new ConnectPoint(dpid, number);
   }
+
+  public Port withUp(boolean isUp) {
+    return new Port(dpid, number, name, mac, isUp, speedKbps);
+  }
 }

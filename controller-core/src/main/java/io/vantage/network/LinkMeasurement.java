@@ -1,5 +1,6 @@
 package io.vantage.network;
 
+import com.google.common.primitives.Ints;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -18,13 +19,17 @@ import java.util.Map;
  *
  * @param latencyMicros the one-way delay, as the mean of both directions
  * @param loadKbps the traffic in the link's direction
+ * @param fitsTwoTags whether a probe of {@link #MTU_FOR_TWO_TAGS} has crossed the link
  */
-public record LinkMeasurement(Link link, long latencyMicros, long loadKbps) {
+public record LinkMeasurement(Link link, long latencyMicros, long loadKbps, boolean fitsTwoTags) {
+  /** The MTU that a full-size frame needs with two VLAN tags. The first tag does not count. */
+  public static final int MTU_FOR_TWO_TAGS = 1504;
+
   /** No more links of one switch fit into an entry. */
   public static final int MAX_PER_SWITCH = 512;
 
   private static final String COLLECTION = StateKey.ofMap("links");
-  private static final int BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
+  private static final int BYTES = 2 * Long.BYTES + 4 * Integer.BYTES;
 
   /**
    * Returns the stored measurements of the links that end at a switch. Some of these links may be
@@ -40,7 +45,9 @@ public record LinkMeasurement(Link link, long latencyMicros, long loadKbps) {
           new Link(
               new ConnectPoint(new DatapathId(in.getLong()), in.getInt()),
               new ConnectPoint(dpid, in.getInt()));
-      all.put(link, new LinkMeasurement(link, in.getLong(), in.getLong()));
+      long latency = in.getLong();
+      boolean fitsTwoTags = in.getInt() != 0;
+      all.put(link, new LinkMeasurement(link, latency, in.getInt(), fitsTwoTags));
     }
     return all;
   }
@@ -52,7 +59,9 @@ public record LinkMeasurement(Link link, long latencyMicros, long loadKbps) {
       out.putLong(each.link.from().dpid().value())
           .putInt(each.link.from().port())
           .putInt(each.link.to().port());
-      out.putLong(each.latencyMicros).putLong(each.loadKbps);
+      out.putLong(each.latencyMicros)
+          .putInt(each.fitsTwoTags ? 1 : 0)
+          .putInt(Ints.saturatedCast(each.loadKbps));
     }
     return new PutState(
         view.partitionOf(key(dpid)),

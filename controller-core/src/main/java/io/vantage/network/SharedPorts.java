@@ -48,7 +48,12 @@ public final class SharedPorts {
   }
 
   private Set<ConnectPoint> read() {
-    return recorded.all().keySet().stream()
+    return read(recorded.network().view());
+  }
+
+  /** Returns the recorded ports, without a cache. */
+  public static Set<ConnectPoint> read(NetworkView view) {
+    return view.states(StateKey.CORE, COLLECTION).keySet().stream()
         .map(key -> key.split("/", 2))
         .map(parts -> new ConnectPoint(DatapathId.parse(parts[0]), Integer.parseInt(parts[1])))
         .collect(Collectors.toSet());

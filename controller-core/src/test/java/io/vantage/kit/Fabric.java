@@ -309,6 +309,14 @@ public final class Fabric implements AutoCloseable {
     setCarrier(b, true);
   }
 
+  /** Takes a port and the other end of its wire down, without a word to the controller. */
+  public void unwire(ConnectPoint port) {
+    Optional<ConnectPoint> peer = Optional.ofNullable(wires.remove(port));
+    peer.ifPresent(wires::remove);
+    peer.ifPresent(end -> setCarrier(end, false));
+    setCarrier(port, false);
+  }
+
   /** Brings a port up or down on its switch. The controller is not told. */
   private void setCarrier(ConnectPoint port, boolean up) {
     Optional.ofNullable(switches.get(port.dpid()))
@@ -323,10 +331,7 @@ public final class Fabric implements AutoCloseable {
 
   /** Has one port go down, and nothing pass there any more. */
   public void unplug(ConnectPoint port) {
-    Optional<ConnectPoint> peer = Optional.ofNullable(wires.remove(port));
-    peer.ifPresent(wires::remove);
-    peer.ifPresent(end -> setCarrier(end, false));
-    setCarrier(port, false);
+    unwire(port);
     network.apply(TestNetwork.updatePort(TestNetwork.port(port.dpid(), port.port(), false)));
   }
 

@@ -86,6 +86,9 @@ final class Programming {
 
   /** Rewrites rules and groups for another egress. */
   void followEgress(DatapathId id) {
+    if (!isConnected()) {
+      return;
+    }
     Egress before = egress(id);
     Egress now = Egress.of(network.view(), id);
     egresses.put(id, now);
@@ -156,6 +159,10 @@ final class Programming {
   void follow(NetworkEvent.GroupChanged changed) {
     GroupEntry entry = changed.entry();
     Group group = entry.group();
+    if (!isConnected() || stalled.contains(group.dpid())) {
+      return;
+    }
+    changesLeft--;
     boolean wanted =
         changed.change() == NetworkEvent.Change.PUT && entry.state() != FlowState.PENDING_REMOVE;
     switches.apply(group.dpid()).program(egress(group.dpid()).apply(group), wanted);

@@ -29,7 +29,7 @@ class WeightedPathsTest {
     Map<Link, LinkMeasurement> measured =
         Maps.toMap(
             topology.links(),
-            link -> new LinkMeasurement(link, 1000L * (1 + random.nextInt(4)), 0));
+            link -> new LinkMeasurement(link, 1000L * (1 + random.nextInt(4)), 0, false));
     LinkMetrics metrics = new LinkMetrics(topology, Map.of(), dpid -> measured);
     WeightedPaths paths = new WeightedPaths(topology, metrics, Metric.LATENCY);
     List<Path> all = new ArrayList<>();

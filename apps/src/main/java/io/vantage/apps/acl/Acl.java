@@ -5,6 +5,7 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.vantage.apps.facts.Detour;
 import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.Policy;
@@ -128,7 +129,8 @@ public final class Acl implements App {
             event ->
                 event instanceof NetworkEvent.HostChanged changed
                     && isOrWasDenied.test(changed.host()));
-    policy.reconciler.dependsOn(receivers);
+    Facts<Detour> detours = new Facts<>(context, Detour.class);
+    policy.reconciler.dependsOn(receivers, detours);
     FactPublisher facts = new FactPublisher(context, Input.WIRING, receivers);
     context.intercept(new ReceiverGuard(context));
     context.configure(
@@ -147,7 +149,13 @@ public final class Acl implements App {
           policy.reconciler.setDesired(
               (sw, topology) ->
                   everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                      ? new AclRules(topology, sw, rules, policy).all()
+                      ? new AclRules(
+                              topology,
+                              sw,
+                              rules,
+                              policy,
+                              Detour.bypassedPorts(detours.all(), sw.id(), topology).toList())
+                          .all()
                       : DesiredRules.NOTHING);
         });
   }

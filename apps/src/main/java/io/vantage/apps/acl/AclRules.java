@@ -7,6 +7,8 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.apps.support.Tracking;
 import io.vantage.apps.support.Tracking.Zone;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
@@ -25,8 +27,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Computes the flow rules of an access list on one switch. Runs on the app's thread. */
-record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
+/**
+ * Computes the flow rules of an access list on one switch. Runs on the app's thread.
+ *
+ * @param bypassed the ports that get the frames of their failed link over a detour
+ */
+record AclRules(
+    Topology topology,
+    SwitchInfo sw,
+    List<AccessRule> rules,
+    Policy policy,
+    List<ConnectPoint> bypassed) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
@@ -104,7 +115,10 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
         Stream.of(lookUp(TRACK + 1, ip.and(Field.ETH_DST.is(gateway)), Zone.ROUTED)),
         remember(EXEMPT + 3, ip.and(routed), List.of(Zone.ALLOWED, Zone.ROUTED)),
         topology.portsOf(sw.id()).stream()
-            .filter(port -> !topology.hasLinkTo(port.connectPoint()))
+            .filter(
+                port ->
+                    !topology.hasLinkTo(port.connectPoint())
+                        && !bypassed.contains(port.connectPoint()))
             .map(
                 port ->
                     rule(
@@ -138,12 +152,12 @@ record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy
   /** Selects the ports whose packets have passed another switch of ours. */
   private Stream<MatchField> fromLinks() {
 
-    return topology.linksTo(sw.id()).stream()
+    return Stream.concat(topology.linksTo(sw.id()).stream().map(Link::to), bypassed.stream())
         .filter(
-            link ->
-                topology.portAndNeighbours(link.to()).stream()
+            end ->
+                topology.portAndNeighbours(end).stream()
                     .allMatch(port -> topology.hostsAt(port).isEmpty()))
-        .map(link -> Field.IN_PORT.is(link.to().port()));
+        .map(end -> Field.IN_PORT.is(end.port()));
   }
 
   private FlowRule.Builder pass(int priority, Match match) {

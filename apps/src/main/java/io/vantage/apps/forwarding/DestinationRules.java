@@ -1,6 +1,7 @@
 package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Lists;
+import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -31,9 +32,9 @@ import java.util.function.Predicate;
 /**
  * Builds the rule with which a switch forwards towards a host.
  *
- * <p>A broken path is replaced at once. A path that still works is replaced only after the switches
- * on the new path have their final rules, as in ordered FIB updates (RFC 6976). Otherwise a switch
- * could send packets to a neighbour that still sends them back.
+ * <p>A broken path is replaced at once. A path that still works, perhaps by a detour, is replaced
+ * only after the switches on the new path have their final rules, as in ordered FIB updates (RFC
+ * 6976). Otherwise a switch could send packets to a neighbour that still sends them back.
  */
 final class DestinationRules {
   /** The time that packets on an old path get to arrive before the next switch changes. */
@@ -47,6 +48,7 @@ final class DestinationRules {
   final UnicastFloods floods;
 
   private final AppContext context;
+  private final Protection protection;
   private final BiConsumer<DatapathId, HostKey> retry;
   private final ExpiringSet<HostKey> draining;
   private volatile long linksChangedNanos;
@@ -56,9 +58,14 @@ final class DestinationRules {
    *
    * @param retry gets a rule that keeps its old path for now, and must be built again soon
    */
-  DestinationRules(AppContext context, RuleDemand demand, BiConsumer<DatapathId, HostKey> retry) {
+  DestinationRules(
+      AppContext context,
+      RuleDemand demand,
+      Protection protection,
+      BiConsumer<DatapathId, HostKey> retry) {
     this.context = context;
     this.retry = retry;
+    this.protection = protection;
     this.floods = new UnicastFloods(context, demand);
     this.draining = new ExpiringSet<>(MAX_DRAINING, DRAIN_TIME, context::nanoTime);
     this.linksChangedNanos = context.nanoTime();
@@ -155,7 +162,10 @@ final class DestinationRules {
     return Optional.of(
         ForwardingLayout.ruleTo(sw, key)
             .purpose(Purpose.internal("path to " + host.mac()))
-            .actions(output(sw.id(), ports)));
+            .actions(
+                ports.size() == 1
+                    ? protection.output(sw.id(), ports.get(0))
+                    : output(sw.id(), ports)));
   }
 
   private List<Integer> nextPorts(
@@ -235,6 +245,7 @@ final class DestinationRules {
         Optional<SwitchInfo> neighbour =
             graph.neighbours(output).stream()
                 .findFirst()
+                .or(() -> protection.bypass(output, host.vlan()))
                 .map(graph.topology.switches()::get)
                 .filter(condition);
         List<Integer> onward =

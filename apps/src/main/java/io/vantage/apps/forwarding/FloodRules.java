@@ -1,5 +1,7 @@
 package io.vantage.apps.forwarding;
 
+import io.vantage.apps.forwarding.protection.Protection;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
@@ -51,7 +53,11 @@ final class FloodRules {
    * @param mayFloodByRule tests an edge port. If one fails, the controller floods for the switch
    */
   static List<FlowRule> of(
-      SwitchInfo sw, List<FloodPort> ports, Set<Integer> guarded, IntPredicate mayFloodByRule) {
+      SwitchInfo sw,
+      List<FloodPort> ports,
+      Set<Integer> guarded,
+      Protection protection,
+      IntPredicate mayFloodByRule) {
     if (ports.isEmpty()) {
       return List.of();
     }
@@ -62,7 +68,7 @@ final class FloodRules {
                 .allMatch(each -> each.hadLink() || mayFloodByRule.test(each.port().port()));
     List<Action> outputs =
         isByRule
-            ? open.stream().map(each -> output(each.port().port(), guarded)).toList()
+            ? open.stream().map(each -> output(each.port(), guarded, protection)).toList()
             : List.of(TO_CONTROLLER);
     boolean hasMasks = sw.version() != OpenFlowVersion.OF_1_0;
     List<FlowRule> rules = new ArrayList<>();
@@ -161,10 +167,10 @@ final class FloodRules {
         sw, Stage.FLOOD, ForwardingLayout.NOT_FLOODED, Match.of(match), Purpose.plumbing(purpose));
   }
 
-  private static Action output(int port, Set<Integer> guarded) {
-    return guarded.contains(port)
-        ? new Action.Resubmit(port, Stage.RECEIVERS.ordinal())
-        : new Action.Output(port);
+  private static Action output(ConnectPoint port, Set<Integer> guarded, Protection protection) {
+    return guarded.contains(port.port())
+        ? new Action.Resubmit(port.port(), Stage.RECEIVERS.ordinal())
+        : protection.output(port.dpid(), port.port());
   }
 
   /** A switch without a table of sources shows its hosts by a copy of each ARP request. */

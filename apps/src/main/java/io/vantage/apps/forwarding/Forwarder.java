@@ -5,6 +5,8 @@ import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.facts.RuleLimit;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.VirtualAddress;
+import io.vantage.apps.forwarding.protection.DetourPlanner;
+import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
@@ -66,6 +68,8 @@ final class Forwarder implements HostRules {
   private final CurrentGraph graph;
   private final UnmanagedSwitches unmanaged;
   private final PortStates portStates;
+  private final Protection protection;
+  private final DetourPlanner planner;
   private final DestinationRules destinations;
   private final RuleDemand demand;
   private final MissedPackets missed;
@@ -97,15 +101,17 @@ final class Forwarder implements HostRules {
         new PortRateLimiter("rules on demand", 200, Duration.ofMillis(20), context::nanoTime);
     learner = new HostLearner(context);
     demand = new RuleDemand(context, () -> settings.maxRules());
-    publisher = new FactPublisher(context);
+    planner = new DetourPlanner(context);
+    publisher = new FactPublisher(context, planner);
     reconciler = RuleReconciler.onMasters(context, this);
     portStates = new PortStates(context, dpid -> reconciler.retry(dpid, Optional.empty()));
+    protection = new Protection(context, dpid -> reconciler.retry(dpid, Optional.empty()));
     graph = new CurrentGraph(context);
     followed = graph.get();
     unmanaged = new UnmanagedSwitches(context, graph);
     destinations =
         new DestinationRules(
-            context, demand, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
+            context, demand, protection, (dpid, host) -> reconciler.retry(dpid, Optional.of(host)));
     missed = new MissedPackets(context, graph, destinations, this::need);
   }
 
@@ -121,7 +127,8 @@ final class Forwarder implements HostRules {
         Input.value(demand::hasRoomForAll),
         filteredPorts.affecting((fact, rules) -> rules.request(fact.port().dpid())),
         segments,
-        virtualAddresses);
+        virtualAddresses,
+        protection);
     // What the rules for each host depend on.
     reconciler.dependsOn(
         new GatheredHosts(demand),
@@ -156,8 +163,10 @@ final class Forwarder implements HostRules {
     reconciler.setDesired(this::commonRules);
     publisher.setDesired(
         () ->
-            Stream.of(new RuleLimit(changed.maxRules()))
-                .filter(limit -> !limit.equals(RuleLimit.DEFAULT)));
+            Stream.concat(
+                Stream.of(new RuleLimit(changed.maxRules()))
+                    .filter(limit -> !limit.equals(RuleLimit.DEFAULT)),
+                planner.detours()));
   }
 
   // ---- rules
@@ -176,7 +185,8 @@ final class Forwarder implements HostRules {
     if (!isForming) {
       ForwardingGraph before = followed;
       followed = graph.get();
-      portStates.follow(followed);
+      protection.follow(followed.tree, settings.protection());
+      portStates.follow(followed, protection::isBypassing);
       if (followed != before) {
         destinations.linksChanged();
         unmanaged.follow(before.tree, followed.tree);
@@ -196,6 +206,7 @@ final class Forwarder implements HostRules {
                         && filteredPorts.all().contains(new FilteredPort(port.connectPoint())))
             .map(Port::number)
             .collect(Collectors.toSet());
+    DesiredRules detours = protection.rulesOf(sw, !demand.isFull(sw.id()));
     List<FloodPort> ports = portStates.of(sw, topology, followed);
     Set<Integer> withEgress = Egress.of(context.network(), sw.id()).ports();
     List<FlowRule> rules =
@@ -204,9 +215,11 @@ final class Forwarder implements HostRules {
                 sw,
                 ports,
                 filtered,
+                protection,
                 port -> segments.all().isEmpty() || withEgress.contains(port)));
     if (!rules.isEmpty()) {
-      rules.addAll(new SourceRules(sw).common(topology, followed, virtualAddresses.all()));
+      rules.addAll(
+          new SourceRules(sw).common(topology, followed, protection, virtualAddresses.all()));
       if (destinations.floods.areWantedOn(sw) && hasOpenTree(sw, ports)) {
         rules.addAll(FloodRules.forUnknownReceivers(sw, ports));
       }
@@ -214,7 +227,7 @@ final class Forwarder implements HostRules {
         rules.add(DestinationRules.fragmentsToController(sw));
       }
     }
-    return DesiredRules.of(rules);
+    return DesiredRules.union(List.of(detours, DesiredRules.of(rules)));
   }
 
   /** While a port of the tree is still closed, the controller delivers what a flood would lose. */

@@ -15,9 +15,8 @@ import java.util.Optional;
 /**
  * Connects hosts over shortest paths, with one rule for each destination on each switch.
  *
- * <p>Known hosts reach each other without the controller, for as long as the network does not
- * change (fail static). The switches also flood broadcasts and multicasts by themselves, along a
- * spanning tree. See ADR 57.
+ * <p>Known hosts reach each other without the controller, even if a link fails. The switches also
+ * flood broadcasts and multicasts by themselves, along a spanning tree. See ADR 57 and ADR 64.
  */
 @AutoService(App.class)
 public final class Forwarding implements App {
@@ -30,9 +29,11 @@ public final class Forwarding implements App {
    * @param metric what makes a path short: {@code hops}, {@code latency} or {@code weight}
    * @param maxRules if hosts times switches exceeds this number, a switch gets rules only for the
    *     hosts that it needs
+   * @param protection whether the switches bypass a failed link by themselves
    */
-  public record Settings(boolean multipath, String metric, int maxRules) {
-    public static final Settings DEFAULT = new Settings(true, "hops", RuleLimit.DEFAULT.maxRules());
+  public record Settings(boolean multipath, String metric, int maxRules, boolean protection) {
+    public static final Settings DEFAULT =
+        new Settings(true, "hops", RuleLimit.DEFAULT.maxRules(), true);
 
     public Settings {
       checkSetting(

@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
@@ -87,6 +88,8 @@ final class ForwardingLayout {
         ports.addAll(bundle.members());
       } else if (action instanceof Action.Output output) {
         ports.add(output.port());
+      } else if (action instanceof Action.ToGroup group) {
+        ports.add(Protection.portOf(group));
       }
     }
     return ports;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,7 @@ final class PortStates {
   private final Consumer<DatapathId> retry;
   private Optional<Boolean> isSafeToOpen = Optional.empty();
   private boolean isReconnecting;
+  private boolean keepsOldTree;
   private OptionalLong reconnectedNanos = OptionalLong.empty();
 
   /**
@@ -63,8 +65,13 @@ final class PortStates {
         .toList();
   }
 
-  /** Must be called before each round of decisions. */
-  void follow(ForwardingGraph graph) {
+  /**
+   * Must be called before each round of decisions.
+   *
+   * @param isBypassing whether a detour keeps the old tree whole. It then serves until the new one
+   *     may open
+   */
+  void follow(ForwardingGraph graph, BooleanSupplier isBypassing) {
     long now = context.nanoTime();
     isSafeToOpen =
         context.floodTree().openPorts() == graph.tree.ports ? Optional.empty() : Optional.of(false);
@@ -75,6 +82,7 @@ final class PortStates {
     isReconnecting =
         now - reconnectedNanos.orElse(now) < 0
             && graph.topology.connected().size() < graph.topology.switches().size();
+    keepsOldTree = (isSafeToOpen.isPresent() || isReconnecting) && isBypassing.getAsBoolean();
   }
 
   /**
@@ -112,6 +120,9 @@ final class PortStates {
           graph.hasLink(port.connectPoint())
               ? withLink(port, before, graph)
               : withoutLink(port, before, topology);
+      if (keepsOldTree && before.filter(old -> old.isOpen() && old.hadLink()).isPresent()) {
+        decided = decided.filter(FloodPort::isOpen);
+      }
       if (decided.isEmpty()) {
         retry.accept(sw.id());
       }

@@ -9,6 +9,7 @@ import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_SOURCE;
 
 import io.vantage.apps.facts.VirtualAddress;
+import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -47,7 +48,8 @@ record SourceRules(SwitchInfo sw) {
   };
 
   /** Returns the rules that do not depend on hosts. */
-  List<FlowRule> common(Topology topology, ForwardingGraph graph, Set<VirtualAddress> ofApps) {
+  List<FlowRule> common(
+      Topology topology, ForwardingGraph graph, Protection protection, Set<VirtualAddress> ofApps) {
     List<FlowRule> rules = new ArrayList<>();
     // A probe for a host must not travel on if its port turns out to have a link.
     rules.add(
@@ -58,7 +60,7 @@ record SourceRules(SwitchInfo sw) {
       Match from = Match.of(Field.IN_PORT.is(port.number()));
       if (graph.tree.isBlocked(at)) {
         rules.add(rule(FROM_BLOCKED_LAN, from, "blocked port to an unmanaged switch").build());
-      } else if (sw.hasAllTables() && graph.hasLink(at)) {
+      } else if (sw.hasAllTables() && (graph.hasLink(at) || protection.endsAt(at))) {
         rules.add(pass(graph.tree.shared.contains(at) ? KNOWN_SOURCE : FROM_LINK, from));
       }
     }

@@ -1,5 +1,6 @@
 package io.vantage.apps.segments;
 
+import io.vantage.apps.facts.Detour;
 import io.vantage.apps.policy.Policy;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Computes the flow rules of all {@linkplain Segment segments} (virtual layer-2 networks) on one
@@ -79,7 +81,7 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
-  DesiredRules desiredRules(AppContext context, Topology topology) {
+  DesiredRules desiredRules(AppContext context, Topology topology, Set<Detour> detours) {
     if (!sw.hasOvsExtensions()) {
       return Policy.block(sw, Stage.SEGMENTS, Segments.NAME);
     }
@@ -92,8 +94,9 @@ final class SegmentRules {
     if (Egress.of(context.network(), sw.id()).ports().isEmpty()) {
       blockMembers(paths);
     } else {
-      ports.stream()
-          .filter(port -> !paths.isEdge(port))
+      Stream.concat(
+              ports.stream().filter(port -> !paths.isEdge(port)),
+              Detour.bypassedPorts(detours, sw.id(), topology))
           .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       addIngressRules();
     }

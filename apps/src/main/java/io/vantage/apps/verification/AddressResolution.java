@@ -18,6 +18,7 @@ import io.vantage.northbound.PacketKind;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +128,8 @@ public final class AddressResolution {
         return;
       }
       FlowRule last = Iterables.getLast(inSwitch.rules());
-      if (copy.hops.indexOf(in) < copy.hops.size() - 1) {
+      // A frame may pass a port twice, once on the tree and once on a detour.
+      if (Collections.frequency(copy.hops, in) > 2) {
         loop = Optional.of(blame(copy, last, " floods it in a loop"));
         return;
       }

@@ -1,10 +1,14 @@
 package io.vantage.apps.verification;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.vantage.apps.facts.Gateway;
 import io.vantage.apps.facts.SegmentVlan;
 import io.vantage.apps.facts.ServiceAddress;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
+import io.vantage.model.Port;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
@@ -25,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,10 +59,11 @@ public final class PacketTracer {
 
   private PacketTracer(
       NetworkView view,
+      Topology topology,
       boolean hasForwardingApp,
       BiFunction<DatapathId, Egress, Stream<FlowRule>> rules) {
     this.view = view;
-    this.topology = view.topology();
+    this.topology = topology;
     this.paths = new Paths(() -> topology);
     this.hasForwardingApp = hasForwardingApp;
     this.rules = rules;
@@ -72,6 +79,7 @@ public final class PacketTracer {
   public static PacketTracer ofPolicies(NetworkView view, Predicate<String> isForwarder) {
     return new PacketTracer(
         view,
+        view.topology(),
         /* hasForwardingApp= */ true,
         (dpid, egress) ->
             desired(view, dpid, egress)
@@ -84,13 +92,37 @@ public final class PacketTracer {
    * @param hasForwardingApp whether an app forwards the packets that reach the controller
    */
   public static PacketTracer ofDesiredRules(NetworkView view, boolean hasForwardingApp) {
-    return new PacketTracer(view, hasForwardingApp, (dpid, egress) -> desired(view, dpid, egress));
+    return new PacketTracer(
+        view, view.topology(), hasForwardingApp, (dpid, egress) -> desired(view, dpid, egress));
   }
 
   /** Returns a tracer for the rules that were read from the switches, with the desired groups. */
   public static PacketTracer ofSwitches(
       NetworkView view, boolean hasForwardingApp, Function<DatapathId, Stream<FlowRule>> found) {
-    return new PacketTracer(view, hasForwardingApp, (dpid, egress) -> found.apply(dpid));
+    return new PacketTracer(
+        view, view.topology(), hasForwardingApp, (dpid, egress) -> found.apply(dpid));
+  }
+
+  /**
+   * Returns a tracer for the same rules, just after the link at a port has gone down.
+   *
+   * @throws IllegalArgumentException if the port has no link
+   */
+  public PacketTracer withLinkDown(ConnectPoint end) {
+    checkArgument(
+        topology.hasLinkFrom(end),
+        "port %s has no link to another switch (see 'vantage link list')",
+        end);
+    Set<ConnectPoint> ends = topology.portAndNeighbours(end);
+    SortedMap<ConnectPoint, Port> ports = new TreeMap<>(topology.ports());
+    ends.forEach(each -> ports.put(each, ports.get(each).withUp(false)));
+    return new PacketTracer(
+        view,
+        new Topology(
+                topology.version(), topology.switches(), ports, topology.links(), topology.hosts())
+            .filterLinks(link -> !ends.contains(link.from())),
+        hasForwardingApp,
+        rules);
   }
 
   private static Stream<FlowRule> desired(NetworkView view, DatapathId dpid, Egress egress) {
@@ -105,7 +137,7 @@ public final class PacketTracer {
    * @param packet the packet with its ingress port
    */
   public SwitchTrace inSwitch(DatapathId dpid, PacketFields packet) {
-    return SwitchTrace.of(view, dpid, tablesOf(dpid), packet);
+    return SwitchTrace.of(this, dpid, tablesOf(dpid), packet);
   }
 
   RuleTables tablesOf(DatapathId dpid) {

@@ -46,8 +46,9 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
    */
   public record Output(int port, PacketFields packet) {}
 
-  static SwitchTrace of(NetworkView view, DatapathId dpid, RuleTables tables, PacketFields packet) {
-    Recorder recorder = new Recorder(view, dpid, tables);
+  static SwitchTrace of(
+      PacketTracer tracer, DatapathId dpid, RuleTables tables, PacketFields packet) {
+    Recorder recorder = new Recorder(tracer, dpid, tables);
     new Pipeline(recorder, packet).run();
     return new SwitchTrace(recorder.rules, recorder.outputs, recorder.incomplete);
   }
@@ -107,9 +108,9 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
     private final DatapathId dpid;
     private final RuleTables tables;
 
-    Recorder(NetworkView view, DatapathId dpid, RuleTables tables) {
-      this.view = view;
-      this.topology = view.topology();
+    Recorder(PacketTracer tracer, DatapathId dpid, RuleTables tables) {
+      this.view = tracer.view;
+      this.topology = tracer.topology;
       this.dpid = dpid;
       this.tables = tables;
     }
@@ -145,7 +146,8 @@ public record SwitchTrace(List<FlowRule> rules, List<Output> outputs, Optional<S
               .map(GroupEntry::group)
               .filter(each -> each.id() == id)
               .findFirst();
-      if (group.isEmpty() || group.get().type() == Group.Type.SELECT) {
+      if (group.isEmpty()
+          || (group.get().type() == Group.Type.SELECT && group.get().buckets().size() > 1)) {
         giveUp(
             "group "
                 + Integer.toUnsignedString(id)

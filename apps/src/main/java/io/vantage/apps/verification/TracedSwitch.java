@@ -69,6 +69,7 @@ final class TracedSwitch implements Pipeline.Tables {
     if (table == Stage.FLOOD.ordinal()
         && tables
             .matching(table, packet)
+            .limit(1)
             .map(tables::originalRule)
             .anyMatch(RuleTables::isPlumbing)) {
       // Of all flooded copies, only the one that a forwarding app would deliver matters.
@@ -121,7 +122,11 @@ final class TracedSwitch implements Pipeline.Tables {
   private Stream<Group.Bucket> chosenBuckets(Group group) {
     IntPredicate isLive = port -> topology.isUp(new ConnectPoint(id, port));
     if (group.type() != Group.Type.SELECT) {
-      return group.bucketsFor(0, isLive).stream();
+      List<Group.Bucket> buckets = group.bucketsFor(0, isLive);
+      if (buckets.isEmpty() && group.type() == Group.Type.FAST_FAILOVER) {
+        traversal.end(Outcome.UNKNOWN, sender + " sends it to a group whose ports are all down");
+      }
+      return buckets.stream();
     }
     List<Group.Bucket> distinct =
         group.selectable(isLive).stream()

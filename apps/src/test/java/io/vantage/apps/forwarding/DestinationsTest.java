@@ -80,7 +80,7 @@ class DestinationsTest {
   void shouldUseOnePathWithoutMultipath() {
     List<FakeHost> hosts = announce(fabric, fabric.ring(4));
 
-    fabric.configure(app, new Forwarding.Settings(false, "hops", 1000));
+    fabric.configure(app, new Forwarding.Settings(false, "hops", 1000, true));
     fabric.rest();
 
     assertThat(sharesOfFlows(hosts.get(0), hosts.get(2))).containsExactly(40L, 0L);
@@ -89,7 +89,7 @@ class DestinationsTest {
   @Test
   void shouldFollowTheCostsOfLinks() {
     List<FakeHost> hosts = announce(fabric, fabric.ring(3));
-    fabric.configure(app, new Forwarding.Settings(true, "weight", 1000));
+    fabric.configure(app, new Forwarding.Settings(true, "weight", 1000, true));
 
     fabric
         .network()
@@ -176,7 +176,7 @@ class DestinationsTest {
 
   @Test
   void shouldGiveALargeNetworkOnlyTheRulesThatItNeeds() {
-    fabric.configure(app, new Forwarding.Settings(true, "hops", 10));
+    fabric.configure(app, new Forwarding.Settings(true, "hops", 10, true));
     List<FakeHost> hosts = announce(fabric, fabric.ring(5));
 
     hosts.get(0).sendText(hosts.get(1), "hello");

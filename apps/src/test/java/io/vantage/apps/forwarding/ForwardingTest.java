@@ -178,7 +178,7 @@ class ForwardingTest {
   @Test
   void shouldDeliverAFloodedPacketOnceThoughItsReceiverBecomesKnownOnTheWay() {
     fabric.configure(
-        new Forwarding(), new Forwarding.Settings(true, "hops", 0)); // The controller floods.
+        new Forwarding(), new Forwarding.Settings(true, "hops", 0, true)); // The controller floods.
 
     List<FakeHost> hosts = fabric.ring(5);
     FakeHost receiver = hosts.get(3);

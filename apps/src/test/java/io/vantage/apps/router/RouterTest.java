@@ -104,7 +104,7 @@ class RouterTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1000})
   void shouldFindASilentReceiverAndThenRouteWithoutTheController(int maxRules) {
-    fabric.configure(forwarding, new Forwarding.Settings(true, "hops", maxRules));
+    fabric.configure(forwarding, new Forwarding.Settings(true, "hops", maxRules, true));
     route(client, server);
     route(client, server);
     fabric.advance(Duration.ofSeconds(30));

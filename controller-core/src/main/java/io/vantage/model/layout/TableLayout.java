@@ -79,6 +79,9 @@ public final class TableLayout {
   /** The priority of the rules that lead those replies through the table of segments first. */
   public static final int SEGMENT_PROBE_PRIORITY = PROBE_PRIORITY + 1;
 
+  /** The first of four priorities for the detours around links. */
+  public static final int DETOUR_PRIORITY = 44_000;
+
   /** The first of four priorities that carry mirrored copies to another switch. */
   public static final int REMOTE_MIRROR_PRIORITY = 45_000;
 
@@ -119,6 +122,7 @@ public final class TableLayout {
 
   public static final int EGRESS_GROUPS = 0x2000_0000;
 
+  public static final int PROTECTION_GROUPS = 1_000_000_000; // The last digits are the port.
   public static final int SERVICE_GROUPS = 0x4000_0000;
   public static final int INTENT_GROUPS = 0x8000_0000;
   public static final int LIMIT_METERS = 60_001;

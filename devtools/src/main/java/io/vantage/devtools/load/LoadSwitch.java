@@ -1,5 +1,6 @@
 package io.vantage.devtools.load;
 
+import com.google.common.collect.Lists;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -233,7 +234,9 @@ final class LoadSwitch {
     List<ByteBuf> parts =
         switch (kind) {
           case 0 -> MultipartType.DESCRIPTION.reply(request, List.of(description()), HEAP);
-          case 13 -> MultipartType.PORTS.reply(request, ports(), HEAP);
+          case 13 ->
+              MultipartType.PORTS.reply(
+                  request, Lists.transform(ports(), Setup.PortStatus::new), HEAP);
           default -> MultipartType.PORTS.reply(request, List.of(), HEAP);
         };
     // Empty replies differ only in their type.

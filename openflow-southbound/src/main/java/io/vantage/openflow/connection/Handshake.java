@@ -2,6 +2,7 @@ package io.vantage.openflow.connection;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -257,14 +258,23 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
         .thenAccept(
             found -> {
               features.ports().forEach(this::addPort); // in OpenFlow 1.0
-              found.forEach(this::addPort);
-              List<SwitchDescription> known = descriptions.join();
+              SwitchDescription description =
+                  Iterables.getFirst(descriptions.join(), SwitchDescription.UNKNOWN);
+              connection.incoming.reportsLiveness = reportsLiveness(description);
+              found.forEach(this::apply);
               complete(
                   features,
                   withBridgeName(
-                      Iterables.getFirst(known, SwitchDescription.UNKNOWN),
-                      Iterables.concat(features.ports(), found)));
+                      description,
+                      Iterables.concat(
+                          features.ports(), Lists.transform(found, Setup.PortStatus::port))));
             });
+  }
+
+  /** Open vSwitch has set the flag OFPPS_LIVE since version 2.8. */
+  private static boolean reportsLiveness(SwitchDescription description) {
+    return description.hardware().equals("Open vSwitch")
+        && description.software().matches("(2\\.([89]|\\d\\d)|[3-9])\\..*");
   }
 
   /**
@@ -343,7 +353,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (status.removed() || !IncomingMessages.isInUse(status.port())) {
       ports.remove(number);
     } else {
-      addPort(status.port());
+      addPort(connection.incoming.portOf(status));
     }
   }
 

@@ -27,6 +27,12 @@ final class IncomingMessages {
   /** Also gets the bytes of each asynchronous message, for an external controller. */
   Optional<Consumer<byte[]>> eventReceiver = Optional.empty();
 
+  /**
+   * Whether the switch is an Open vSwitch that reports which ports are live. Other switches may not
+   * keep that flag up to date.
+   */
+  boolean reportsLiveness;
+
   IncomingMessages(Connection connection) {
     this.connection = connection;
   }
@@ -114,6 +120,17 @@ final class IncomingMessages {
         || (port.number() == PortNumbers.LOCAL && port.up());
   }
 
+  /**
+   * Returns the port of a message. It counts as down if the switch has found it dead, for example
+   * by BFD.
+   */
+  Port portOf(Setup.PortStatus status) {
+    Port port = status.port();
+    return status.isLive() || !PortNumbers.isOrdinary(port.number()) || !reportsLiveness
+        ? port
+        : port.withUp(false);
+  }
+
   private void portStatus(Setup.PortStatus status) {
     int number = status.port().number();
     if (PortNumbers.isOrdinary(number)) {
@@ -123,7 +140,7 @@ final class IncomingMessages {
       connection.notifyListener(
           status.removed() || !isInUse(status.port())
               ? listener -> listener.portRemoved(connection, number)
-              : listener -> listener.portChanged(connection, status.port()));
+              : listener -> listener.portChanged(connection, portOf(status)));
     }
   }
 }

@@ -34,6 +34,10 @@ final class LinkMeter {
     final LatencyFilter latencies = new LatencyFilter();
     long receivedBytes = -1;
     long readAtMillis;
+
+    /** It is empty while only an earlier master has seen the link appear. */
+    Optional<Boolean> fitsTwoTags = Optional.empty();
+
     OptionalLong loadKbps = OptionalLong.empty();
 
     Samples(Link link) {
@@ -62,7 +66,12 @@ final class LinkMeter {
       long newLoad = loadKbps.orElse(load);
       boolean hasNewLoad =
           Math.abs(newLoad - load) > Math.max(LOAD_NOISE_KBPS, LOAD_NOISE_FRACTION * load);
-      return Optional.of(new LinkMeasurement(link, latency, hasNewLoad ? newLoad : load));
+      return Optional.of(
+          new LinkMeasurement(
+              link,
+              latency,
+              hasNewLoad ? newLoad : load,
+              fitsTwoTags.orElse(stored.filter(LinkMeasurement::fitsTwoTags).isPresent())));
     }
   }
 
@@ -90,7 +99,7 @@ final class LinkMeter {
    * Takes a sample from a probe. It ignores a port with several neighbours, because one probe
    * cannot answer them all.
    */
-  void heard(Link link, Probe probe, long nowMicros) {
+  void heard(Link link, Probe probe, boolean isLarge, long nowMicros) {
     if (view().topology().portAndNeighbours(link.to()).size() > 2) {
       byPort.remove(link.to().port());
       return;
@@ -99,6 +108,9 @@ final class LinkMeter {
         byPort.compute(
             link.to().port(),
             (port, known) -> known != null && known.link.equals(link) ? known : new Samples(link));
+    if (isLarge || !view().topology().links().contains(link)) {
+      samples.fitsTwoTags = Optional.of(isLarge);
+    }
     probe
         .timing()
         .ifPresent(

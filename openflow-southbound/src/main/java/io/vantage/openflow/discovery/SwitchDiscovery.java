@@ -8,12 +8,14 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.network.LinkMeasurement;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -57,6 +59,9 @@ public final class SwitchDiscovery {
    */
   private static final Duration WAIT_FOR_SILENT_LINK = Duration.ofMinutes(1);
 
+  private static final int LARGE_PROBE_BYTES =
+      EthernetHeader.LENGTH + LinkMeasurement.MTU_FOR_TWO_TAGS;
+
   private final SwitchContext context;
   private final LinkDiscovery discovery;
   private final LinkSightings sightings;
@@ -96,6 +101,8 @@ public final class SwitchDiscovery {
      * The time on the pacer's clock until which a link that has gone silent is expected to return.
      */
     private long awaitsLinkUntilMillis;
+
+    private int roundsWithCable;
 
     private UpPort(Port port) {
       this.port = port;
@@ -214,11 +221,12 @@ public final class SwitchDiscovery {
       discovery
           .codec()
           .flatMap(codec -> codec.decode(packet.data()))
-          .ifPresent(probe -> handleProbe(probe, packet.receivedAt(), arrivalMicros));
+          .ifPresent(probe -> handleProbe(probe, packet, arrivalMicros));
     }
   }
 
-  private void handleProbe(Probe probe, ConnectPoint to, long arrivalMicros) {
+  private void handleProbe(Probe probe, PacketIn packet, long arrivalMicros) {
+    ConnectPoint to = packet.receivedAt();
     if (!PortNumbers.isOrdinary(probe.from().port())) {
       if (probe.from().dpid().equals(context.dpid())) {
         watch.loopbackReturned(probe);
@@ -253,7 +261,7 @@ public final class SwitchDiscovery {
         watch.heard(link, age);
       }
       discovery.heard(to, probe.kind());
-      meter.heard(link, probe, arrivalMicros);
+      meter.heard(link, probe, packet.data().length >= LARGE_PROBE_BYTES, arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);
@@ -342,9 +350,37 @@ public final class SwitchDiscovery {
       UpPort up = portsToProbe.remove();
       up.hasAnswered = false;
       send(up, periodicKinds(up));
+      probeMtu(up);
     }
     if (!portsToProbe.isEmpty()) {
       context.after(RETRY_DELAY, this::probeRemainingPorts);
+    }
+  }
+
+  /** Tries a large probe ever more rarely, because a switch logs each frame that is too large. */
+  private void probeMtu(UpPort up) {
+    ConnectPoint port = up.port.connectPoint();
+    if (mode == Mode.OWNER
+        && discovery.isDirect(port)
+        && Integer.bitCount(++up.roundsWithCable) == 1) {
+      discovery
+          .codec()
+          .map(
+              codec ->
+                  codec.packetOut(
+                      new Probe(port, Probe.Kind.DIRECT, context.clock().millis()),
+                      up.port.mac(),
+                      port.port()))
+          .ifPresent(
+              small ->
+                  context
+                      .channel()
+                      .send(
+                          new SwitchMessage.PacketOut(
+                              small.bufferId(),
+                              small.inPort(),
+                              small.actions(),
+                              Arrays.copyOf(small.data(), LARGE_PROBE_BYTES))));
     }
   }
 

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
 import io.vantage.model.counters.EntryCounters;
@@ -50,8 +49,12 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
   public static final MultipartType<EntryCounters> METERS =
       new MultipartType<>(
           9, 0xffffffff, itemByItem(MultipartType::meter), MultipartType::writeMeter);
-  public static final MultipartType<Port> PORTS =
-      new MultipartType<>(13, 0, MultipartType::ports, Setup::write);
+  public static final MultipartType<Setup.PortStatus> PORTS =
+      new MultipartType<>(
+          13,
+          0,
+          MultipartType::ports,
+          (status, version, out) -> Setup.write(status.port(), version, out));
 
   private static final int ALL_TABLES = 0xff;
 
@@ -195,16 +198,19 @@ public record MultipartType<T>(int number, int all, Reader<T> reader, Writer<T> 
             desc.getDpDesc()));
   }
 
-  private static List<Port> ports(ByteBuf message, DatapathId dpid) {
+  private static List<Setup.PortStatus> ports(ByteBuf message, DatapathId dpid) {
     if (MessageType.negotiatedVersion(message) == OpenFlowVersion.OF_1_4) {
-      return itemByItem((in, version, id) -> Setup.port14(in, id)).read(message, dpid);
+      return itemByItem((in, version, id) -> Setup.port14(/* removed= */ false, in, id))
+          .read(message, dpid);
     }
     // Some switches append port properties, as in later OpenFlow versions. OpenFlowJava cannot read
     // them.
     int ports = (message.readableBytes() - HEADER_BYTES) / PORT_BYTES;
     ByteBuf known = message.slice(message.readerIndex(), HEADER_BYTES + ports * PORT_BYTES);
     var reply = body(known, MultipartReplyPortDescCase.class).getMultipartReplyPortDesc();
-    return Setup.ports(reply.nonnullPorts(), false, dpid);
+    return reply.nonnullPorts().stream()
+        .map(port -> Setup.status(/* removed= */ false, port, /* v10= */ false, dpid))
+        .toList();
   }
 
   private static void write(FlowCounters flow, OpenFlowVersion version, ByteBuf out) {

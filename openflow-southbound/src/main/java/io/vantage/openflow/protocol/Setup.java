@@ -44,8 +44,16 @@ public final class Setup {
    */
   public record Features(DatapathId dpid, int tables, int auxiliary, List<Port> ports) {}
 
-  /** An OFPT_PORT_STATUS message. */
-  public record PortStatus(boolean removed, Port port) {}
+  /**
+   * A port in an OFPT_PORT_STATUS message, or in the list of all ports.
+   *
+   * @param isLive whether it has the flag OFPPS_LIVE, which fast-failover groups watch
+   */
+  public record PortStatus(boolean removed, Port port, boolean isLive) {
+    public PortStatus(Port port) {
+      this(/* removed= */ false, port, port.up());
+    }
+  }
 
   /**
    * Loads OpenFlowJava in advance. Loading takes about a second, which would otherwise delay the
@@ -105,7 +113,10 @@ public final class Setup {
     GetFeaturesOutput reply = OpenFlowJavaReader.read(message, GetFeaturesOutput.class);
     DatapathId dpid = new DatapathId(reply.getDatapathId().longValue());
     int auxiliary = reply.getAuxiliaryId() == null ? 0 : reply.getAuxiliaryId().intValue();
-    List<Port> ports = ports(reply.nonnullPhyPort(), MessageType.isVersion10(message), dpid);
+    List<Port> ports =
+        reply.nonnullPhyPort().stream()
+            .map(port -> port(port, MessageType.isVersion10(message), dpid))
+            .toList();
     return new Features(dpid, reply.getTables().intValue(), auxiliary, ports);
   }
 
@@ -141,11 +152,11 @@ public final class Setup {
   public static PortStatus portStatus(ByteBuf message, DatapathId dpid) {
     if (MessageType.negotiatedVersion(message) == OpenFlowVersion.OF_1_4) {
       ByteBuf in = MessageType.body(message);
-      return new PortStatus(in.readByte() == DELETED, port14(in.skipBytes(7), dpid));
+      return port14(in.readByte() == DELETED, in.skipBytes(7), dpid);
     }
     PortStatusMessage status = OpenFlowJavaReader.read(message, PortStatusMessage.class);
     boolean removed = status.getReason() == PortReason.OFPPRDELETE;
-    return new PortStatus(removed, port(status, MessageType.isVersion10(message), dpid));
+    return status(removed, status, MessageType.isVersion10(message), dpid);
   }
 
   /** Appends an ofp_port, or an ofp_phy_port of OpenFlow 1.0. */
@@ -170,7 +181,7 @@ public final class Setup {
   }
 
   /** Reads an ofp_port of OpenFlow 1.4 (section 7.2.1), whose speed is in a property. */
-  static Port port14(ByteBuf all, DatapathId dpid) {
+  static PortStatus port14(boolean removed, ByteBuf all, DatapathId dpid) {
     ByteBuf in = all.readSlice(all.getUnsignedShort(all.readerIndex() + 4));
     int number = in.readInt();
     MacAddress mac = new MacAddress(Oxm.readLong(in.skipBytes(4), 6));
@@ -189,11 +200,13 @@ public final class Setup {
       ByteBuf property = in.readSlice(Math.max(0, length - 4 + Oxm.padding(length)));
       speedKbps = type == 0 ? property.getUnsignedInt(20) : speedKbps;
     }
-    return new Port(dpid, number, name, mac, up, speedKbps);
+    return new PortStatus(
+        removed, new Port(dpid, number, name, mac, up, speedKbps), (state & LIVE) != 0);
   }
 
-  static List<Port> ports(List<? extends PortGrouping> all, boolean v10, DatapathId dpid) {
-    return all.stream().map(port -> port(port, v10, dpid)).toList();
+  static PortStatus status(boolean removed, PortGrouping read, boolean v10, DatapathId dpid) {
+    Port port = port(read, v10, dpid);
+    return new PortStatus(removed, port, v10 ? port.up() : read.getState().getLive());
   }
 
   private static Port port(PortGrouping port, boolean v10, DatapathId dpid) {

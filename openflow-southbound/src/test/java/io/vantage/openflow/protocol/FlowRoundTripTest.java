@@ -260,7 +260,7 @@ class FlowRoundTripTest {
                         Setup.write(OpenFlowVersion.OF_1_3, MessageType.ROLE_REPLY, role, 1, out))))
         .isEqualTo(role);
     assertThat(Setup.portStatus(write(out -> Setup.writeChanged(version, PORT, out)), PORT.dpid()))
-        .isEqualTo(new Setup.PortStatus(false, PORT));
+        .isEqualTo(new Setup.PortStatus(PORT));
     assertThat(Events.flowRemoved(write(out -> Events.write(version, REMOVED, out)), PORT.dpid()))
         .isEqualTo(REMOVED);
     shouldReadWhatItWrites(version, MultipartType.DESCRIPTION, SampleMessages.DESCRIPTION);
@@ -270,7 +270,7 @@ class FlowRoundTripTest {
     if (version != OpenFlowVersion.OF_1_0) {
       shouldReadWhatItWrites(version, MultipartType.GROUPS, SampleMessages.ENTRY);
       shouldReadWhatItWrites(version, MultipartType.METERS, SampleMessages.ENTRY);
-      shouldReadWhatItWrites(version, MultipartType.PORTS, PORT);
+      shouldReadWhatItWrites(version, MultipartType.PORTS, new Setup.PortStatus(PORT));
     }
   }
 

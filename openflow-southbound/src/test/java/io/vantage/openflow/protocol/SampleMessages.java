@@ -127,7 +127,7 @@ final class SampleMessages {
     if (!old) {
       add(version, MultipartType.GROUPS, ENTRY, all);
       add(version, MultipartType.METERS, ENTRY, all);
-      add(version, MultipartType.PORTS, PORT, all);
+      add(version, MultipartType.PORTS, new Setup.PortStatus(PORT), all);
     }
     return all;
   }

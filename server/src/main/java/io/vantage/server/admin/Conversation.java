@@ -83,20 +83,28 @@ public final class Conversation {
   private final HostName from;
   private final HostName to;
   private final String kind;
+  private final Optional<ConnectPoint> down;
 
   /**
    * Prepares a diagnosis.
    *
    * @param kind the traffic, for example {@code tcp/80}
    * @param sendsProbes whether to ask the hosts too, and not only to read rules
+   * @param down a port whose link is assumed to have just failed
    * @throws IllegalArgumentException if the traffic is invalid, or a name is unknown
    */
   public Conversation(
-      Administration admin, HostName from, HostName to, String kind, boolean sendsProbes) {
+      Administration admin,
+      HostName from,
+      HostName to,
+      String kind,
+      boolean sendsProbes,
+      Optional<ConnectPoint> down) {
     TestTraffic.checkKind(kind);
     this.tracers = admin.tracers;
     this.intents = admin.intents;
     this.kind = kind;
+    this.down = down;
     boolean mayProbe = sendsProbes && !GatewayMode.isOn(admin.state.view());
     if (mayProbe) {
       admin.hosts.search(List.of(from, to));
@@ -125,8 +133,9 @@ public final class Conversation {
       Exchange none = new Exchange(Trace.unknown(problem.cause), Optional.empty());
       return new Diagnosis(verdict(problem), none, none);
     }
-    PacketTracer real = tracers.ofRulesOnSwitches(/* fresh= */ checks.replyProbes().isPresent());
-    Exchange desired = follow(traffic.get(), tracers.ofDesiredRules());
+    PacketTracer real =
+        withFailure(tracers.ofRulesOnSwitches(/* fresh= */ checks.replyProbes().isPresent()));
+    Exchange desired = follow(traffic.get(), withFailure(tracers.ofDesiredRules()));
     Exchange onSwitches = follow(traffic.get(), real);
     Optional<Problem> problem =
         checks
@@ -144,6 +153,10 @@ public final class Conversation {
             .or(() -> doubtAbout(onSwitches, desired));
     return new Diagnosis(
         problem.map(this::verdict).orElseGet(() -> success(traffic.get())), desired, onSwitches);
+  }
+
+  private PacketTracer withFailure(PacketTracer tracer) {
+    return down.map(tracer::withLinkDown).orElse(tracer);
   }
 
   private Optional<TestTraffic> chooseAddresses() {
@@ -358,8 +371,22 @@ public final class Conversation {
             : "It is not certain that %s can reach %s, because %s.";
     return new TraceVerdict(
         problem.outcome,
-        checks.names().insertInto(claim.formatted(from, to, problem.cause)) + blockedPorts(),
+        checks.names().insertInto(claim.formatted(from, to, problem.cause))
+            + assumption()
+            + blockedPorts(),
         problem.at);
+  }
+
+  private String assumption() {
+    return down.map(
+            port ->
+                checks
+                    .names()
+                    .insertInto(
+                        " This assumes that the link at "
+                            + port
+                            + " is down, and that the controller has not reacted."))
+        .orElse("");
   }
 
   /** The frames that an app drops at a port cannot show a host's new address or location. */
@@ -385,6 +412,7 @@ public final class Conversation {
             : HostChecks.hasProbeFor(traffic)
                 ? "%s can reach %s with %s."
                 : "%s can reach %s with %s, but only pings were tried on the hosts themselves.";
-    return new TraceVerdict(Reach.WORKS, claim.formatted(from, to, kind), Optional.empty());
+    return new TraceVerdict(
+        Reach.WORKS, claim.formatted(from, to, kind) + assumption(), Optional.empty());
   }
 }

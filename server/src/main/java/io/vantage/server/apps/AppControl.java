@@ -8,25 +8,18 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
-import io.vantage.model.DatapathId;
-import io.vantage.model.rule.FlowKey;
 import io.vantage.network.CommandRejectedException;
-import io.vantage.network.FactStore;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.ForgetState;
 import io.vantage.network.NetworkCommand.RemoveConfiguration;
-import io.vantage.network.NetworkCommand.RemoveGroup;
-import io.vantage.network.NetworkCommand.RemoveMeter;
 import io.vantage.network.NetworkCommand.ReplaceConfiguration;
 import io.vantage.network.NetworkCommand.SetConfiguration;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.StateKey;
-import io.vantage.network.store.NetworkCommands;
-import io.vantage.northbound.DesiredRules;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.seer.elector.SeerSettings;
@@ -375,7 +368,7 @@ public final class AppControl implements AutoCloseable {
 
   private List<NetworkCommand> cleanUpCommands(String name) {
     NetworkView view = network.view();
-    List<NetworkCommand> commands = new ArrayList<>(FactStore.nextChanges(view, name, List.of()));
+    List<NetworkCommand> commands = new ArrayList<>(AppReconciler.removalOfRules(view, name));
     if (view.configuration().containsKey(Apps.settingsKey(name))) {
       commands.add(new RemoveConfiguration(Apps.settingsKey(name)));
     }
@@ -383,14 +376,7 @@ public final class AppControl implements AutoCloseable {
         && name.equals(view.configuration().get(SeerSettings.STRATEGY_KEY))) {
       commands.add(new RemoveConfiguration(SeerSettings.STRATEGY_KEY));
     }
-    List<FlowKey> flows = new ArrayList<>();
-    for (DatapathId dpid : view.assignments().keySet()) {
-      DesiredRules owned = DesiredRules.requestedBy(view, dpid, name);
-      owned.rules().forEach(rule -> flows.add(rule.key()));
-      owned.groups().forEach(group -> commands.add(new RemoveGroup(dpid, group.id())));
-      owned.meters().forEach(meter -> commands.add(new RemoveMeter(dpid, meter.id())));
-    }
-    commands.addAll(0, NetworkCommands.removeFlows(flows));
+
     return commands;
   }
 

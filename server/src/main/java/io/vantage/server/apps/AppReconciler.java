@@ -6,9 +6,10 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.vantage.concurrent.Async;
-import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.FactStore;
 import io.vantage.network.Network;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.StateKey;
@@ -19,6 +20,7 @@ import io.vantage.runtime.apps.Apps;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.apps.AppOnReplica.State;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -250,14 +252,32 @@ final class AppReconciler implements AutoCloseable {
     if (desired.run()) {
       cleanChecks.setCount(name, 0);
     } else if (BuiltInApps.isForwarder(name) && cleanChecks.count(name) < CLEAN_CHECKS) {
-      List<FlowKey> keys =
-          view.assignments().keySet().stream()
-              .flatMap(dpid -> DesiredRules.rulesOn(view, dpid, rule -> rule.owner().equals(name)))
-              .map(FlowRule::key)
-              .toList();
-      NetworkCommands.removeFlows(keys).forEach(network::submit);
-      cleanChecks.setCount(name, keys.isEmpty() ? cleanChecks.count(name) + 1 : 0);
+      List<NetworkCommand> removals = removalOfRules(view, name);
+      removals.forEach(network::submit);
+      cleanChecks.setCount(name, removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);
     }
+  }
+
+  /**
+   * Returns the commands that remove the rules of an app, and then its groups, meters and facts.
+   */
+  static List<NetworkCommand> removalOfRules(NetworkView view, String name) {
+    DesiredRules owned =
+        DesiredRules.union(
+            view.assignments().keySet().stream()
+                .map(dpid -> DesiredRules.requestedBy(view, dpid, name))
+                .toList());
+    List<NetworkCommand> commands =
+        new ArrayList<>(
+            NetworkCommands.removeFlows(owned.rules().stream().map(FlowRule::key).toList()));
+    owned
+        .groups()
+        .forEach(group -> commands.add(new NetworkCommand.RemoveGroup(group.dpid(), group.id())));
+    owned
+        .meters()
+        .forEach(meter -> commands.add(new NetworkCommand.RemoveMeter(meter.dpid(), meter.id())));
+    commands.addAll(FactStore.nextChanges(view, name, List.of()));
+    return commands;
   }
 
   private void reconcile(String name, DesiredApp desired) {

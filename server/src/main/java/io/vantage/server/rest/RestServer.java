@@ -163,7 +163,7 @@ public final class RestServer implements AutoCloseable {
     router.add(
         "topology",
         TopologyApi.class,
-        new TopologyResource(state, switchResource, admin.hosts, dispatcher.paths()));
+        new TopologyResource(state, switchResource, admin.hosts, dispatcher.paths(), admin.apps));
     router.add("names", NameApi.class, new NameResource(state, admin.hosts));
     router.add(
         "flows", FlowApi.class, new FlowResource(state, admin.flows, admin.access, admin.hosts));

@@ -1,11 +1,14 @@
 package io.vantage.server.rest;
 
 import com.google.common.collect.Lists;
+import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.forwarding.protection.ProtectionStatus;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
+import io.vantage.network.GatewayMode;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.names.Names;
@@ -22,6 +25,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TopologyApi;
+import io.vantage.server.apps.AppControl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +34,7 @@ import java.util.regex.Pattern;
 
 /** Serves links, hosts, and the paths between them as the apps compute them. */
 record TopologyResource(
-    ReplicatedState state, SwitchResource switches, HostFinder hosts, Paths paths)
+    ReplicatedState state, SwitchResource switches, HostFinder hosts, Paths paths, AppControl apps)
     implements TopologyApi {
 
   /** Matches the forms of a datapath ID. Any other text with colons is a MAC or IPv6 address. */
@@ -45,6 +49,25 @@ record TopologyResource(
         .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
         .map(link -> LinkResponse.of(link, metrics))
         .toList();
+  }
+
+  @Override
+  public List<ProtectionResponse> listProtection() {
+    return ProtectionStatus.ofAllLinks(state.view(), whyProtectionIsOff()).stream()
+        .map(
+            each ->
+                new ProtectionResponse(
+                    each.link().from(), each.link().to(), each.detour(), each.note()))
+        .toList();
+  }
+
+  private Optional<String> whyProtectionIsOff() {
+    if (!apps.list().get(Forwarding.NAME).run() || GatewayMode.isOn(state.view())) {
+      return Optional.of("the app forwarding does not run");
+    }
+    return apps.settings(Forwarding.NAME).orElseThrow().get().path("protection").asBoolean()
+        ? Optional.empty()
+        : Optional.of("the app forwarding has the setting protection=false");
   }
 
   @Override

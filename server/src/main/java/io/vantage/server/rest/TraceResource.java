@@ -33,19 +33,26 @@ import java.util.stream.Collectors;
 record TraceResource(Administration admin) implements TraceApi {
 
   @Override
-  public TraceResponse tracePacket(String from, String to, String traffic) {
-    return diagnose(from, to, traffic, /* sendsProbes= */ false);
+  public TraceResponse tracePacket(String from, String to, String traffic, Optional<String> down) {
+    return diagnose(from, to, traffic, /* sendsProbes= */ false, down);
   }
 
   @Override
   public TraceResponse probeConversation(String from, String to, String traffic) {
-    return diagnose(from, to, traffic, /* sendsProbes= */ true);
+    return diagnose(from, to, traffic, /* sendsProbes= */ true, Optional.empty());
   }
 
-  private TraceResponse diagnose(String from, String to, String traffic, boolean sendsProbes) {
+  private TraceResponse diagnose(
+      String from, String to, String traffic, boolean sendsProbes, Optional<String> down) {
     try {
       Conversation.Diagnosis found =
-          new Conversation(admin, HostName.parse(from), HostName.parse(to), traffic, sendsProbes)
+          new Conversation(
+                  admin,
+                  HostName.parse(from),
+                  HostName.parse(to),
+                  traffic,
+                  sendsProbes,
+                  down.map(admin.state.names()::port))
               .diagnose();
       Names names = admin.state.names();
       return new TraceResponse(

@@ -139,6 +139,7 @@ class OpenApiTest {
       putGroup             | 404 | PUT    /api/v1/switches/77/groups/8 | {"type":"all"}
       getGroup             | 200 | GET    /api/v1/switches/1/groups/7
       getGroup             | 404 | GET    /api/v1/switches/1/groups/8
+      listProtection       | 200 | GET    /api/v1/links/protection
       listGroups           | 200 | GET    /api/v1/groups?dpid=1&state=PENDING_ADD
       listGroupsOfSwitch   | 200 | GET    /api/v1/switches/1/groups?owner=rest
       removeGroup          | 412 | DELETE /api/v1/switches/1/groups/7 | | "99"

@@ -10,6 +10,8 @@ import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.cluster.SeerApi;
 import io.vantage.server.api.cluster.SeerApi.DecisionResponse;
 import io.vantage.server.api.cluster.SeerApi.ExplanationResponse;
@@ -18,6 +20,8 @@ import io.vantage.server.api.network.SwitchApi;
 import io.vantage.server.api.network.SwitchApi.SwitchResponse;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.network.TopologyApi.HostResponse;
+import io.vantage.server.api.rules.EntryFilter;
+import io.vantage.server.api.rules.FlowApi;
 import io.vantage.server.client.ApiClient;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -38,9 +42,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the steps of the demo on a running cluster. It pings, adds a network delay at the site of a
- * partition leader, waits until SEER moves that leader, and kills the new leader. Hosts keep
- * pinging each other during the move and the crash.
+ * Runs the steps of the demo on a running cluster. It pings, cuts a link, adds a network delay at
+ * the site of a partition leader, waits until SEER moves that leader, and kills the new leader.
+ * Hosts keep pinging each other during the move and the crash.
  *
  * <p>A step that fails throws an {@link IllegalStateException} with the reason. Not thread-safe.
  */
@@ -74,6 +78,8 @@ final class Demo {
     transcript.step("Ping between all hosts");
     PingReport atStart = pingAll();
     region = largestRegion();
+    PingReport duringCut = new LinkCut(cluster, network, transcript).run(PING_INTERVAL);
+    useReactiveForwarding();
     int clients = cluster.replicas().size();
     try (CommandLoad rules =
         new CommandLoad(cluster.clients(), region.switches, clients, CLIENT_PAUSE)) {
@@ -98,11 +104,35 @@ final class Demo {
           size.switches(),
           size.links(),
           size.hosts(),
-          new DemoReport.Pings(atStart, duringMove, duringCrash, afterCrash),
+          new DemoReport.Pings(atStart, duringCut, duringMove, duringCrash, afterCrash),
           move,
           failoverMillis,
           rules.acknowledgedCount());
     }
+  }
+
+  private void useReactiveForwarding() {
+    transcript.step("Change to the app reactive, which asks the controller about each flow");
+    AppApi apps = cluster.api(0, AppApi.class);
+    apps.setStateOfApp("forwarding", new AppApi.AppStateRequest(AppApi.RunState.STOPPED));
+    apps.setStateOfApp("reactive", new AppApi.AppStateRequest(AppApi.RunState.RUNNING));
+    ClusterProcesses.await(
+        "the new app",
+        TIMEOUT,
+        () ->
+            apps.getApp("reactive").replicas().values().stream()
+                    .allMatch(each -> each.state() == AppOnReplica.State.RUNNING)
+                && cluster
+                    .api(0, FlowApi.class)
+                    .listFlows(
+                        Optional.empty(),
+                        EntryFilter.ownedBy("forwarding"),
+                        Optional.empty(),
+                        false,
+                        false)
+                    .isEmpty());
+    cluster.awaitNetwork(network.size());
+    pingAll();
   }
 
   /** Restarts the replica that {@link #run} has killed, and waits until it has caught up. */

@@ -160,7 +160,7 @@ public final class DemoCommand extends LocalCommand {
             .mapToObj(replica -> wan.site(replica) + " (r" + (replica + 1) + ")")
             .collect(joining(", ")));
     LocalClusterPlan plan =
-        new LocalClusterPlan(replicas, replicas, List.of("dhcp", "reactive"), "text");
+        new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
     return new ClusterProcesses(directory, plan.throughWanEmulator(), ReplicaProcess.Jit.QUICK);
   }
 

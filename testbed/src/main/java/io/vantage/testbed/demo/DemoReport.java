@@ -44,13 +44,18 @@ record DemoReport(
    * What the hosts saw. No lost ping was repeated.
    *
    * @param atStart one ping between each pair of hosts
+   * @param duringCut the pings that ran while a link was cut, if the network has a link to spare
    * @param duringMove the pings that ran from before the delay until after SEER's move
    * @param duringCrash the pings that ran from before the crash until a new leader answered. They
    *     belong to running flows, which have their rules already.
    * @param afterCrash one ping between each pair of hosts, while one replica was down
    */
   record Pings(
-      PingReport atStart, PingReport duringMove, PingReport duringCrash, PingReport afterCrash) {
+      PingReport atStart,
+      PingReport duringCut,
+      PingReport duringMove,
+      PingReport duringCrash,
+      PingReport afterCrash) {
     boolean allAnswered() {
       return Stream.of(atStart, duringMove, duringCrash, afterCrash)
           .allMatch(each -> each.received() == each.sent());
@@ -66,7 +71,7 @@ record DemoReport(
     %s
     SEER moved the leader by itself, and none of %d packet-ins and REST requests failed.
     After the leader's crash, requests waited for %.1f s, and none of %d flow rules was lost.
-    Running flows lost %s pings during the move, and %s during the crash.
+    Running flows lost %s pings during the move, and %s during the crash.%s
     Between all pairs of hosts, %s pings were lost at the start, and %s after the crash.\
     """
         .formatted(
@@ -78,6 +83,9 @@ record DemoReport(
             flowRules,
             lost(pings.duringMove),
             lost(pings.duringCrash),
+            pings.duringCut.sent() == 0
+                ? ""
+                : "\nWhen a link was cut, they lost " + lost(pings.duringCut) + " pings.",
             lost(pings.atStart),
             lost(pings.afterCrash));
   }

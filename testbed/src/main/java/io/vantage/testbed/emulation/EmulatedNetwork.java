@@ -7,6 +7,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -174,6 +175,12 @@ public final class EmulatedNetwork implements LabNetwork {
   /** Brings both ports of a link up or down. */
   public void setLinkState(TopologySpec.SwitchLink link, boolean up) {
     Stream.of(link.a(), link.b()).forEach(end -> setPortState(end, up));
+  }
+
+  @Override
+  public void setLinkState(Link link, boolean up) {
+    Stream.of(link.from(), link.to())
+        .forEach(end -> switches.get(end.dpid().value()).setPortState(end.port(), up));
   }
 
   /** Brings one port up or down, such as that of a host. */

@@ -1,5 +1,6 @@
 package io.vantage.testbed.emulation;
 
+import com.google.common.collect.Lists;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -149,7 +150,9 @@ final class EmulatedSwitch implements Datapath.Outlet {
       case 4 -> MultipartType.PORT_COUNTERS.reply(request, datapath.portStatistics(), alloc);
       case 6 -> MultipartType.GROUPS.reply(request, withoutCounters(datapath.groups()), alloc);
       case 9 -> MultipartType.METERS.reply(request, withoutCounters(datapath.meters()), alloc);
-      case 13 -> MultipartType.PORTS.reply(request, datapath.ports(), alloc);
+      case 13 ->
+          MultipartType.PORTS.reply(
+              request, Lists.transform(datapath.ports(), Setup.PortStatus::new), alloc);
       default -> throw new SwitchRefusedException(Errors.named("OFPBRC_BAD_TYPE"));
     };
   }

@@ -1,5 +1,6 @@
 package io.vantage.testbed.lab;
 
+import io.vantage.model.Link;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,9 @@ public interface LabNetwork extends AutoCloseable {
    * @return the round-trip time of each request that was answered within the timeout
    */
   List<Duration> timeArpRequests(List<InetAddress> senders, InetAddress target, Duration timeout);
+
+  /** Brings both ports of a link between switches up or down. */
+  void setLinkState(Link link, boolean up);
 
   /** Removes the network. */
   @Override

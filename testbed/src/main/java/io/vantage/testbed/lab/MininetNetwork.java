@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.concurrent.Async;
+import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.server.local.LocalReplica;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -16,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -144,6 +147,25 @@ public class MininetNetwork implements LabNetwork {
         .filter(JsonNode::isNumber)
         .map(millis -> Duration.ofNanos((long) (millis.asDouble() * 1e6)))
         .toList();
+  }
+
+  @Override
+  public void setLinkState(Link link, boolean up) {
+    Map<DatapathId, String> names = new HashMap<>();
+    run(Map.of("cmd", "topology"))
+        .path("switches")
+        .forEach(
+            sw -> names.put(DatapathId.parse(sw.path("dpid").asText()), sw.path("name").asText()));
+    run(
+        Map.of(
+            "cmd",
+            "link",
+            "a",
+            names.get(link.from().dpid()),
+            "b",
+            names.get(link.to().dpid()),
+            "up",
+            up));
   }
 
   /**

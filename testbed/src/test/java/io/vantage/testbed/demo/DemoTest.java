@@ -57,6 +57,7 @@ class DemoTest {
             List.of(pings.atStart(), pings.duringMove(), pings.duringCrash(), pings.afterCrash()))
         .allSatisfy(
             each -> assertThat(each.received()).isEqualTo(each.sent()).isGreaterThanOrEqualTo(20));
+    assertThat(pings.duringCut().received()).isPositive();
     assertThat(report.move().to()).isNotEqualTo(report.move().from());
     assertThat(report.move().delayedMs()).isGreaterThan(100);
     assertThat(report.flowRules()).isPositive();

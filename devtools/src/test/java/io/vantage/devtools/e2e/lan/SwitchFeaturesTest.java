@@ -214,7 +214,8 @@ class SwitchFeaturesTest {
                 .containsPattern("n_packets=[1-9]\\d{2}");
           }
         });
-    TracedExchange trace = lab.api(TraceApi.class).tracePacket("h1", "h3", "ping").desired();
+    TracedExchange trace =
+        lab.api(TraceApi.class).tracePacket("h1", "h3", "ping", Optional.empty()).desired();
     assertThat(trace.works()).as("%s", trace).isTrue();
     assertThat(trace.packet().steps()).anyMatch(step -> step.rule().actions().contains("bundle("));
 

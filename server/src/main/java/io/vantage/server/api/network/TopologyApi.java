@@ -84,6 +84,16 @@ public interface TopologyApi {
           @Bounds(max = Constraints.MAX_BANDWIDTH_MBPS)
           Optional<Long> capacityMbps) {}
 
+  @Description("Whether the switches bypass a failed link by themselves, in both directions.")
+  record ProtectionResponse(
+      ConnectPoint from,
+      ConnectPoint to,
+      @Description("The links of the detour, or none if the link is not protected.")
+          List<Link> detour,
+      @Description(
+              "Why the link is not protected, or what its detour cannot carry. It may be empty.")
+          String note) {}
+
   @Description("A consistent view of the network.")
   record TopologyResponse(
       @Description("Version number, which grows with every change.") long version,
@@ -107,6 +117,10 @@ public interface TopologyApi {
   @Route(value = "GET links", ofSwitch = "switches/{dpid}/links")
   @Description("Lists the links of all switches or one")
   List<LinkResponse> listLinks(Optional<DatapathId> dpid);
+
+  @Route(value = "GET links/protection", large = true)
+  @Description("Lists which links have a detour, and why the others do not")
+  List<ProtectionResponse> listProtection();
 
   @Route("POST switches/{dpid}/links/{port}")
   @Description("Sets the weight or the capacity of the link at a port")

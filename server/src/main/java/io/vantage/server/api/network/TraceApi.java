@@ -125,7 +125,9 @@ public interface TraceApi {
           String to,
       @Description("Kind of packet: 'tcp/PORT', 'udp/PORT', 'ip/NUMBER' or 'ping'.")
           @Default("\"ping\"")
-          String traffic);
+          String traffic,
+      @Description("A port whose link is assumed to have just failed, for example s1-eth2 or 1/2.")
+          Optional<String> down);
 
   @Route(
       value = "POST trace",

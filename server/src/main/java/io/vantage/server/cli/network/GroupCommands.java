@@ -2,6 +2,7 @@ package io.vantage.server.cli.network;
 
 import static java.util.stream.Collectors.joining;
 
+import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.model.text.ActionText;
 import io.vantage.server.api.rules.EntryFilter;
 import io.vantage.server.api.rules.GroupApi;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The commands for OpenFlow groups. */
 @Command(name = "group", description = "Lists OpenFlow groups.")
@@ -21,10 +23,17 @@ public final class GroupCommands {
   @Command(
       description = "Lists the groups of all switches or one, with their counters.",
       footer = "  vantage group list 1")
-  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
+  static void list(
+      @Mixin ReadOptions api,
+      @Mixin SwitchArgument switchFilter,
+      @Option(names = "--all", description = "Also lists the groups that protect links.")
+          boolean all) {
     api.list(
         "groups",
-        () -> api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL),
+        () ->
+            api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL).stream()
+                .filter(each -> all || !Protection.isOwnGroup((int) each.id()))
+                .toList(),
         new Columns<GroupResponse>()
             .add("SWITCH", GroupResponse::dpid)
             .add("GROUP", GroupResponse::id)

@@ -6,6 +6,7 @@ import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.network.TopologyApi.LinkResponse;
 import io.vantage.server.api.network.TopologyApi.PathResponse;
+import io.vantage.server.api.network.TopologyApi.ProtectionResponse;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ReadOptions;
@@ -73,6 +74,28 @@ public final class LinkCommands {
                 new PortNumber(port.port()),
                 new TopologyApi.LinkRequest(weight, capacity));
     api.print(link, "link %s - %s changed".formatted(link.from(), link.to()));
+  }
+
+  @Command(
+      description =
+          "Shows which links the switches can bypass by themselves, and why not the others.",
+      footer = "  vantage link protection")
+  static void protection(@Mixin ReadOptions api) {
+    api.list(
+        "links",
+        () -> api.of(TopologyApi.class).listProtection(),
+        new Columns<ProtectionResponse>()
+            .add("FROM", ProtectionResponse::from)
+            .add("TO", ProtectionResponse::to)
+            .add("PROTECTED", link -> link.detour().isEmpty() ? "no" : "yes")
+            .add(
+                "DETOUR",
+                link ->
+                    link.detour().stream()
+                        .flatMap(hop -> Stream.of(hop.from().dpid(), hop.to().dpid()))
+                        .distinct()
+                        .toList())
+            .add("NOTE", ProtectionResponse::note));
   }
 
   @Command(

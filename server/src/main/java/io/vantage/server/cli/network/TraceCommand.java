@@ -30,7 +30,11 @@ import picocli.CommandLine.Parameters;
       "Follows ARP, the packet and its reply through the rules on the switches, and then probes both hosts. The last line names the cause. Exits with 1 unless the conversation works.",
       "With a switch and a packet in place of two hosts, it follows that packet through the tables of this switch, like 'ovs-appctl ofproto/trace'."
     },
-    footer = {"  vantage trace h1 h2 tcp/80", "  vantage trace s1 in_port=1,mpls,mpls_label=100"})
+    footer = {
+      "  vantage trace h1 h2 tcp/80",
+      "  vantage trace h1 h2 --down s1-eth2",
+      "  vantage trace s1 in_port=1,mpls,mpls_label=100"
+    })
 public final class TraceCommand extends LocalCommand {
   @Mixin private ApiOptions api;
 
@@ -60,6 +64,13 @@ public final class TraceCommand extends LocalCommand {
       description = "Only reads rules, and sends the hosts no probes. Viewers need this option.")
   private boolean passive;
 
+  @Option(
+      names = "--down",
+      paramLabel = "PORT",
+      description =
+          "Assumes that the link at this port has just failed, to show its detour. Implies --passive.")
+  private Optional<String> down = Optional.empty();
+
   @Override
   public Integer call() {
     if (to.contains("=") || from.matches("\\d+")) {
@@ -76,8 +87,8 @@ public final class TraceCommand extends LocalCommand {
         });
     TraceApi traces = api.of(TraceApi.class);
     TraceResponse trace =
-        passive
-            ? traces.tracePacket(from, to, traffic)
+        passive || down.isPresent()
+            ? traces.tracePacket(from, to, traffic, down)
             : traces.probeConversation(from, to, traffic);
     if (!api.json) {
       print(trace.onSwitches().packet());
@@ -96,6 +107,9 @@ public final class TraceCommand extends LocalCommand {
   }
 
   private int traceInSwitch() {
+    if (down.isPresent()) {
+      throw api.wrongUsage("--down needs two hosts");
+    }
     DatapathId dpid = api.switchId(from);
     SwitchTraceResponse trace =
         api.of(TraceApi.class)
