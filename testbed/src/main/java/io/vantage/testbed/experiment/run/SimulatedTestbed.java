@@ -125,7 +125,7 @@ public final class SimulatedTestbed implements Testbed {
           () -> {
             SimulatedTestbed testbed =
                 new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
-            testbed.sites.start();
+            testbed.sites.start(); schedule.experiment().load().configuration().forEach(testbed::configure);
             return code.apply(testbed);
           });
     } finally {
@@ -310,9 +310,9 @@ public final class SimulatedTestbed implements Testbed {
                       .anyMatch(app -> app.state() == AppOnReplica.State.FAILED),
           "the strategy does not run on all replicas");
     }
-    sites.await(
-        submit(0, 0, new NetworkCommand.SetConfiguration(SeerSettings.STRATEGY_KEY, name))::isDone,
-        "the strategy is not set");
+    configure(SeerSettings.STRATEGY_KEY, name); }
+
+private void configure(String key, String value) { sites.await(submit(0, 0, new NetworkCommand.SetConfiguration(key, value))::isDone, key + " is not set");
   }
 
   @Override
