@@ -11,6 +11,7 @@ import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.cluster.transport.PeerHello;
 import io.vantage.cluster.transport.TcpTransport;
 import io.vantage.cluster.transport.Transport;
 import io.vantage.server.cli.Main;
@@ -169,9 +170,7 @@ class PortsTest {
   void shouldServeAReplicaOnlyUnderTheNameInItsCertificate(
       String who, String claimed, boolean served) throws Exception {
     ByteBuffer frames =
-        ByteBuffer.allocate(31)
-            .putInt(12)
-            .put("HVANT\17\2%s\2r1".formatted(claimed).getBytes(UTF_8));
+        ByteBuffer.allocate(31).putInt(12).put(PeerHello.text(claimed, "r1").getBytes(UTF_8));
     frames.putInt(11).put((byte) 'R').putLong(1).put("\1x".getBytes(UTF_8));
 
     assertThat(answer(peerPort, who, frames.array(), 5).endsWith("F")).isEqualTo(served);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.codec.WireFormat;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.cluster.transport.PeerHello;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.server.api.network.SwitchApi;
@@ -296,7 +297,7 @@ class OverloadTest {
         .setEnabledCipherSuites(new String[] {"TLS_CHACHA20_POLY1305_SHA256"}); // fastest here
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
     out.writeInt(12);
-    out.writeBytes("HVANT\15\2" + name + "\2r1");
+    out.writeBytes(PeerHello.text(name, "r1"));
     out.flush();
     return out;
   }
@@ -340,19 +341,15 @@ class OverloadTest {
             .orElse(new DatapathId(1));
     byte[] question = WireFormat.binary(DatapathId.class).encode(dpid);
     DataOutputStream peer = peer();
-    try {
-      for (int id = 0; id < 6000; id++) {
-        peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);
-        peer.writeByte('R');
-        peer.writeLong(id);
-        peer.writeByte(subject.length());
-        peer.writeBytes(subject);
-        peer.write(question);
-      }
-      peer.flush();
-    } catch (SocketException evicted) {
-      // A fast replica reaches its limit of unread answers before the last question is sent.
+    for (int id = 0; id < 6000; id++) {
+      peer.writeInt(1 + Long.BYTES + 1 + subject.length() + question.length);
+      peer.writeByte('R');
+      peer.writeLong(id);
+      peer.writeByte(subject.length());
+      peer.writeBytes(subject);
+      peer.write(question);
     }
+    peer.flush();
     awaitUpdates(Integer.getInteger("updates", 100));
   }
 }
