@@ -155,7 +155,7 @@ def test_reports_existing_state_and_changes():
         assert app.path(1, 2) == []
 
 
-def test_keeps_rules_while_it_runs_and_explains_wrong_ones(caplog):
+def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
     app, keeper = App("rules"), App("keeper", keep_flows=True)
 
     with Network("single,2", keeper) as net:
@@ -167,8 +167,9 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones(caplog):
         app.add_flow(1, "in_port=1", 2)
         app.add_flow(1, "in_port=2", 1, ephemeral=True)
         app.add_flow(1, "udp", 1, priority=7)
+        with pytest.raises(VantageError, match="would replace a rule of rules"):
+            keeper.add_flow(1, "udp", 2, priority=7)
         keeper.add_flow(1, "udp", "drop", priority=7)
-        assert "replaces a rule of rules" in caplog.text
         assert net.ping("h1", "h2", timeout=120)
         app.add_flow(1, {}, "controller", priority=0)
         with pytest.raises(ValueError, match="table-miss"):

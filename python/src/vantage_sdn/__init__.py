@@ -6,7 +6,8 @@ an app on simulated switches.
 
 from .aio import AsyncClient, AsyncMap
 from .app import App
-from .client import Client, SharedMap
+from .client import Client
+from .maps import SharedMap
 from .model import (
     Actions,
     Flow,
@@ -25,6 +26,7 @@ from .model import (
 )
 from .packet import Packet
 from .rest import NotFound, Unavailable, VantageError
+from .routes import Request
 
 __all__ = [
     "Actions",
@@ -45,6 +47,7 @@ __all__ = [
     "PortCounters",
     "Refusal",
     "RemovedFlow",
+    "Request",
     "SharedMap",
     "Switch",
     "Table",

@@ -7,7 +7,8 @@ import functools
 from collections.abc import Callable, Coroutine
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from .client import Client, SharedMap
+from .client import Client
+from .maps import SharedMap
 
 if TYPE_CHECKING:
     from typing import Concatenate
@@ -60,6 +61,9 @@ class AsyncClient:
     graph = _awaitable(Client.graph)
     routes = _awaitable(Client.routes)
     change_routes = _awaitable(Client.change_routes)
+    add_intent = _awaitable(Client.add_intent)
+    remove_intent = _awaitable(Client.remove_intent)
+    intents = _awaitable(Client.intents)
     counters = _awaitable(Client.counters)
     flows = _awaitable(Client.flows)
     groups = _awaitable(Client.groups)

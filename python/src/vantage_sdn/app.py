@@ -3,59 +3,38 @@
 from __future__ import annotations
 
 import asyncio
-import collections
+import concurrent.futures
 import contextlib
 import dataclasses
 import functools
-import inspect
 import itertools
+import json
 import logging
+import os
 import signal
 import sys
 import threading
 import time
-from collections.abc import Awaitable, Callable, Iterable, Sequence
-from typing import Any, Literal, TypeVar, overload
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import Any, Literal
 
 from .aio import AsyncClient
 from .client import Client
 from .connection import Connection
-from .model import (
-    Actions,
-    Flow,
-    Frame,
-    Host,
-    Json,
-    Link,
-    Match,
-    Port,
-    Refusal,
-    RemovedFlow,
-    Switch,
-    match_json,
-    switch_json,
-)
+from .handlers import Handlers
+from .leftovers import Leftovers, groups_and_meters
+from .model import Actions, Flow, Frame, Host, Json, Refusal, RemovedFlow, Switch, switch_json
 from .packet import Packet, packet_out
 from .rest import Unavailable, VantageError, backoff, log
 from .topology import KINDS, Topology
 from .websocket import Refused
 
-OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
-OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])
-OnPort = TypeVar("OnPort", bound=Callable[[Port], Any])
-OnLink = TypeVar("OnLink", bound=Callable[[Link], Any])
-OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
-OnRemoval = TypeVar("OnRemoval", bound=Callable[[RemovedFlow], Any])
-OnRefusal = TypeVar("OnRefusal", bound=Callable[[Refusal], Any])
-Handler = TypeVar("Handler", bound=Callable[..., Any])
-Task = TypeVar("Task", bound=Callable[[], Any])
-
 _DISCOVERY_SECONDS = 5.0
 _LOG_INTERVAL_SECONDS = 10.0
-_EXIT_EXCEPTIONS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
+_START_SECONDS = 30.0
 
 
-class App(Client):
+class App(Client, Handlers):
     """A network application. Register handlers with the decorators, then call `run`.
 
     Handlers run on one thread, one at a time. An `async def` handler lets others run while it awaits, and should
@@ -69,8 +48,11 @@ class App(Client):
             before `forwarding`.
         deadline: seconds after which a packet goes on to the next app if this one has not answered. If there is no next
             app, this one gets at least ten seconds.
-        keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default they are removed
-            at both times.
+        keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default, they are removed
+            when it stops. At its start, it removes those of an earlier run that its handlers have not added again.
+        standby: waits until no other copy with this name runs, and then takes over. `VANTAGE_STANDBY=1` does the same.
+        settings: the defaults of `settings`.
+        description: one sentence for the web UI. The default is the first line of the script's docstring.
     """
 
     def __init__(
@@ -81,110 +63,37 @@ class App(Client):
         order: Literal["early", "late"] = "early",
         deadline: float = 1.0,
         keep_flows: bool = False,
+        standby: bool = False,
+        settings: Mapping[str, Any] | None = None,
+        description: str = "",
     ) -> None:
-        super().__init__(name, url)
+        Client.__init__(self, name, url)
+        Handlers.__init__(self)
+        self._replicas.is_tested = not url
+        self.settings: Json = json.loads(json.dumps(dict(settings or {})))
+        """The values from `vantage app settings`. After a change, the handlers are called again as at the start."""
         self.aio = AsyncClient(self)
         """The same requests as coroutines, for `async def` handlers."""
-        self._options: Json = {"app": name, "order": order, "deadlineMs": round(deadline * 1000)}
+        self._options: Json = {
+            "app": name,
+            "order": order,
+            "deadlineMs": round(deadline * 1000),
+            "standby": standby or os.environ.get("VANTAGE_STANDBY") == "1",
+            "settings": dict(self.settings),
+            "description": (description or sys.modules["__main__"].__doc__ or "").strip().partition("\n")[0][:200],
+        }
         self._keep_flows = keep_flows
-        self._has_earlier_rules = not keep_flows
-        self._filters: list[Json] = []
-        self._packet_handlers: list[Callable[[Packet], Any]] = []
-        self._handlers: dict[str, list[Callable[..., Any]]] = collections.defaultdict(list)
-        self._timers: list[tuple[float, Callable[[], Any]]] = []
-        self._tasks: set[asyncio.Future[Any]] = set()
+        self._leftovers: Leftovers | None = None
+        self._changes_before_start: list[Callable[[], None]] = []
+        self._event_tasks: set[asyncio.Future[Any]] = set()
+        self._failures = 0
+        self._background: tuple[threading.Thread, asyncio.Task[Any]] | None = None
+        self._accepted = threading.Event()
         self._connection: Connection | None = None
         self._topology: dict[str, Topology] = {}
         self._logged: dict[str, float] = {}
         self._on_failure: Callable[[BaseException], None] = lambda error: None
         self._ready = threading.Event()
-
-    # ---- handlers
-
-    @overload
-    def on_packet_in(self, handler: OnPacket, /) -> OnPacket: ...
-
-    @overload
-    def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
-
-    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
-        """Calls a function with each `Packet` that it asks for.
-
-        `@app.on_packet_in("icmp", switches=[1])` gets such packets although the built-in apps have rules for them,
-        once, where they enter the network. A packet that no handler claims continues on its way. Without a match, the
-        function gets only the packets that no rule forwards, which are very few while the app `forwarding` runs.
-
-        Handlers are tried in order until one claims the packet.
-        LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
-        """
-
-        def register(handler: OnPacket) -> OnPacket:
-            self._require_stopped()
-            condition = "" if match is handler else match_json(match)
-            self._filters.append({"match": condition, "switches": [switch_json(each) for each in switches]})
-            self._packet_handlers.append(handler)
-            return handler
-
-        return register(match) if callable(match) else register
-
-    def on_switch(self, handler: OnSwitch) -> OnSwitch:
-        """Calls a function with each `Switch` that is connected at the start, connects, or disconnects."""
-        return self._on("switch", handler)
-
-    def on_port(self, handler: OnPort) -> OnPort:
-        """Calls a function with each `Port` that is up at the start, comes up, or goes down."""
-        return self._on("port", handler)
-
-    def on_link(self, handler: OnLink) -> OnLink:
-        """Calls a function with each `Link` that exists at the start, is found, or is lost."""
-        return self._on("link", handler)
-
-    def on_host(self, handler: OnHost) -> OnHost:
-        """Calls a function with each `Host` that is known at the start, appears, changes, or is gone."""
-        return self._on("host", handler)
-
-    def on_flow_removed(self, handler: OnRemoval) -> OnRemoval:
-        """Calls a function with a `RemovedFlow` for each stored rule, and each ephemeral one of this app, that is gone.
-
-        A report can be lost while a switch gets a new master, or while the app reconnects.
-        """
-        return self._on("flow-removed", handler)
-
-    def on_error(self, handler: OnRefusal) -> OnRefusal:
-        """Calls a function with each `Refusal` of this app's requests by a switch. By default, they are logged."""
-        return self._on("refused", handler)
-
-    def on_stop(self, handler: Task) -> Task:
-        """Calls a function when the app is stopped, before its rules are removed."""
-        return self._on("stop", handler)
-
-    def after(self, seconds: float, task: Callable[[], Any]) -> None:
-        """Calls a function once after a delay, unless the app stops first. Use it only in a handler."""
-
-        async def later() -> None:
-            await asyncio.sleep(seconds)
-            if rest := self._call(task):
-                await rest
-
-        asyncio.get_running_loop()  # raises outside of a handler
-        self._spawn(later())
-
-    def every(self, seconds: float) -> Callable[[Task], Task]:
-        """Calls a function at this interval, or as soon as its last call has returned."""
-        if callable(seconds) or seconds <= 0:
-            raise ValueError("every needs a positive number of seconds, as in @app.every(10)")
-
-        def register(task: Task) -> Task:
-            self._require_stopped()
-            self._timers.append((seconds, task))
-            return task
-
-        return register
-
-    def _on(self, kind: str, handler: Handler) -> Handler:
-        self._require_stopped()
-        self._handlers[kind].append(handler)
-        return handler
 
     def _require_stopped(self) -> None:
         if self._topology:
@@ -204,23 +113,25 @@ class App(Client):
     def clear_flows(self) -> None:
         """Removes all rules that were added under this name, ephemeral ones too."""
         super().clear_flows()
+        self._changes_before_start.clear()
         self._clear_ephemeral()
 
     def _store(self, method: str, path: str, item: Json, **query: str) -> None:
-        self._clear_earlier_run()  # needed here if a script adds rules before it calls run
+        if self._leftovers:
+            self._leftovers.paths.discard(path)
+        if not self._topology:
+            self._changes_before_start.append(functools.partial(self._store, method, path, item, **query))
         super()._store(method, path, item, **query)
 
-    def _clear_earlier_run(self) -> None:
-        if self._has_earlier_rules:
-            self._clear_stored()
-            self._has_earlier_rules = False
+    def _remove(self, path: str, body: Json | None = None) -> None:
+        if not self._topology:
+            self._changes_before_start.append(functools.partial(self._remove, path, body))
+        super()._remove(path, body)
 
     def _clear_stored(self) -> None:
         self.request("DELETE", "flows", owner=self.name)
-        for kind in ("groups", "meters"):
-            for each in self._list(kind, owner=self.name):
-                if each["state"] != "PENDING_REMOVE":
-                    self.request("DELETE", f"switches/{each['dpid']}/{kind}/{each['id']}")
+        for path in groups_and_meters(self):
+            self._remove(path)
 
     def _clear_ephemeral(self) -> None:
         if self._connection:
@@ -238,8 +149,14 @@ class App(Client):
     # ---- running
 
     def run(self) -> None:
-        """Runs the app until Ctrl-C. Exits with a message if Vantage refuses it."""
+        """Runs the app until Ctrl-C. Exits with a message if Vantage refuses it.
+
+        Inside an event loop, as in Jupyter, it calls `start` instead, and returns.
+        """
         logging.basicConfig(level=logging.INFO, format="%(message)s")
+        if asyncio._get_running_loop():
+            self.start()
+            return
         if threading.current_thread() is threading.main_thread():
             for number in (signal.SIGTERM, getattr(signal, "SIGHUP", signal.SIGTERM)):
                 if signal.getsignal(number) == signal.SIG_DFL:
@@ -251,6 +168,41 @@ class App(Client):
         except Refused as error:
             sys.exit(f"{self.name}: {error}")
 
+    def start(self) -> None:
+        """Runs the app on a thread of its own until `stop` is called. Returns when it is ready, or stands by."""
+        self._require_stopped()
+        task: concurrent.futures.Future[Any] = concurrent.futures.Future()
+        errors: list[Exception] = []
+
+        async def serve() -> None:
+            task.set_result(asyncio.current_task())
+            try:
+                with contextlib.suppress(asyncio.CancelledError):
+                    await self.serve()
+            except Exception as error:
+                log.warning("%s: %s", self.name, error)
+                errors.append(error)
+                if self._accepted.is_set():
+                    self._on_failure(error)
+                self._accepted.set()
+
+        self._accepted.clear()
+        thread = threading.Thread(target=asyncio.run, args=[serve()], name=self.name, daemon=True)
+        thread.start()
+        self._background = thread, task.result()
+        if not self._accepted.wait(_START_SECONDS) or errors:
+            self.stop()
+            raise errors[0] if errors else Unavailable(f"app {self.name} has not started in {_START_SECONDS:.0f} s")
+
+    def stop(self) -> None:
+        """Stops an app that `start` has started, as Ctrl-C would."""
+        if self._background:
+            thread, task = self._background
+            with contextlib.suppress(RuntimeError):  # It has ended by itself.
+                task.get_loop().call_soon_threadsafe(task.cancel)
+            if thread is not threading.current_thread():
+                thread.join(_START_SECONDS)
+
     async def serve(self) -> None:
         """Runs the app in the current event loop until it is cancelled. Raises `VantageError` if it is refused."""
         self._require_stopped()
@@ -258,10 +210,17 @@ class App(Client):
         try:
             await self._reconnect_forever()
         finally:
-            for task in self._tasks:
-                task.cancel()
+            self._pause()
             self._topology = {}
-            self._ready.clear()
+
+    def _pause(self) -> None:
+        for task in self._tasks:
+            task.cancel()
+        self._ready.clear()
+
+    def _stand_by(self, replica: str) -> None:
+        log.info("standby: app %s waits at replica %s until no other copy runs", self.name, replica)
+        self._accepted.set()
 
     async def _reconnect_forever(self) -> None:
         subscription = {
@@ -276,7 +235,7 @@ class App(Client):
         while True:
             problem = "start it with 'vantage run'"
             for url in self._replicas.urls:
-                connection = Connection(url, self._receive)
+                connection = Connection(url, self._receive, self._stand_by)
                 try:
                     await connection.open({**subscription, "attempt": next(attempts)}, self._kinds())
                     # After an outage or a restart of the same replica, the cluster may be new and lack the app's rules.
@@ -291,6 +250,8 @@ class App(Client):
                 finally:
                     self._connection = None
                     connection.close()
+                    if self._options["standby"]:  # Another copy may take over now.
+                        self._pause()
             else:
                 if not warned:
                     log.warning("waiting for Vantage at %s: %s", self._replicas.named, problem)
@@ -301,10 +262,11 @@ class App(Client):
         self._replicas.prefer(connection.url)
         self._connection = connection
         is_first = not self._ready.is_set()
-        if is_first and not self._keep_flows:
-            self._clear_earlier_run()
-            self._clear_ephemeral()
-        self._read_topology(again=may_be_new)
+        if self._adopt(connection.settings) or is_first:
+            self._replace_rules()
+        else:
+            self._read_topology(again=may_be_new)
+            self._send({"type": "ready"})
         self._spawn(self._watch_replicas(connection))
         if is_first:
             for seconds, task in self._timers:
@@ -313,6 +275,7 @@ class App(Client):
                 self._spawn(self._warn_about_forwarding())
         log.info("ready: app %s runs at replica %s, %s", self.name, connection.replica, connection.url)
         self._ready.set()
+        self._accepted.set()
         try:
             await connection.run(self._event)
         except asyncio.CancelledError:
@@ -322,11 +285,44 @@ class App(Client):
             try:
                 if not self._keep_flows:
                     self._clear_ephemeral()
-                    self._clear_stored()
+                    if not connection.has_standby:
+                        self._clear_stored()
             except VantageError as error:
                 log.warning("the rules of app %s stay until it starts again: %s", self.name, error)
             await connection.socket.finish()
             raise
+
+    def _adopt(self, stored: Json) -> bool:
+        """Returns whether the settings have changed."""
+        before = dict(self.settings)
+        self.settings.update({key: stored.get(key, default) for key, default in self._options["settings"].items()})
+        return self.settings != before
+
+    def _replace_rules(self) -> None:
+        """Calls the handlers for everything that exists, and then removes the rules that they have not added again."""
+        failures = self._failures
+        if not self._keep_flows:
+            self._leftovers = Leftovers(self)
+            self._clear_ephemeral()
+            for change in self._changes_before_start:
+                self._call(change)
+        self._read_topology(again=True)
+        self._remove_leftovers(failures)
+
+    def _remove_leftovers(self, failures_before: int) -> None:
+        """A disconnected switch keeps its leftovers, because the handlers have not seen it."""
+        if unfinished := next((task for task in self._event_tasks if not task.done()), None):
+            unfinished.add_done_callback(lambda task: task.cancelled() or self._remove_leftovers(failures_before))
+            return
+        if self._leftovers and self._leftovers.switches:
+            if self._failures == failures_before:
+                connected = [each["id"] for each in self._topology["switch"].items() if each["connected"]]
+                self._call(self._leftovers.remove, connected)
+            else:
+                log.warning("the rules of the earlier run stay, because a handler has failed")
+                self._leftovers = None
+        if self._connection:
+            self._send({"type": "ready"})
 
     async def _watch_replicas(self, connection: Connection) -> None:
         while self._connection is connection:
@@ -345,7 +341,10 @@ class App(Client):
     def _event(self, event: Json) -> None:
         kind = event["type"].removesuffix("-changed")
         if kind in KINDS:
+            failures = self._failures
             self._topology[kind].change(event[kind], event["change"] == "put")
+            if kind == "switch" and self._leftovers and self._leftovers.switches:
+                self._remove_leftovers(failures)
         elif kind == "gap":
             self._read_topology()
 
@@ -360,7 +359,8 @@ class App(Client):
                 item = dataclasses.replace(item, name=self.request("GET", path).get("name"))
         for handler in self._handlers[kind]:
             if rest := self._call(handler, item):
-                self._spawn(rest)
+                self._event_tasks.add(task := self._spawn(rest))
+                task.add_done_callback(self._event_tasks.discard)
 
     def _receive(self, message: Json) -> None:
         kind = message["type"]
@@ -379,6 +379,22 @@ class App(Client):
                 self._failed(f"switch {refusal.switch:x}", VantageError(str(refusal)))
         elif kind == "error":
             self._failed("Vantage", VantageError(message["message"]))
+        elif kind == "request":
+            self._spawn(self._answer(message))
+        elif kind == "settings" and self._adopt(message["settings"]):
+            self._call(self._replace_rules)
+        elif kind == "settings":
+            self._send({"type": "ready"})
+
+    async def _answer(self, message: Json) -> None:
+        connection = self._connection
+        try:
+            status, body = await self._routes.answer(message["request"])
+        except Exception as error:
+            self._failed("a REST operation", error)
+            status, body = 500, "the app has failed. See its log"
+        if connection:
+            connection.socket.send({"type": "response", "id": message["id"], "status": status, "body": body})
 
     def _offer(self, packet: Packet, positions: Iterable[int]) -> None:
         for position in positions:
@@ -406,33 +422,9 @@ class App(Client):
             if rest := self._call(task):
                 await rest
 
-    def _call(self, handler: Callable[..., Any], *arguments: Any) -> Awaitable[None] | None:
-        """Calls a handler and logs its exceptions. For an async handler, returns what must still be awaited."""
-        try:
-            result = handler(*arguments)
-        except _EXIT_EXCEPTIONS:
-            raise
-        except BaseException as error:  # such as that of pytest.fail
-            self._failed(getattr(handler, "__name__", "a handler"), error)
-            return None
-        return self._finish(handler, result) if result is not None and inspect.isawaitable(result) else None
-
-    async def _finish(self, handler: Callable[..., Any], result: Awaitable[Any]) -> None:
-        try:
-            await result
-        except _EXIT_EXCEPTIONS:
-            raise
-        except BaseException as error:  # such as that of pytest.fail
-            self._failed(getattr(handler, "__name__", "a handler"), error)
-
-    def _spawn(self, work: Awaitable[Any]) -> asyncio.Future[Any]:
-        task = asyncio.ensure_future(work)
-        self._tasks.add(task)  # the event loop holds only a weak reference
-        task.add_done_callback(self._tasks.discard)
-        return task
-
     def _failed(self, who: str, error: BaseException) -> None:
         """Logs a failure. Each kind is logged at most every 10 s, because a handler may fail for every packet."""
+        self._failures += 1
         self._on_failure(error)
         if error.__traceback__ and self._connection:  # raised by a handler, so 'vantage app list' should count it
             self._send({"type": "failure", "during": who[:100], "error": f"{type(error).__name__}: {error}"[:250]})

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import importlib
-import json
-import random
 import re
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
+from .maps import SharedMap
 from .model import (
     Actions,
     Flow,
@@ -35,7 +34,6 @@ from .rest import NotFound, Replicas, Unavailable, VantageError, backoff, log
 Endpoint = str | int | Host | Switch
 
 _MAX_PORT = 0xFFFFFF00
-_UPDATE_SECONDS = 30.0
 _CONFIRM_SECONDS = 10.0
 
 
@@ -90,13 +88,16 @@ class Client:
 
     def edge_ports(self) -> list[Port]:
         """Returns the ports where hosts may be attached: they are up, and have no link to another switch."""
-        inner = {(link.src, link.src_port) for link in self.links()}
+        inner = {(link.src, link.src_port) for link in map(Link.from_json, self._list("links"))}
         ordinary = (port for port in self.ports() if port.up and port.number <= _MAX_PORT)
         return [port for port in ordinary if (port.switch, port.number) not in inner]
 
     def links(self) -> list[Link]:
-        """Returns the links between switches, each in both directions."""
-        return [Link.from_json(each) for each in self._list("links")]
+        """Returns the links between switches, each in both directions, with their loads of the last second.
+
+        Vantage measures these only on demand, so a call takes a quarter of a second after a pause of 30 s.
+        """
+        return [Link.from_json(each) for each in self._list("links", fresh=True)]
 
     def hosts(self) -> list[Host]:
         """Returns the known hosts."""
@@ -149,6 +150,34 @@ class Client:
         added = [{"prefix": prefix, "via": via} for prefix, via in (add or {}).items()]
         self.request("POST", "routes", {"add": added, "withdraw": list(withdraw)})
 
+    def add_intent(self, name: str, a: str | Host, b: str | Host, **options: Any) -> Json:
+        """Adds or replaces an intent, which stays until it is removed. It needs the built-in app `intents`.
+
+        Returns the intent as `intents` does, as soon as its state is `installed` or `failed`.
+
+        Args:
+            a: a host such as `"h1"`, or an ingress port such as `"s1/1"`.
+            b: another host, or the egress port.
+            options: further fields of the REST API, such as `protect=True`, `avoid_switches=["s2"]` or `match="ip"`.
+        """
+        if self.request("GET", "apps/intents")["desiredState"].lower() != "running":
+            raise VantageError("intents need the built-in app. Run 'vantage app start intents'", 409)
+        a, b = _endpoints(a, b).values()
+        ports = {"type": "point-to-point", "ingress": [a], "egress": [b]}
+        ends = ports if re.search("/|-eth", str(a)) else {"type": "host-to-host", "a": a, "b": b}
+        further = {re.sub("_(.)", lambda it: it[1].upper(), key): value for key, value in options.items()}
+        self.request("PUT", path := f"intents/{quote(name, '')}", {**ends, **further})
+        return self._await_answer(path, "INSTALLING")
+
+    def remove_intent(self, name: str) -> None:
+        """Removes an intent, if it exists."""
+        with contextlib.suppress(NotFound):
+            self.request("DELETE", f"intents/{quote(name, '')}")
+
+    def intents(self) -> dict[str, Json]:
+        """Returns the intents by name. Each has a `state`, the `reason` for a failure, and its `paths`."""
+        return {each["id"]: each for each in self._list("intents")}
+
     def counters(self, switch: int | str | Switch | None = None, seconds: int | None = None) -> list[PortCounters]:
         """Reads the port counters of all switches or one. With `seconds`, it also measures rates for that long."""
         reading = self.request("GET", "counters", dpid=None if switch is None else self._dpid(switch), seconds=seconds)
@@ -186,21 +215,22 @@ class Client:
         purpose: str = "",
         ephemeral: bool = False,
     ) -> None:
-        """Adds a rule, or replaces the one with the same table, priority and match.
+        """Adds a rule, or replaces your own one with the same table, priority and match.
 
         Returns when the switch has it, and raises `VantageError` if the switch refuses it. Vantage stores the rule, and
         installs it again whenever the switch has lost it.
 
         Args:
             priority: the highest matching priority wins. Above 90, a rule wins over all built-in forwarding, and over
-                the request of an `on_packet_in` handler.
+                the request of an `on_packet_in` handler. In the default table, another app's drop rule always wins.
             idle_timeout: seconds without a packet after which the rule expires. For both timeouts, 0 means never.
             table: by default `Switch.forwarding_table`. The policies use tables 0 to 4.
                 For a pipeline of your own, use tables 15 and up.
             cookie: a number that packet-ins and removals report. It has 48 bits, or 24 in an ephemeral rule.
             purpose: why a stored rule exists, in at most 200 characters. `vantage flow list` and `trace` show it.
             ephemeral: only in a running `App`. The rule goes straight to the switch, as in Ryu, and the call returns at
-                once. The rule is not stored: it is lost when the switch reconnects or gets another master.
+                once. The rule is not stored: it is lost when the switch reconnects or gets another master. Drop rules
+                are stored anyway.
         """
         rule = self._key(switch, match, priority, table)
         rule["actions"] = actions_json(actions)
@@ -232,7 +262,7 @@ class Client:
         table: int | str | None = None,
         ephemeral: bool = False,
     ) -> None:
-        """Removes a rule, if it exists. The arguments must be those with which it was added."""
+        """Removes a rule of yours, if it exists. The arguments must be those with which it was added."""
         key = self._key(switch, match, priority, table)
         if ephemeral:
             self._send({"type": "remove-flow", **key})
@@ -307,89 +337,25 @@ class Client:
     def _put(self, path: str, definition: Json) -> None:
         """Stores a group or a meter, and waits for the switch's answer."""
         self._store("PUT", path, definition)
+        if (entry := self._await_answer(path, "PENDING_ADD"))["state"] == "FAILED":
+            raise VantageError(f"the switch has refused {path}: {entry['reason']}", 422)
+
+    def _await_answer(self, path: str, pending: str) -> Json:
         end, delays = time.monotonic() + _CONFIRM_SECONDS, backoff(0.002, 0.2)
-        while (entry := self.request("GET", path))["state"] == "PENDING_ADD":
+        while (entry := self.request("GET", path))["state"].upper() == pending:
             if time.monotonic() > end:
                 raise Unavailable(f"{path} is stored, but the switch has not confirmed it in {_CONFIRM_SECONDS:.0f} s")
             time.sleep(next(delays))
-        if entry["state"] == "FAILED":
-            raise VantageError(f"the switch has refused {path}: {entry['reason']}", 422)
+        return dict(entry)
 
     def _remove(self, path: str, body: Json | None = None) -> None:
         with contextlib.suppress(NotFound):
-            self.request("DELETE", path, body)
+            self.request("DELETE", path, body, owner=self.name)
 
     def _send(self, message: Json) -> None:
         raise VantageError("packet-outs and ephemeral rules need a running App. Send them from one of its handlers")
 
 
-class SharedMap(MutableMapping[str, Any]):
-    """A dictionary that outlives the app and any replica. Keys are strings, and values must be JSON data.
-
-    Every access is a request. A value that you have read is a copy, so assign it after a change, or use `apply`.
-    """
-
-    def __init__(self, replicas: Replicas, path: str) -> None:
-        self._replicas = replicas
-        self._path = path
-
-    def _entries(self, key: str | None = None) -> list[Json]:
-        entries: list[Json] = self._replicas.request("GET", self._path, query={"key": key})["entries"]
-        return entries
-
-    def __getitem__(self, key: str) -> Any:
-        for entry in self._entries(_checked(key)):
-            return json.loads(entry["value"])
-        raise KeyError(key)
-
-    def __setitem__(self, key: str, value: Any) -> None:
-        self._replicas.request("POST", self._path, {"key": _checked(key), "value": json.dumps(value)})
-
-    def __delitem__(self, key: str) -> None:
-        if not self._entries(_checked(key)):
-            raise KeyError(key)
-        self._replicas.request("DELETE", self._path, query={"key": key})
-
-    def __iter__(self) -> Iterator[str]:
-        return iter(self.copy())
-
-    def __len__(self) -> int:
-        return len(self._entries())
-
-    def __repr__(self) -> str:
-        return repr(self.copy())
-
-    def copy(self) -> dict[str, Any]:
-        """Returns all entries, with one request."""
-        return {entry["key"]: json.loads(entry["value"]) for entry in self._entries()}
-
-    def apply(self, key: str, function: Callable[[Any], Any], default: Any = None) -> Any:
-        """Atomically replaces a value, or `default` if there is none, by `function(value)`, and returns the result.
-
-        The function is called again after a conflicting update. After `Unavailable`, it was applied at most once.
-        """
-        end = time.monotonic() + _UPDATE_SECONDS
-        delays = backoff(0.002, 0.2)
-        while time.monotonic() < end:
-            (entry,) = self._entries(_checked(key)) or [{"value": json.dumps(default), "version": 0}]
-            value = function(json.loads(entry["value"]))
-            change = {"key": key, "value": json.dumps(value), "version": entry["version"]}
-            try:
-                self._replicas.request("POST", self._path, change, repeat=False)
-                return value
-            except VantageError as error:
-                if error.status != 412:
-                    raise
-            time.sleep(random.uniform(0, next(delays)))
-        raise Unavailable(f"others have kept changing {key!r} for {_UPDATE_SECONDS:.0f} s. It was not changed here")
-
-
 def _endpoints(src: Endpoint, dst: Endpoint) -> dict[str, Any]:
     a, b = (e.mac if isinstance(e, Host) else e if isinstance(e, str) else switch_json(e) for e in (src, dst))
     return {"from": a, "to": b}
-
-
-def _checked(key: str) -> str:
-    if not isinstance(key, str):
-        raise TypeError(f"the keys of a shared map are strings, but got {key!r}")
-    return key

@@ -21,10 +21,13 @@ _MISSED_HEARTBEATS = 3
 class Connection:
     """Receives the packets and events of one replica. Use it only on the event loop."""
 
-    def __init__(self, url: str, on_message: Callable[[Json], None]) -> None:
+    def __init__(self, url: str, on_message: Callable[[Json], None], on_standby: Callable[[str], None]) -> None:
         self.url = url
         self.replica = ""
-        self._on_message = on_message
+        self.settings: Json = {}
+        self.has_standby = False
+        """Whether another copy of the app will take over its rules."""
+        self._on_message, self._on_standby = on_message, on_standby
         self._subscribed: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._close_reason = "it has closed the connection"
         self._held: list[Json] | None = []
@@ -43,7 +46,10 @@ class Connection:
         self._closing.callback(self.socket.close)
         self.socket.upgrade(PREFIX + "packets", headers)
         self.socket.send(subscription)
-        await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
+        reads = -1
+        while not self._subscribed.done() and reads != self.socket.reads:  # A standby gets only heartbeats.
+            reads = self.socket.reads
+            await self._first_of(self._subscribed, timeout=_SUBSCRIBE_SECONDS)
         if not self._subscribed.done():
             raise ConnectionError("it does not answer")
         if kinds:
@@ -96,6 +102,12 @@ class Connection:
         if kind == "subscribed":
             self.replica = message["replica"]
             self._subscribed.set_result(None)
+        elif kind == "standby":
+            self._on_standby(message["replica"])
+        elif kind == "heartbeat":
+            self.has_standby = message["hasStandby"]
+        elif kind == "settings" and self._held is not None:
+            self.settings = message["settings"]
         elif kind == "warning":
             log.warning("%s", message["message"])
         elif kind == "end":

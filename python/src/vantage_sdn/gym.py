@@ -14,7 +14,7 @@ import numpy as np
 from .model import Json
 from .rest import VantageError
 from .strategy import Cluster
-from .testing import launcher
+from .launcher import launcher
 
 _MAX_VALUE = 1000.0
 _STOP_SECONDS = 10

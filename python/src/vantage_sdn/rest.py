@@ -12,7 +12,7 @@ import ssl
 import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import urlencode
 
 from .credentials import address, tls, token
@@ -54,15 +54,34 @@ def backoff(first: float = 0.02, longest: float = 1.0) -> Iterator[float]:
 class Replicas:
     """The replicas of a cluster: those that were named, and those that they know. Thread-safe."""
 
+    simulated_url: ClassVar[str | None] = None
+    """Where all requests go during a test. It is empty between tests, and None unless the test kit is imported."""
+
     def __init__(self, url: str | Sequence[str] | None) -> None:
         url = url or os.environ.get("VANTAGE_URL") or _LOCAL
-        self.urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
-        """The URLs in the order in which they are tried. The list is replaced, never changed in place."""
-        for each in self.urls:
+        self.is_tested = False
+        """Whether requests between tests are a mistake, because they would reach a real controller."""
+        self._urls = [each.strip() for each in (url.split(",") if isinstance(url, str) else url)]
+        for each in self._urls:
             address(each)
-        self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self.urls)
+        self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self._urls)
         self._reached = False
         self._local = threading.local()
+
+    @property
+    def urls(self) -> list[str]:
+        """The URLs in the order in which they are tried. The list is replaced, never changed in place."""
+        if Replicas.simulated_url == "" and self.is_tested:
+            raise VantageError(
+                "a test may use its app only inside 'with Network(...)', so that it never reaches a real controller."
+                " If the app's script makes requests before app.run(), give Network the name of its file"
+            )
+        self.is_tested |= bool(Replicas.simulated_url)
+        return [Replicas.simulated_url] if Replicas.simulated_url else self._urls
+
+    @urls.setter
+    def urls(self, urls: list[str]) -> None:
+        self._urls = urls
 
     def prefer(self, url: str) -> None:
         self.urls = [url, *(each for each in self.urls if each != url)]

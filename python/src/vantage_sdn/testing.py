@@ -6,20 +6,16 @@ with Network("ring,4", "my_app.py") as net:
 
 from __future__ import annotations
 
-import asyncio
 import atexit
 import base64
-import concurrent.futures
 import contextlib
 import functools
 import json
 import os
 import runpy
 import select
-import shutil
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
@@ -28,20 +24,14 @@ from unittest import mock
 
 from .app import App
 from .client import Client
+from .launcher import launcher
 from .model import Frame, frame_bytes
 from .rest import Replicas, VantageError
 
 _TIMEOUT_SECONDS = 60
 _START_SECONDS = 600  # in a checkout, the launcher may have to build first
 
-
-def launcher() -> str:
-    """Returns the path of the command `vantage`, which runs the simulations."""
-    beside = Path(__file__).resolve().parents[2].with_name("vantage")
-    program = os.environ.get("VANTAGE") or shutil.which(str(beside)) or shutil.which("vantage")
-    if not program:
-        raise VantageError("a simulation needs the command 'vantage'. Put it on the PATH, or name it in $VANTAGE")
-    return program
+Replicas.simulated_url = ""
 
 
 @functools.cache
@@ -82,7 +72,7 @@ def load(file: str | Path) -> App:
 class Network(Client):
     """A real controller with simulated OpenFlow 1.3 switches and hosts, for a `with` block.
 
-    Only one network can exist at a time.
+    Only one network can exist at a time. Meanwhile, every `Client` and `App` of this process talks to it.
 
     Host hK has the IP address 10.0.0.K and the MAC address K, as with `mn --mac`. An exception in a handler, or a
     message that Vantage refuses, is raised by the next call here, or at the end of the block.
@@ -95,17 +85,19 @@ class Network(Client):
 
     def __init__(self, topology: str, *apps: App | str | Path, built_in: Iterable[str] = ()) -> None:
         super().__init__("test")
+        self._replicas.is_tested = True
         self.url = ""
         """The URL of the REST API and the web UI."""
         self._start: dict[str, Any] = {"topology": topology, "apps": list(built_in)}
-        self._apps = [app if isinstance(app, App) else load(app) for app in apps]
+        self._apps = apps
         self._failures: list[BaseException] = []
         self._closing = contextlib.ExitStack()
 
     def __enter__(self) -> Network:
         self.url = _call_simulator("start", **self._start)
         self._closing.callback(_call_simulator, "stop")
-        self._replicas = Replicas(self.url)
+        self._closing.enter_context(mock.patch.object(Replicas, "simulated_url", self.url))
+        self._closing.enter_context(mock.patch.dict(os.environ, VANTAGE_URL=self.url)).pop("VANTAGE_TOKEN", None)
         try:
             for app in self._apps:
                 self.start(app)
@@ -119,34 +111,14 @@ class Network(Client):
         if kind is None:
             self._check()
 
-    def start(self, app: App) -> Callable[[], None]:
+    def start(self, app: App | str | Path) -> Callable[[], None]:
         """Starts one more app, on its own thread. Returns a function that stops it before the end of the block."""
-        app._replicas = Replicas(self.url)
-        app._on_failure = self._failures.append
-        started: concurrent.futures.Future[asyncio.Task[None]] = concurrent.futures.Future()
-
-        async def serve() -> None:
-            task = asyncio.ensure_future(app.serve())
-            started.set_result(task)
-            try:
-                await task
-            except asyncio.CancelledError:
-                pass
-            except Exception as error:
-                self._failures.append(error)
-
-        thread = threading.Thread(target=asyncio.run, args=[serve()], name=app.name, daemon=True)
-        thread.start()
-        task = started.result()
-
-        def stop() -> None:
-            with contextlib.suppress(RuntimeError):  # it has ended by itself
-                task.get_loop().call_soon_threadsafe(task.cancel)
-            thread.join(_TIMEOUT_SECONDS)
-
-        self._closing.callback(stop)
-        self.until(app._ready.is_set)
-        return stop
+        loaded = app if isinstance(app, App) else load(app)
+        loaded._on_failure = self._failures.append
+        self._closing.callback(loaded.stop)
+        loaded.start()
+        self.until(lambda: self.request("GET", "convergence")["converged"])
+        return loaded.stop
 
     def _check(self) -> None:
         if self._failures:

@@ -45,6 +45,9 @@ class Topology:
         if now != (self._kind.parse(before, True) if before else absent) or (again and now != absent):
             self._notify(now)
 
+    def items(self) -> list[Json]:
+        return list(self._known.values())
+
     def replace(self, items: list[Json], again: bool) -> None:
         """Replaces all items, and notifies the app of the differences."""
         keys = {self._kind.key(self._kind.parse(item, True)) for item in items}

@@ -39,9 +39,10 @@ import java.util.TreeSet;
  *
  * @param table the egress table
  * @param ports the ports whose frames pass through it
+ * @param denials the other reason for which a rule is changed on its way to the switch
  */
-public record Egress(int table, SortedSet<Integer> ports) {
-  public static final Egress NONE = new Egress(0, ImmutableSortedSet.of());
+public record Egress(int table, SortedSet<Integer> ports, Denials denials) {
+  public static final Egress NONE = new Egress(0, ImmutableSortedSet.of(), Denials.NONE);
 
   /** Matches frames on their way to the egress table. */
   public static final MatchField LEAVING =
@@ -53,7 +54,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
         view.flow(entry(id)).filter(rule -> rule.state() != FlowState.PENDING_REMOVE).isPresent();
     SwitchInfo sw = hasEntryRule ? view.topology().switches().get(id) : null;
     if (sw == null) {
-      return NONE;
+      return new Egress(0, NONE.ports, Denials.of(view, id));
     }
     SortedSet<Integer> ports = new TreeSet<>();
     for (GroupEntry entry : view.groups(id)) {
@@ -61,7 +62,7 @@ public record Egress(int table, SortedSet<Integer> ports) {
         ports.add(portOfGroup(entry.group().id()));
       }
     }
-    return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports));
+    return new Egress(tableOf(sw), ImmutableSortedSet.copyOf(ports), Denials.of(view, id));
   }
 
   /**
@@ -74,8 +75,9 @@ public record Egress(int table, SortedSet<Integer> ports) {
       return Optional.of(changed.entry().group().dpid());
     }
     return event instanceof NetworkEvent.FlowChanged changed
-            && changed.entry().rule().priority() == TableLayout.EGRESS_PRIORITY
-            && changed.entry().rule().table() == 0
+            && (Denials.isDefault(changed.entry().rule())
+                || (changed.entry().rule().priority() == TableLayout.EGRESS_PRIORITY
+                    && changed.entry().rule().table() == 0))
         ? Optional.of(changed.entry().rule().dpid())
         : Optional.empty();
   }
@@ -165,9 +167,10 @@ public record Egress(int table, SortedSet<Integer> ports) {
 
   /** Returns a rule in the form in which it is sent to the switch. */
   public FlowRule apply(FlowRule rule) {
-    return ports.isEmpty() || rule.table() == table || sendsCopies(rule)
-        ? rule
-        : rule.toBuilder().actions(apply(rule.actions())).build();
+    return denials.apply(
+        ports.isEmpty() || rule.table() == table || sendsCopies(rule)
+            ? rule
+            : rule.toBuilder().actions(apply(rule.actions())).build());
   }
 
   /** Returns a group in the form in which it is sent to the switch. */

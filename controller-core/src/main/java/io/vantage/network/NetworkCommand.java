@@ -355,6 +355,16 @@ public sealed interface NetworkCommand {
     }
   }
 
+  /**
+   * Adds the flow rules of an app like {@link AddFlows}, but replaces no rule of another owner. See
+   * {@link RuleOwnership}.
+   */
+  record AddOwnFlows(DatapathId dpid, List<FlowRule> rules) implements ForSwitch {
+    public AddOwnFlows {
+      rules = List.copyOf(rules);
+    }
+  }
+
   /** Deletes flow rules from a switch. */
   record RemoveFlows(DatapathId dpid, List<FlowKey> keys) implements ForSwitch {
     public RemoveFlows {

@@ -16,8 +16,9 @@ import java.util.Optional;
  * which all its code is called, one call at a time. A call that takes longer than 100 ms is
  * <em>late</em>, and packets skip the app until it returns. A call may block on a future that the
  * context has returned, as in {@code map.put(key, value).join()}. It must not block on a dependent
- * stage such as {@code thenApply} or {@code allOf}, because that stage needs the same thread.
- * Built-in apps get their packets on the event loops of the switches instead.
+ * stage such as {@code thenApply} or {@code allOf}, because that stage needs the same thread. For a
+ * stage of {@code thenApply} and its relatives, that throws an exception. Built-in apps get their
+ * packets on the event loops of the switches instead.
  */
 public interface App {
   /** The version of the app API. The jar of an app declares which version it was built for. */
@@ -27,6 +28,11 @@ public interface App {
    * Returns the unique lower-case name, used in the configuration and as owner of the app's rules.
    */
   String name();
+
+  /** Returns one sentence that says what the app does, for the web UI. */
+  default String description() {
+    return "";
+  }
 
   /**
    * Returns whether the app handles every packet-in that is offered to it, as a forwarding app

@@ -21,6 +21,7 @@ import io.vantage.network.NetworkListener;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.path.FloodTree;
+import io.vantage.path.LinkMetrics;
 import io.vantage.path.Paths;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -239,10 +240,11 @@ public interface AppContext {
   CompletableFuture<Counters<EntryCounters>> meterCounters(DatapathId dpid);
 
   /**
-   * Adds flow rules to any switches. A rule without an owner gets this app as its owner. The future
-   * completes when all rules are committed, and {@link #network} shows them. There is one commit
-   * and one receipt per switch, or several for a switch with many rules. A failure is logged, and
-   * some of the rules may have been added anyway.
+   * Adds flow rules to any switches. They get this app as their owner, and never replace a rule of
+   * another one (see {@link io.vantage.network.RuleOwnership}). The future completes when all rules
+   * are committed, and {@link #network} shows them. There is one commit and one receipt per switch,
+   * or several for a switch with many rules. A failure is logged, and some of the rules may have
+   * been added anyway.
    */
   CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules);
 
@@ -288,7 +290,12 @@ public interface AppContext {
    * @param write converts a value to text
    * @param read converts such text back to the value
    */
-  <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read);
+  default <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
+    return mapOf(name(), name, write, read);
+  }
+
+  /** Returns a map of another app, which takes its orders that way. */
+  <V> AppMap<V> mapOf(String app, String name, Function<V, String> write, Function<String, V> read);
 
   /**
    * Takes one step towards making these the facts of this app. A {@link FactPublisher} takes all
@@ -300,7 +307,29 @@ public interface AppContext {
   CompletableFuture<Boolean> publish(Collection<? extends Record> facts);
 
   /** Returns a counter that all instances of this app share. */
-  AppCounter counter(String name);
+  default AppCounter counter(String name) {
+    return counterOf(name(), name);
+  }
+
+  /** Returns a counter of another app. */
+  AppCounter counterOf(String app, String name);
+
+  /**
+   * Returns the metrics of all links, with loads that are at most two seconds old. After a pause of
+   * 30 s, a call takes a quarter of a second.
+   */
+  CompletableFuture<LinkMetrics> linkMetrics();
+
+  /**
+   * Serves a REST operation at {@code /api/v1/apps/NAME/api/PATH}, on the app's thread of the
+   * replica that gets the request. GET needs a viewer's token, and all other methods an operator's.
+   *
+   * @param path for example {@code blocked/{ip}}, whose last part becomes a parameter of the
+   *     request
+   * @param handler returns JSON. An {@link IllegalArgumentException} becomes the status 400, and a
+   *     {@link java.util.NoSuchElementException} 404
+   */
+  void serve(String method, String path, Function<AppRequest, String> handler);
 
   /**
    * Records where a host is attached. Repeating what is already known is cheap. The call is ignored

@@ -1,9 +1,11 @@
 package io.vantage.northbound;
 
+import com.google.common.collect.Lists;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.RuleOwnership;
 import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +43,8 @@ final class SwitchRules {
     if (isComplete) {
       keysByHost.clear();
     }
-    DesiredRules stored = isComplete ? context.rules().on(sw.id()) : DesiredRules.NOTHING;
+    DesiredRules stored =
+        isComplete ? asRequested(context.rules().on(sw.id())) : DesiredRules.NOTHING;
     DesiredRules common = isComplete ? ofSwitch.apply(stored) : DesiredRules.NOTHING;
     List<FlowRule> rules = new ArrayList<>(common.rules());
     Set<FlowKey> affected = new LinkedHashSet<>();
@@ -61,6 +64,13 @@ final class SwitchRules {
     return RuleChanges.between(
         isComplete ? stored : requested(context, affected),
         new DesiredRules(rules, common.meters(), common.groups()));
+  }
+
+  private static DesiredRules asRequested(DesiredRules stored) {
+    return new DesiredRules(
+        Lists.transform(stored.rules(), RuleOwnership::asRequested),
+        stored.meters(),
+        stored.groups());
   }
 
   private static DesiredRules requested(AppContext context, Set<FlowKey> keys) {

@@ -36,6 +36,8 @@ public final class LinkMetrics {
   private final Map<DatapathId, Map<Link, LinkMeasurement>> measurements =
       new ConcurrentHashMap<>();
 
+  private final Map<ConnectPoint, Long> currentLoads = new ConcurrentHashMap<>();
+
   /** What a user can set for both directions of a link. */
   public enum Setting {
     WEIGHT,
@@ -70,6 +72,13 @@ public final class LinkMetrics {
         view.topology(), view.configuration(), dpid -> LinkMeasurement.endingAt(dpid, view));
   }
 
+  /** Returns these metrics with other loads, given in kbit/s by the port that receives them. */
+  public LinkMetrics withLoads(Map<ConnectPoint, Long> loads) {
+    LinkMetrics copy = new LinkMetrics(topology, configuration, reader);
+    copy.currentLoads.putAll(loads);
+    return copy;
+  }
+
   /** Returns metrics without measurements and settings. */
   public static LinkMetrics unmeasured(Topology topology) {
     return new LinkMetrics(topology, Map.of(), dpid -> Map.of());
@@ -91,11 +100,12 @@ public final class LinkMetrics {
   }
 
   /**
-   * Returns the traffic in the link's direction. It is accurate to 1 Mbit/s or a quarter, and a few
-   * seconds old.
+   * Returns the traffic in the link's direction. Unless these metrics come from {@code
+   * AppContext.linkMetrics}, it is accurate to 1 Mbit/s or a quarter, and up to twelve seconds old.
    */
   public long loadKbps(Link link) {
-    return measurement(link).map(LinkMeasurement::loadKbps).orElse(0L);
+    return currentLoads.getOrDefault(
+        link.to(), measurement(link).map(LinkMeasurement::loadKbps).orElse(0L));
   }
 
   /**

@@ -21,7 +21,7 @@ public final class WeightedPaths {
     this(view.topology(), LinkMetrics.of(view), metric);
   }
 
-  WeightedPaths(Topology topology, LinkMetrics metrics, Metric metric) {
+  public WeightedPaths(Topology topology, LinkMetrics metrics, Metric metric) {
     mesh = new Mesh(topology.connected(), topology.links(), link -> metrics.cost(link, metric));
   }
 

@@ -39,6 +39,7 @@ import io.vantage.runtime.apps.RuntimeContext;
 import io.vantage.runtime.delivery.Backlog.OtherLeaderAction;
 import io.vantage.runtime.delivery.ConflictDetection;
 import io.vantage.runtime.delivery.ForwardedPacket;
+import io.vantage.runtime.delivery.LinkLoads;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.delivery.PacketInterceptors;
 import io.vantage.runtime.delivery.PacketRouter;
@@ -89,6 +90,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   @VisibleForTesting final MasteredSwitches switches;
   @VisibleForTesting final PacketInterceptors interceptors = new PacketInterceptors();
   @VisibleForTesting public final HostLearning hosts;
+
+  public final LinkLoads loads;
 
   private final Cluster cluster;
   private final NetworkView view;
@@ -155,6 +158,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.hosts = new HostLearning(network, router, probes, timer, time);
     this.removedRules = new RemovedRules(view);
     this.aging = new HostAging(network, switches, edges, probes, nanoTime);
+    this.loads = new LinkLoads(cluster, view, switches, timer, nanoTime);
     this.apps =
         new Apps(
             switches,
@@ -173,6 +177,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
                     probes,
                     settings,
                     confirmations,
+                    loads,
                     timer));
     this.convergence = new Convergence(cluster, view, switches, edges, apps);
   }
@@ -199,6 +204,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     }
     view.subscribe((partition, index, event) -> onEvent(event));
     router.start();
+    loads.start();
     probes.start();
     replyProbes.start();
     convergence.start();

@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,6 +32,12 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
   private final Consumer<Throwable> failed;
   private boolean shutdown;
 
+  /**
+   * The tasks that became due while another task of this scheduler was blocked. It is null
+   * otherwise.
+   */
+  private List<Task<?>> postponed;
+
   /** What schedulers of one time have in common. */
   private static final class Line {
     private final PriorityQueue<Task<?>> tasks =
@@ -37,6 +45,7 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
             Comparator.<Task<?>>comparingLong(t -> t.atNanos).thenComparingLong(t -> t.number));
     private long nowNanos;
     private long submitted;
+    private VirtualTime running;
   }
 
   public VirtualTime() {
@@ -63,7 +72,7 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
     while (!line.tasks.isEmpty() && line.tasks.peek().atNanos <= end) {
       step();
     }
-    line.nowNanos = end;
+    line.nowNanos = Math.max(line.nowNanos, end);
   }
 
   /** Lets time pass until the condition holds, at most {@code limit}. Returns how long it took. */
@@ -81,7 +90,29 @@ public final class VirtualTime extends AbstractExecutorService implements Schedu
   private void step() {
     Task<?> task = line.tasks.remove();
     line.nowNanos = Math.max(line.nowNanos, task.atNanos);
-    task.run();
+    VirtualTime outer = line.running;
+    line.running = task.scheduler();
+    if (line.running.postponed == null) {
+      task.run();
+    } else {
+      line.running.postponed.add(task);
+    }
+    line.running = outer;
+  }
+
+  /**
+   * Lets time pass for all schedulers except that of the caller, as if its thread were waiting for
+   * a future.
+   */
+  public void block(Future<?> future, Duration limit) {
+    VirtualTime blocked = line.running == null ? another() : line.running;
+    blocked.postponed = new ArrayList<>();
+    try {
+      until(future::isDone, limit);
+    } finally {
+      line.tasks.addAll(blocked.shutdown ? List.of() : blocked.postponed);
+      blocked.postponed = null;
+    }
   }
 
   /** Nanoseconds that have passed since the beginning. */

@@ -25,6 +25,7 @@ import io.vantage.network.NetworkEvent;
 import io.vantage.network.TestNetwork;
 import io.vantage.network.store.ReplicatedNetwork;
 import io.vantage.northbound.App;
+import io.vantage.northbound.AppRequest;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.apps.Apps;
@@ -49,7 +50,8 @@ import java.util.function.Supplier;
  * replica, or of a {@link #cluster}, in simulated time. Whatever is to happen (packets, commits,
  * tasks of apps, timeouts of rules) waits until the test lets time pass, by {@link #advance},
  * {@link #until} or {@link #rest}, and then happens on the test's thread, each time in the same
- * order. A test must not wait for a future in any other way.
+ * order. A test must not wait for a future in any other way. An app outside the package {@code
+ * io.vantage} runs like an installed one, so it may wait for the futures of its context.
  *
  * <p>Packets take no time. More than {@link #MAX_HOPS} hops of all together at one moment are a
  * storm, which ends the test. So does what the switches cannot simulate.
@@ -142,7 +144,11 @@ public final class Fabric implements AutoCloseable {
         paths,
         discovery,
         settings,
-        new TimeSource(time.clock(), time::nanoTime, factory -> time.another()));
+        new TimeSource(
+            time.clock(),
+            time::nanoTime,
+            factory -> time.another(),
+            future -> time.block(future, LIMIT)));
   }
 
   /** Returns the replica that leads every partition and is master of every switch. */
@@ -186,6 +192,21 @@ public final class Fabric implements AutoCloseable {
    */
   public void delayEchoes(CompletableFuture<Duration> until) {
     switches.values().forEach(sw -> sw.echoReply = until);
+  }
+
+  /**
+   * Sends a REST request to the instance of an app on the leader, and lets time pass until it has
+   * answered.
+   */
+  public AppRequest.Response request(App app, String method, String path, String body) {
+    CompletableFuture<AppRequest.Response> response =
+        replicas
+            .master()
+            .apps()
+            .serve(app.name(), new AppRequest(method, path, Map.of(), body))
+            .orElseThrow();
+    until("the response", response::isDone);
+    return response.join();
   }
 
   /** Stops an app, as {@code vantage app stop} does: its rules stay. */

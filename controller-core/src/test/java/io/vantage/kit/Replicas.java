@@ -9,12 +9,15 @@ import io.vantage.cluster.SharedLogReplica;
 import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.northbound.App;
 import io.vantage.runtime.Dispatcher;
+import io.vantage.runtime.apps.Apps;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The living replicas of a {@link Fabric}. The first one leads every partition. */
 final class Replicas implements AutoCloseable {
@@ -38,7 +41,17 @@ final class Replicas implements AutoCloseable {
   }
 
   void start(Supplier<List<App>> apps) {
-    alive.forEach(member -> member.dispatcher.start(apps.get()));
+    for (Member member : alive) {
+      Map<Boolean, List<App>> isBuiltIn =
+          apps.get().stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      app -> app.getClass().getName().startsWith("io.vantage.")));
+      member.dispatcher.start(isBuiltIn.get(true));
+      isBuiltIn
+          .get(false)
+          .forEach(app -> member.dispatcher.apps().start(app, Apps.Isolation.OWN_THREAD));
+    }
   }
 
   void stop(String app) {

@@ -109,6 +109,11 @@ public final class Acl implements App {
   }
 
   @Override
+  public String description() {
+    return "Filters traffic, as a firewall.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

@@ -72,6 +72,11 @@ public final class Balancer implements App {
   }
 
   @Override
+  public String description() {
+    return "Spreads connections over several servers.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

@@ -29,6 +29,11 @@ public final class DhcpServer implements App {
   }
 
   @Override
+  public String description() {
+    return "Gives hosts their addresses.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(DhcpSettings.DEFAULT);
   }

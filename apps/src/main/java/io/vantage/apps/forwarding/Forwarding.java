@@ -55,6 +55,11 @@ public final class Forwarding implements App {
   }
 
   @Override
+  public String description() {
+    return "Connects all hosts along shortest paths.";
+  }
+
+  @Override
   public boolean isFallbackPacketHandler() {
     return true;
   }

@@ -42,6 +42,11 @@ public final class Fragments implements App {
   }
 
   @Override
+  public String description() {
+    return "Applies rules for TCP and UDP ports to IP fragments.";
+  }
+
+  @Override
   public void start(AppContext context) {
     RuleReconciler.onLeader(context)
         .dependsOn(

@@ -61,4 +61,12 @@ public record IntentStatus(State state, String reason, long version, List<Route>
   public static IntentStatus unknown(long version) {
     return new IntentStatus(State.INSTALLING, "", version, List.of());
   }
+
+  /** Returns the stored status if it is for this version of the intent. */
+  public static IntentStatus of(Optional<String> stored, long version) {
+    return stored
+        .flatMap(IntentCodec::decodeStatus)
+        .filter(status -> status.version == version)
+        .orElseGet(() -> unknown(version));
+  }
 }

@@ -30,6 +30,11 @@ public final class Intents implements App {
   }
 
   @Override
+  public String description() {
+    return "Maintains paths with constraints and backups.";
+  }
+
+  @Override
   public void start(AppContext context) {
     new IntentWorker(context).start();
   }

@@ -19,6 +19,11 @@ public final class LearningSwitch implements App {
   }
 
   @Override
+  public String description() {
+    return "Makes each switch learn addresses.";
+  }
+
+  @Override
   public boolean isFallbackPacketHandler() {
     return true;
   }

@@ -134,6 +134,11 @@ public final class Limits implements App {
   }
 
   @Override
+  public String description() {
+    return "Limits the rate of traffic.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

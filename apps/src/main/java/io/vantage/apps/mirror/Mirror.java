@@ -102,6 +102,11 @@ public final class Mirror implements App {
   }
 
   @Override
+  public String description() {
+    return "Copies traffic to an analyser.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

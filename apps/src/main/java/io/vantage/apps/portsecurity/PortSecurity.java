@@ -64,6 +64,11 @@ public final class PortSecurity implements App {
   }
 
   @Override
+  public String description() {
+    return "Protects against address spoofing.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

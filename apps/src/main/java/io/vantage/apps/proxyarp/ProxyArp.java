@@ -31,6 +31,11 @@ public final class ProxyArp implements App {
   }
 
   @Override
+  public String description() {
+    return "Answers ARP requests without flooding.";
+  }
+
+  @Override
   public void start(AppContext context) {
     Neighbours neighbours = new Neighbours(context);
     context.onPacketIn(

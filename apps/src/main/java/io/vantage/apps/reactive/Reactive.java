@@ -20,6 +20,11 @@ public final class Reactive implements App {
   }
 
   @Override
+  public String description() {
+    return "Installs rules for each new pair of hosts.";
+  }
+
+  @Override
   public boolean isFallbackPacketHandler() {
     return true;
   }

@@ -128,6 +128,11 @@ public final class RouterApp implements App {
   }
 
   @Override
+  public String description() {
+    return "Routes between subnets, with NAT.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

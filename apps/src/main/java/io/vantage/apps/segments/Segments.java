@@ -58,6 +58,11 @@ public final class Segments implements App {
   }
 
   @Override
+  public String description() {
+    return "Isolates virtual networks.";
+  }
+
+  @Override
   public Optional<Record> defaultSettings() {
     return Optional.of(Settings.DEFAULT);
   }

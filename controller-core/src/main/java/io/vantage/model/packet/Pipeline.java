@@ -78,6 +78,7 @@ public final class Pipeline {
   private int depth;
   private int steps;
   private boolean dropped;
+  private boolean hasExited;
 
   /**
    * Creates the pipeline for one frame.
@@ -106,6 +107,7 @@ public final class Pipeline {
   }
 
   private void runActionSet() {
+    hasExited = false;
     if (!actionSet.isEmpty()) {
       execute(ActionSet.inOrder(actionSet));
     }
@@ -136,7 +138,7 @@ public final class Pipeline {
   /** Applies a list of actions. Returns false if it has ended early. */
   private boolean execute(List<Action> actions) {
     for (Action action : actions) {
-      if (dropped || !execute(action)) {
+      if (dropped || !execute(action) || hasExited) {
         return false;
       }
     }
@@ -161,6 +163,8 @@ public final class Pipeline {
       resubmit(resubmit);
     } else if (action instanceof Action.Conntrack conntrack) {
       track(conntrack);
+    } else if (action instanceof Action.Exit) {
+      hasExited = true;
     } else if (action instanceof Action.ClearActions) {
       actionSet = List.of();
     } else if (action instanceof Action.WriteActions write) {
@@ -236,6 +240,7 @@ public final class Pipeline {
       processing.run();
     }
     depth--;
+    hasExited = false;
     packet = original;
     actionSet = originalSet;
     rule = caller;

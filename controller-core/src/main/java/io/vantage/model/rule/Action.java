@@ -227,6 +227,11 @@ public sealed interface Action {
 
   record PopQueue() implements Action {}
 
+  /**
+   * Skips all further actions and tables, also those of the rules that have resubmitted the packet.
+   */
+  record Exit() implements Action {}
+
   /** Returns whether this is one of the three instructions that may follow a rule's actions. */
   default boolean isInstruction() {
     return this instanceof ClearActions

@@ -131,7 +131,12 @@ public record ActionType<A extends Action>(
               "ct_clear",
               "Forgets what ct has found out. Open vSwitch only.",
               NICIRA + 43,
-              new Action.ClearConntrack()));
+              new Action.ClearConntrack()),
+          plain(
+              "exit",
+              "Skips all further actions and tables. Open vSwitch only.",
+              NICIRA + 17,
+              new Action.Exit()));
 
   @SuppressWarnings(
       "unchecked") // an object's class is that of its type, because actions are records

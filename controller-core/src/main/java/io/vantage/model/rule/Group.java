@@ -10,6 +10,10 @@ public record Group(DatapathId dpid, int id, Type type, List<Bucket> buckets, St
   /** Identifies a group in the network. */
   public record Key(DatapathId dpid, int id) {}
 
+  public Group withOwner(String other) {
+    return new Group(dpid, id, type, buckets, other);
+  }
+
   public Key key() {
     return new Key(dpid, id);
   }

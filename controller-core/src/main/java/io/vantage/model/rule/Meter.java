@@ -14,4 +14,8 @@ public record Meter(DatapathId dpid, int id, Unit unit, long rate, long burst, S
     KBPS,
     PACKETS_PER_SECOND
   }
+
+  public Meter withOwner(String other) {
+    return new Meter(dpid, id, unit, rate, burst, other);
+  }
 }

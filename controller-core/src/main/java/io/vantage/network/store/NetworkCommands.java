@@ -33,6 +33,11 @@ public final class NetworkCommands {
     return bySwitch(rules, FlowRule::dpid, AddFlows::new);
   }
 
+  /** Returns the same for the rules of an app, which must not replace those of others. */
+  public static List<NetworkCommand.AddOwnFlows> addOwnFlows(Collection<FlowRule> rules) {
+    return bySwitch(rules, FlowRule::dpid, NetworkCommand.AddOwnFlows::new);
+  }
+
   public static List<RemoveFlows> removeFlows(Collection<FlowKey> keys) {
     return bySwitch(keys, FlowKey::dpid, RemoveFlows::new);
   }

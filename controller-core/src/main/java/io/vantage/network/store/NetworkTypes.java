@@ -69,7 +69,8 @@ public final class NetworkTypes {
             new Type(135, Action.Conntrack.class),
             new Type(136, Action.ClearConntrack.class),
             new Type(137, Action.PopQueue.class),
-            new Type(138, Action.Bundle.class))
+            new Type(138, Action.Bundle.class),
+            new Type(140, Action.Exit.class))
         .build();
   }
 }

@@ -33,6 +33,7 @@ import io.vantage.network.NetworkCommand.UndrainReplica;
 import io.vantage.network.NetworkCommand.UnfreezeSwitch;
 import io.vantage.network.NetworkCommand.UnstageSwitch;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.RuleOwnership;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.store.MoveState.Frozen;
 import io.vantage.network.store.MoveState.Gone;
@@ -115,6 +116,14 @@ final class PartitionState {
     register(28, NetworkCommand.RemoveHost.class, topology::removeHost);
     register(48, NetworkCommand.RemoveAddresses.class, topology::removeAddresses);
     register(29, NetworkCommand.AddFlows.class, c -> flows.add(c.dpid(), c.rules()));
+    register(
+        96,
+        NetworkCommand.AddOwnFlows.class,
+        c ->
+            flows.add(
+                c.dpid(),
+                new RuleOwnership(key -> Optional.ofNullable(flows.of(c.dpid()).get(key)))
+                    .place(c.rules())));
     register(30, NetworkCommand.RemoveFlows.class, c -> flows.remove(c.dpid(), c.keys()));
     register(31, NetworkCommand.ReportFlows.class, c -> flows.report(c.dpid(), c.reports()));
     register(32, NetworkCommand.PutGroup.class, c -> groups.add(c.dpid(), List.of(c.group())));

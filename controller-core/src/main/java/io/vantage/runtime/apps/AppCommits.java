@@ -3,11 +3,17 @@ package io.vantage.runtime.apps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.WarningLimiter;
+import io.vantage.model.DatapathId;
+import io.vantage.model.rule.FlowKey;
+import io.vantage.model.rule.FlowRule;
+import io.vantage.network.CommandRejectedException;
 import io.vantage.network.FactStore;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.Receipt;
+import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
+import io.vantage.network.store.NetworkCommands;
 import io.vantage.northbound.AppCounter;
 import java.time.Duration;
 import java.util.Collection;
@@ -65,8 +71,71 @@ final class AppCommits {
             }));
   }
 
-  AppCounter counter(String name) {
-    StateKey key = new StateKey(app.name, StateKey.COUNTERS, name);
+  CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
+    List<FlowRule> owned =
+        rules.stream()
+            .map(
+                rule ->
+                    isBuiltIn() && !rule.owner().isEmpty()
+                        ? rule
+                        : rule.toBuilder().owner(app.name).build())
+            .toList();
+    return submit(
+        isBuiltIn() ? NetworkCommands.addFlows(owned) : NetworkCommands.addOwnFlows(owned));
+  }
+
+  /**
+   * A key is also removed if its rule is not visible yet, because the app may have just added it.
+   */
+  CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
+    RuleOwnership ownership = new RuleOwnership(network.view()::flow);
+    return ifOwn(
+        () -> ownership.keysToRemove(keys, app.name),
+        () ->
+            submit(
+                NetworkCommands.removeFlows(
+                    isBuiltIn()
+                        ? keys
+                        : keys.stream()
+                            .map(
+                                key -> ownership.find(key, app.name).map(FlowRule::key).orElse(key))
+                            .toList())));
+  }
+
+  CompletableFuture<Receipt> changeGroup(DatapathId dpid, int id, NetworkCommand change) {
+    return ifOwn(
+        () -> RuleOwnership.requireOwnGroup(network.view(), dpid, id, app.name),
+        () -> submit(change));
+  }
+
+  CompletableFuture<Receipt> changeMeter(DatapathId dpid, int id, NetworkCommand change) {
+    return ifOwn(
+        () -> RuleOwnership.requireOwnMeter(network.view(), dpid, id, app.name),
+        () -> submit(change));
+  }
+
+  private <T> CompletableFuture<T> ifOwn(Runnable check, Supplier<CompletableFuture<T>> change) {
+    try {
+      if (!isBuiltIn()) {
+        check.run();
+      }
+      return change.get();
+    } catch (CommandRejectedException e) {
+      return logFailure(CompletableFuture.failedFuture(e));
+    }
+  }
+
+  boolean isStored(FlowKey key) {
+    return network.view().flow(key).isPresent()
+        || new RuleOwnership(network.view()::flow).find(key, app.name).isPresent();
+  }
+
+  private boolean isBuiltIn() {
+    return app.isolation == Apps.Isolation.NONE;
+  }
+
+  AppCounter counter(String owner, String name) {
+    StateKey key = new StateKey(owner, StateKey.COUNTERS, name);
     return new AppCounter() {
       @Override
       public long get() {

@@ -4,9 +4,11 @@ import com.google.common.base.Ascii;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.concurrent.WarningLimiter;
+import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.App;
 import io.vantage.northbound.PacketHandler;
+import io.vantage.northbound.PacketKind;
 import io.vantage.runtime.delivery.SwitchHandle;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,6 +36,7 @@ public final class AppRuntime implements AutoCloseable {
   private static final int MAX_ERROR_LENGTH = 500;
 
   public final String name;
+  final String description;
   final Apps.Isolation isolation;
   final boolean isolated;
   final boolean isFallbackPacketHandler;
@@ -77,6 +80,7 @@ public final class AppRuntime implements AutoCloseable {
       Function<AppRuntime, RuntimeContext> contextFactory) {
     this.app = Optional.of(app);
     this.name = app.name();
+    this.description = app.description();
     this.isolation = isolation;
     this.isolated = isolation == Apps.Isolation.OWN_THREAD;
     this.isFallbackPacketHandler = app.isFallbackPacketHandler();
@@ -205,7 +209,11 @@ public final class AppRuntime implements AutoCloseable {
    * @return true if the app has handled the packet, or will decide about it on its own thread
    */
   boolean offer(PacketIn packet, SwitchHandle from) {
-    if (context.registrations.handlersFor(packet).isEmpty()) {
+    if (context.registrations.handlersFor(packet).isEmpty()
+        || (isolation != Apps.Isolation.NONE
+            && packet.cookie() == PacketKind.REQUEST_COOKIE
+            && packet.table() == Stage.FORWARDING.ordinal()
+            && from.egress().denials().hide(packet, name, context.network()))) {
       return false;
     }
     if (!isolated) {

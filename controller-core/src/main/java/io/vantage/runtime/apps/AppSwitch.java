@@ -1,5 +1,6 @@
 package io.vantage.runtime.apps;
 
+import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
@@ -8,18 +9,21 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.Denials;
 import io.vantage.northbound.Refusal;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.delivery.SwitchHandle;
 import io.vantage.southbound.SwitchMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * A switch as seen by an app that listens for errors or removed rules. Its messages ask the switch
- * for those reports.
+ * for those reports. For the apps of users, it also guards the stored rules of others, and stores
+ * drop rules, so that they win over those.
  *
  * @param reports the app's listeners
  */
@@ -59,9 +63,34 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports) implements Switch {
   }
 
   @Override
-  public boolean installEphemeral(FlowRule rule) {
+  public boolean installEphemeral(FlowRule given) {
+    AppRuntime app = reports.app;
+    FlowRule rule = isBuiltIn() ? given : given.toBuilder().owner(app.name).build();
+    if (!isBuiltIn() && (Denials.isDenial(rule) || app.context.commits.isStored(rule.key()))) {
+      return reportFailure(rule, app.context.addFlows(List.of(rule)));
+    }
+
     return handle.installEphemeral(
         rule, reports.wantsRemovals(), sender(() -> "rule " + RuleText.text(rule)));
+  }
+
+  private boolean isBuiltIn() {
+    return reports.app.isolation == Apps.Isolation.NONE;
+  }
+
+  private boolean reportFailure(FlowRule rule, CompletableFuture<?> change) {
+    var unused =
+        change.exceptionally(
+            error -> {
+              reports.refused(
+                  new Refusal(
+                      id(),
+                      "rule " + RuleText.text(rule),
+                      String.valueOf(Async.unwrap(error).getMessage()),
+                      /* isStored= */ false));
+              return null;
+            });
+    return true;
   }
 
   private Predicate<SwitchMessage> sender(Supplier<String> request) {
@@ -75,7 +104,9 @@ record AppSwitch(SwitchHandle handle, SwitchReports reports) implements Switch {
 
   @Override
   public boolean removeEphemeral(FlowRule rule) {
-    return handle.removeEphemeral(rule);
+    return !isBuiltIn() && reports.app.context.commits.isStored(rule.key())
+        ? reportFailure(rule, reports.app.context.removeFlows(List.of(rule.key())))
+        : handle.removeEphemeral(rule);
   }
 
   @Override

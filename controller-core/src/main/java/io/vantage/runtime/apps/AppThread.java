@@ -20,6 +20,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -69,6 +70,7 @@ final class AppThread {
 
   private volatile long busySinceNanos = IDLE;
   private volatile long threadId;
+  private volatile Thread current;
 
   /** A queued packet, with the time at which it was queued. */
   record Waiting(PacketIn packet, SwitchHandle from, long sinceNanos) {}
@@ -89,6 +91,15 @@ final class AppThread {
                   threadId = thread.getId();
                   return thread;
                 });
+  }
+
+  /** Returns whether the caller runs on this thread. */
+  boolean isCurrent() {
+    return current == Thread.currentThread();
+  }
+
+  void beforeWait(Future<?> future) {
+    app.time.beforeWait().accept(future);
   }
 
   boolean isClosed() {
@@ -276,7 +287,9 @@ final class AppThread {
   void call(Runnable code, Duration timeout)
       throws TimeoutException, ExecutionException, InterruptedException {
     try {
-      worker.submit(() -> runTimed(code)).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      Future<?> done = worker.submit(() -> runTimed(code));
+      app.time.beforeWait().accept(done);
+      done.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       throw new ExecutionException("the app has been stopped", e);
     }
@@ -290,10 +303,12 @@ final class AppThread {
   private void runTimed(Runnable code) {
     // Set the lowest bit, so that the value never equals IDLE.
     busySinceNanos = nanoTime.getAsLong() | 1;
+    current = Thread.currentThread();
     try {
       code.run();
     } finally {
       busySinceNanos = IDLE;
+      current = null;
     }
   }
 

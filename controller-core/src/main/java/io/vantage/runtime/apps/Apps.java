@@ -8,6 +8,7 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.northbound.App;
+import io.vantage.northbound.AppRequest;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.delivery.PacketRouter;
 import io.vantage.runtime.delivery.SwitchHandle;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -266,6 +268,18 @@ public final class Apps implements AutoCloseable {
   /** Returns the default settings of an app, or empty if it is not running or has none. */
   public Optional<Record> defaultSettings(String name) {
     return runtime(name).flatMap(app -> app.context.settings).map(found -> found.defaults);
+  }
+
+  /** Returns what a running app says about itself. */
+  public String description(String name) {
+    return runtime(name).map(app -> app.description).orElse("");
+  }
+
+  /** Passes a REST request to an app, or returns empty if the app does not run. */
+  public Optional<CompletableFuture<AppRequest.Response>> serve(String name, AppRequest request) {
+    return runtime(name)
+        .filter(app -> !app.isSuspended())
+        .map(app -> AppOperation.serve(app, request));
   }
 
   /** Returns a caller for an app, if the app is running and implements the given type. */

@@ -13,6 +13,8 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.Denials;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.App;
@@ -21,6 +23,7 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
+import io.vantage.northbound.Recomputation;
 import io.vantage.northbound.RuleReconciler;
 import io.vantage.runtime.delivery.SwitchHandle;
 import java.time.Duration;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -37,7 +41,7 @@ import java.util.function.Predicate;
 /**
  * Keeps the rules that send apps the packets which they have {@linkplain AppContext#requestPackets
  * requested}. Each request has one rule for each port where packets enter the network, so a packet
- * is captured only once. Thread-safe.
+ * is captured only once. The same hidden app keeps the copies of {@link Denials}. Thread-safe.
  */
 public final class PacketRequests implements AutoCloseable {
   /** The owner of the rules. */
@@ -46,6 +50,7 @@ public final class PacketRequests implements AutoCloseable {
   private static final MatchField NOT_RESUMED = Field.METADATA.is(0, TableLayout.RESUMED_BIT);
 
   private final List<Request> requests = new CopyOnWriteArrayList<>();
+  private final Set<DatapathId> withDenials = ConcurrentHashMap.newKeySet();
   final AppRuntime runtime;
   private final AppContext context;
   private final Predicate<Stage> isForwarded;
@@ -83,15 +88,36 @@ public final class PacketRequests implements AutoCloseable {
 
   private void maintainRules() {
     RuleReconciler rules = RuleReconciler.onMasters(context, HostRules.NONE);
-    rules.setDesired((sw, topology) -> DesiredRules.of(rulesOf(sw, topology)));
+    rules.setDesired(
+        (sw, topology) ->
+            DesiredRules.union(
+                List.of(
+                    DesiredRules.of(rulesOf(sw, topology)), DesiredRules.of(copiesOfDenials(sw)))));
     reconciler = Optional.of(rules);
     rules.dependsOn(
+        Input.events(this::followDenials),
         Input.events(
             (event, outdated) -> {
               if (!requests.isEmpty()) {
                 event.switchesWithChangedPorts().forEach(outdated::request);
               }
             }));
+  }
+
+  private void followDenials(NetworkEvent event, Recomputation outdated) {
+    if (event instanceof NetworkEvent.FlowChanged changed
+        && Denials.areAffectedBy(changed.entry().rule(), withDenials)) {
+      outdated.request(changed.entry().rule().dpid());
+    }
+  }
+
+  private List<FlowRule> copiesOfDenials(SwitchInfo sw) {
+    withDenials.add(sw.id());
+    List<FlowRule> copies = Denials.copies(context.network(), sw);
+    if (copies.isEmpty()) {
+      withDenials.remove(sw.id());
+    }
+    return copies;
   }
 
   NetworkView.Subscription add(Stage stage, Match match, Predicate<DatapathId> switches) {

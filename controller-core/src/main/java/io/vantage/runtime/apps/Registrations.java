@@ -22,6 +22,7 @@ final class Registrations {
       Maps.immutableEnumMap(
           Maps.toMap(List.of(PacketKind.values()), kind -> new CopyOnWriteArrayList<>()));
 
+  final List<AppOperation> operations = new CopyOnWriteArrayList<>();
   final List<Runnable> stopTasks = new CopyOnWriteArrayList<>();
 
   final List<BooleanSupplier> workReports = new CopyOnWriteArrayList<>();
@@ -66,6 +67,7 @@ final class Registrations {
     closed = true;
     handlers.values().forEach(List::clear);
     workReports.clear();
+    operations.clear();
     subscriptions.forEach(NetworkView.Subscription::close);
     subscriptions.clear();
   }

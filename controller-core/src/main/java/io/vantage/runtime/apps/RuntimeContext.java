@@ -32,10 +32,10 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.Receipt;
 import io.vantage.network.StateMap;
-import io.vantage.network.store.NetworkCommands;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppCounter;
 import io.vantage.northbound.AppMap;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketHandler;
 import io.vantage.northbound.PacketInterceptor;
@@ -43,9 +43,11 @@ import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Refusal;
 import io.vantage.northbound.Switch;
 import io.vantage.path.FloodTree;
+import io.vantage.path.LinkMetrics;
 import io.vantage.path.Paths;
 import io.vantage.runtime.delivery.Backlog;
 import io.vantage.runtime.delivery.ForwardedPacket;
+import io.vantage.runtime.delivery.LinkLoads;
 import io.vantage.runtime.delivery.MasteredSwitches;
 import io.vantage.runtime.delivery.PacketInterceptors;
 import io.vantage.runtime.delivery.PacketRouter;
@@ -91,6 +93,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   private final Confirmations confirmations;
   private final ScheduledExecutorService timer;
   private final NetworkView view;
+  private final LinkLoads loads;
 
   /** The settings of the app, if it has any. */
   volatile Optional<AppSettings<?>> settings = Optional.empty();
@@ -107,9 +110,11 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
       HostProbes probes,
       AppSettingsReader settingsReader,
       Confirmations confirmations,
+      LinkLoads loads,
       ScheduledExecutorService timer) {
     this.confirmations = confirmations;
     this.timer = timer;
+    this.loads = loads;
     this.app = app;
     this.cluster = cluster;
     this.network = network;
@@ -347,38 +352,38 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public CompletableFuture<Collection<Receipt>> addFlows(Collection<FlowRule> rules) {
-    return commits.submit(
-        NetworkCommands.addFlows(
-            rules.stream()
-                .map(
-                    rule ->
-                        rule.owner().isEmpty() ? rule.toBuilder().owner(app.name).build() : rule)
-                .toList()));
+    return commits.addFlows(rules);
   }
 
   @Override
   public CompletableFuture<Collection<Receipt>> removeFlows(Collection<FlowKey> keys) {
-    return commits.submit(NetworkCommands.removeFlows(keys));
+    return commits.removeFlows(keys);
   }
 
   @Override
   public CompletableFuture<Receipt> putGroup(Group group) {
-    return commits.submit(new NetworkCommand.PutGroup(group));
+    return commits.changeGroup(
+        group.dpid(),
+        group.id(),
+        new NetworkCommand.PutGroup(app.isolated ? group.withOwner(app.name) : group));
   }
 
   @Override
   public CompletableFuture<Receipt> removeGroup(DatapathId dpid, int id) {
-    return commits.submit(new NetworkCommand.RemoveGroup(dpid, id));
+    return commits.changeGroup(dpid, id, new NetworkCommand.RemoveGroup(dpid, id));
   }
 
   @Override
   public CompletableFuture<Receipt> putMeter(Meter meter) {
-    return commits.submit(new NetworkCommand.PutMeter(meter));
+    return commits.changeMeter(
+        meter.dpid(),
+        meter.id(),
+        new NetworkCommand.PutMeter(app.isolated ? meter.withOwner(app.name) : meter));
   }
 
   @Override
   public CompletableFuture<Receipt> removeMeter(DatapathId dpid, int id) {
-    return commits.submit(new NetworkCommand.RemoveMeter(dpid, id));
+    return commits.changeMeter(dpid, id, new NetworkCommand.RemoveMeter(dpid, id));
   }
 
   @Override
@@ -408,8 +413,9 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public <V> AppMap<V> map(String name, Function<V, String> write, Function<String, V> read) {
-    return new ReplicatedMap<>(this, new StateMap(network, app.name, name), write, read);
+  public <V> AppMap<V> mapOf(
+      String owner, String name, Function<V, String> write, Function<String, V> read) {
+    return new ReplicatedMap<>(this, new StateMap(network, owner, name), write, read);
   }
 
   @Override
@@ -418,8 +424,8 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
-  public AppCounter counter(String name) {
-    return commits.counter(name);
+  public AppCounter counterOf(String owner, String name) {
+    return commits.counter(owner, name);
   }
 
   @Override
@@ -467,6 +473,16 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void every(Duration period, Runnable task) {
     app.thread.every(period, () -> app.callSafely("a task", task));
+  }
+
+  @Override
+  public CompletableFuture<LinkMetrics> linkMetrics() {
+    return app.forApp(loads.currentMetrics());
+  }
+
+  @Override
+  public void serve(String method, String path, Function<AppRequest, String> handler) {
+    registrations.operations.add(new AppOperation(method, path, handler));
   }
 
   @Override

@@ -26,7 +26,7 @@ final class SwitchReports {
   final List<Consumer<FlowRemoved>> removalListeners = new CopyOnWriteArrayList<>();
   final List<Consumer<Refusal>> errorListeners = new CopyOnWriteArrayList<>();
 
-  private final AppRuntime app;
+  final AppRuntime app;
 
   SwitchReports(AppRuntime app) {
     this.app = app;
@@ -37,11 +37,13 @@ final class SwitchReports {
   }
 
   /**
-   * Returns the switch that the app gets. Without listeners, that is the shared handle, which is
-   * faster.
+   * Returns the switch that the app gets. For a built-in app without listeners, that is the shared
+   * handle, which is faster.
    */
   Switch viewOf(SwitchHandle handle) {
-    return errorListeners.isEmpty() && removalListeners.isEmpty()
+    return app.isolation == Apps.Isolation.NONE
+            && errorListeners.isEmpty()
+            && removalListeners.isEmpty()
         ? handle
         : new AppSwitch(handle, this);
   }

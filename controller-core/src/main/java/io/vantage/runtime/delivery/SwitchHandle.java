@@ -13,6 +13,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.MatchField;
+import io.vantage.network.Denials;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkView;
 import io.vantage.northbound.Switch;
@@ -75,6 +76,7 @@ public final class SwitchHandle implements Switch {
   private final AtomicInteger unconfirmedRules = new AtomicInteger();
   private final AtomicBoolean isRemovingRules = new AtomicBoolean();
   private final AtomicBoolean egressChanged = new AtomicBoolean();
+  private final EphemeralRules ephemeral = new EphemeralRules();
   private volatile Egress egress = Egress.NONE;
 
   /**
@@ -137,21 +139,31 @@ public final class SwitchHandle implements Switch {
   }
 
   /**
-   * Returns the switch's current {@link Egress}. After a change, the ephemeral rules are deleted,
-   * because their output actions are outdated and the rules are not stored anywhere.
+   * Returns the switch's current {@link Egress}. After a change of its ports, the ephemeral rules
+   * are deleted, because their output actions are outdated and the rules are not stored anywhere.
    */
-  private Egress egress() {
+  public Egress egress() {
     if (egressChanged.get()) {
       synchronized (egressChanged) {
         Egress before = egress;
         egressChanged.set(false);
         egress = Egress.of(view, id());
-        if (!egress.equals(before)) {
+        if (!egress.ports().equals(before.ports()) || !followDenials(before)) {
           removeEphemeral(0, 0);
         }
       }
     }
     return egress;
+  }
+
+  /** Returns false if some ephemeral rules may still pass what another app now drops. */
+  private boolean followDenials(Egress before) {
+    return before.denials().owners().containsAll(egress.denials().owners())
+        || (isActive()
+            && ephemeral
+                .rewrite(before, egress, view)
+                .filter(all -> all.stream().allMatch(sender))
+                .isPresent());
   }
 
   /** Ends this handle permanently. */
@@ -276,6 +288,9 @@ public final class SwitchHandle implements Switch {
     if (!isActive() || unconfirmedRules.get() >= MAX_UNCONFIRMED) {
       return false;
     }
+    if (Denials.mustCheck(rule)) {
+      ephemeral.add(rule, notifyRemoval);
+    }
     boolean sent =
         via.test(
             new FlowMod(
@@ -290,12 +305,14 @@ public final class SwitchHandle implements Switch {
 
   @Override
   public boolean removeEphemeral(FlowRule rule) {
+    ephemeral.remove(rule.key());
     return isActive()
         && channel.send(new FlowMod(FlowMod.Command.DELETE, Cookies.ephemeral(rule), false));
   }
 
   @Override
   public boolean removeEphemeral(long cookie, long mask) {
+    ephemeral.remove(cookie, mask);
     DeleteByCookie clear = Cookies.clearEphemeral(cookie, mask);
     if (version() != OpenFlowVersion.OF_1_0 || !isActive()) {
       return isActive() && channel.send(clear);

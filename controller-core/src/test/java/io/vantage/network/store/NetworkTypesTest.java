@@ -233,11 +233,11 @@ class NetworkTypesTest {
   @Test
   void shouldNameAnUnknownTypeAndTheKnownOnes() {
     byte[] bytes = CODEC.encode(new NetworkCommand.RemoveConfiguration("x"));
-    bytes[1] = 96 + 2; // Kryo writes type numbers two higher
+    bytes[1] = 119 + 2; // Kryo writes type numbers two higher
 
     assertThatThrownBy(() -> CODEC.decode(bytes, NetworkCommand.class))
         .isInstanceOf(IncompatibleUpdateException.class)
-        .hasMessageContaining("type id 96")
+        .hasMessageContaining("type id 119")
         .hasMessageContaining("13 RemoveConfiguration");
   }
 

@@ -17,6 +17,7 @@ import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.Subscriber;
 import io.vantage.server.remote.Subscription;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -304,7 +306,20 @@ class RemoteAppsTest {
     public void refused(Refusal refusal) {}
 
     @Override
-    public void heartbeat() {}
+    public void standingBy() {}
+
+    @Override
+    public boolean isBusy() {
+      return false;
+    }
+
+    @Override
+    public CompletableFuture<AppRequest.Response> request(AppRequest request) {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public void heartbeat(boolean hasStandby) {}
 
     @Override
     public void warn(String message) {
@@ -402,7 +417,8 @@ class RemoteAppsTest {
       Client client = new Client(replica(home).switchLoop(), port);
       var filters = List.of(new Subscription.Filter(List.of(), match));
       var wanted =
-          new Subscription(name, filters, late, false, deadlineMillis, simulation.now(), 0);
+          new Subscription(
+              name, filters, late, false, deadlineMillis, simulation.now(), 0, false, "", "{}");
       var apps = replica(home).controller().remoteApps();
       at(home, () -> client.subscriber = apps.subscribe(wanted, client));
       return client;

@@ -16,6 +16,7 @@ import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
 import io.vantage.server.api.network.AlarmApi.AlarmResponse;
+import io.vantage.server.apps.AppControl;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 public record Alarms(
     ReplicatedState state,
+    AppControl apps,
     ClusterHealth health,
     SwitchAccess access,
     Supplier<List<String>> versionAlarms) {
@@ -66,6 +68,15 @@ public record Alarms(
     health
         .faults()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.REPLICA_FAULT, why)));
+    apps.crashed()
+        .forEach(
+            app ->
+                alarms.add(
+                    alarm(
+                        Optional.empty(),
+                        AlarmKind.APP_CRASHED,
+                        "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
+                            .formatted(app))));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));

@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
+import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.packet.Frames;
@@ -23,8 +24,10 @@ import io.vantage.model.rule.MatchField;
 import io.vantage.model.text.MatchText;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.Confirmations;
+import io.vantage.network.Denials;
 import io.vantage.network.GatewayMode;
 import io.vantage.network.NetworkView;
+import io.vantage.network.RuleOwnership;
 import io.vantage.network.StateKey;
 import io.vantage.network.names.Names;
 import io.vantage.network.store.NetworkCommands;
@@ -45,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -57,6 +61,12 @@ public record FlowRules(
     RulesOnSwitches onSwitches,
     SwitchRequests requests,
     AppControl apps) {
+
+  /**
+   * The copy of a drop rule never comes if that rule is removed at once, so the wait for it is
+   * short.
+   */
+  private static final int COPY_SECONDS = 2;
 
   private static final Comparator<FlowResponse> ORDER =
       Comparator.comparing(FlowResponse::dpid)
@@ -135,22 +145,69 @@ public record FlowRules(
       throw ApiException.conflict(GatewayMode.EXPLANATION);
     }
     requireLasting(rules);
-    List<String> warnings = new ArrayList<>(takeoverWarnings(rules));
+    boolean isOfApps = rules.stream().map(FlowRule::owner).allMatch(FlowRules::isApp);
+    List<String> warnings = new ArrayList<>(isOfApps ? List.of() : takeoverWarnings(rules));
     if (rules.stream().anyMatch(FlowRules::takesProbeReplies)) {
       warnings.add(
           "a rule in table 0 also takes the ARP replies to Vantage's probes, so Vantage may forget hosts. To keep them, use a priority below "
               + TableLayout.PROBE_PRIORITY);
     }
 
-    List<Commit> commits = state.commitAll(NetworkCommands.addFlows(rules));
+    List<Commit> commits =
+        state.commitAll(
+            isOfApps ? NetworkCommands.addOwnFlows(rules) : NetworkCommands.addFlows(rules));
     if (confirmationTimeout.isPresent()) {
-      List<FlowKey> keys = rules.stream().map(FlowRule::key).distinct().toList();
-      new FlowConfirmation(state.view(), confirmations, keys)
-          .await(state, commits, confirmationTimeout.get());
+      awaitSwitches(rules, commits, confirmationTimeout.get());
     }
     warnings.addAll(state.warnings(commits, missing -> missing.warnings(rules)));
     warnings.addAll(new RuleConflicts(state.view()).warnings(rules, FlowApi.COMMAND_LINE_OWNER));
     return new Added(commits, warnings);
+  }
+
+  /**
+   * Returns whether an owner is a program. People may replace and remove the rules of others,
+   * because they read the warning.
+   */
+  public static boolean isApp(String owner) {
+    return !Set.of(FlowApi.COMMAND_LINE_OWNER, "rest", "web").contains(owner);
+  }
+
+  private void awaitSwitches(List<FlowRule> rules, List<Commit> commits, Duration timeout) {
+    state.awaitApplied(commits, timeout);
+    RuleOwnership ownership = new RuleOwnership(state.view()::flow);
+    List<FlowRule> stored =
+        rules.stream()
+            .map(
+                rule ->
+                    isApp(rule.owner())
+                        ? ownership.find(rule.key(), rule.owner()).orElse(rule)
+                        : rule)
+            .toList();
+    new FlowConfirmation(
+            state.view(), confirmations, stored.stream().map(FlowRule::key).distinct().toList())
+        .await(state, commits, timeout);
+    Map<DatapathId, SwitchInfo> switches = state.topology().switches();
+    confirmations
+        .installed(
+            stored.stream()
+                .flatMap(rule -> Denials.keysOfCopies(switches.get(rule.dpid()), rule))
+                .distinct()
+                .toList())
+        .completeOnTimeout(List.of(), COPY_SECONDS, TimeUnit.SECONDS)
+        .join();
+  }
+
+  /**
+   * Returns the keys of those of some rules that an app has added, and fails if one belongs to
+   * another owner.
+   */
+  public List<FlowKey> ownKeys(List<FlowKey> keys, String app) {
+    keys.stream()
+        .filter(key -> state.view().flow(key).isEmpty())
+        .map(FlowKey::dpid)
+        .distinct()
+        .forEach(state::catchUp);
+    return new RuleOwnership(state.view()::flow).keysToRemove(keys, app);
   }
 
   private static boolean takesProbeReplies(FlowRule rule) {

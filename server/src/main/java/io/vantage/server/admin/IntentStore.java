@@ -40,12 +40,13 @@ public record IntentStore(ReplicatedState state) {
 
   /** Returns the status that the app has reported for exactly this version of an intent. */
   public IntentStatus statusOf(StateEntry intent) {
-    return state
-        .view()
-        .state(new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), intent.key().key()))
-        .flatMap(stored -> IntentCodec.decodeStatus(stored.value()))
-        .filter(status -> status.version() == intent.version())
-        .orElseGet(() -> IntentStatus.unknown(intent.version()));
+    return IntentStatus.of(
+        state
+            .view()
+            .state(
+                new StateKey(Intent.OWNER, StateKey.ofMap(Intents.STATUS_MAP), intent.key().key()))
+            .map(StateEntry::value),
+        intent.version());
   }
 
   /** Adds an intent, or replaces the one with this name and keeps its number. */

@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -20,6 +21,7 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import io.vantage.network.StaleVersionException;
 import io.vantage.network.StateKey;
+import io.vantage.northbound.AppRequest;
 import io.vantage.runtime.apps.AppStatistics;
 import io.vantage.runtime.apps.Apps;
 import io.vantage.seer.elector.SeerSettings;
@@ -30,6 +32,7 @@ import io.vantage.seer.placement.VantageSettings;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.apps.AppOnReplica.State;
 import io.vantage.server.remote.RemoteApps;
+import io.vantage.server.remote.Subscription;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -42,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +98,8 @@ public final class AppControl implements AutoCloseable {
     this.apps = apps;
     this.jars = new Jars(cluster, directory);
     this.reconciler = new AppReconciler(network, apps, configured, jars, log);
-    this.remote = new RemoteApps(cluster, network.view(), apps, reconciler::isKnown);
+    this.remote =
+        new RemoteApps(cluster, network, apps, reconciler::isKnown, reconciler::isInstalledScript);
   }
 
   /**
@@ -200,6 +205,41 @@ public final class AppControl implements AutoCloseable {
     return reconciler.desired();
   }
 
+  /** Lets installed Python apps start, with these variables in their environment. */
+  public void setPythonEnvironment(Supplier<Map<String, String>> variables) {
+    reconciler.pythonEnvironment = Optional.of(variables);
+  }
+
+  /** Returns the Python apps that should run, but of which no copy does. */
+  public Set<String> crashed() {
+    Map<String, DesiredApp> known = list();
+    return Sets.union(
+        Sets.difference(remote.crashes.names(), known.keySet()),
+        Sets.difference(
+            Maps.filterValues(known, app -> app.isPython() && app.run()).keySet(), remote.names()));
+  }
+
+  /** Removes what a crashed app has left. */
+  public CompletableFuture<Receipt> clearCrashed(String name) {
+    commitAll(AppReconciler.removalOfRules(network.view(), name));
+    return remote.crashes.forget(name);
+  }
+
+  /** Returns what an app does. That is empty for a stopped one, unless it is built in. */
+  public String description(String name) {
+    return BuiltInApps.names().contains(name)
+        ? BuiltInApps.create(name).description()
+        : remote
+            .subscriptionOf(name)
+            .map(Subscription::description)
+            .orElseGet(() -> apps.description(name));
+  }
+
+  /** Passes a REST request to an app, or returns empty if the app does not run. */
+  public Optional<CompletableFuture<AppRequest.Response>> serve(String name, AppRequest request) {
+    return remote.serve(name, request).or(() -> apps.serve(name, request));
+  }
+
   /** Describes the apps whose jars this replica lacks, and cannot fetch. */
   public List<String> lostJars() {
     return reconciler.lostJars();
@@ -271,10 +311,10 @@ public final class AppControl implements AutoCloseable {
   public CompletableFuture<Installed> install(byte[] jar) throws BadAppException {
     AppJar descriptor = AppJar.read(jar);
     jars.put(jar);
-    String name = nameOf(descriptor);
+    String name =
+        descriptor.pythonName().isPresent() ? descriptor.pythonName().get() : nameOf(descriptor);
     if (name.equals(StateKey.CORE) || BuiltInApps.names().contains(name)) {
-      throw new BadAppException(
-          name + " is the name of a built-in app. Return another one from name()");
+      throw new BadAppException(name + " is the name of a built-in app. Give your app another one");
     }
     return jars.replicate(descriptor.sha256(), descriptor.size())
         .thenCompose(done -> network.change(() -> installCommand(name, descriptor)))
@@ -321,6 +361,7 @@ public final class AppControl implements AutoCloseable {
     commitAll(Lists.transform(view.dataPartitions(), each -> new ForgetState(each, name)));
     // After those commits, this replica's view shows everything that the app has changed.
     commitAll(cleanUpCommands(name));
+    remote.crashes.forget(name).join();
     String key = DesiredApp.key(name);
     return network
         .change(
@@ -387,8 +428,13 @@ public final class AppControl implements AutoCloseable {
     boolean isBuiltIn = BuiltInApps.names().contains(name);
     Optional<Record> defaults =
         isBuiltIn ? BuiltInApps.create(name).defaultSettings() : apps.defaultSettings(name);
-    return defaults.isPresent() || (!isBuiltIn && isStopped)
-        ? Optional.of(new StoredSettings(network, name, defaults))
+    Optional<ObjectNode> remoteDefaults =
+        remote
+            .subscriptionOf(name)
+            .map(each -> JsonSettings.object(each.defaults()))
+            .filter(each -> !each.isEmpty());
+    return defaults.isPresent() || remoteDefaults.isPresent() || (!isBuiltIn && isStopped)
+        ? Optional.of(new StoredSettings(network, name, defaults, remoteDefaults))
         : Optional.empty();
   }
 

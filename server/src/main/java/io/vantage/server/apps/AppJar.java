@@ -17,11 +17,13 @@ import java.util.zip.ZipInputStream;
  * Describes the jar of an app, as read from its manifest.
  *
  * @param mainClass the attribute {@code Vantage-App}: a class that implements {@link App} and has a
- *     public constructor without parameters
+ *     public constructor without parameters, or the file name of a Python script
  * @param version the attribute {@code Implementation-Version}
  * @param sha256 the SHA-256 of the jar, in hexadecimal
+ * @param pythonName the name of the app if it is a Python script
  */
-record AppJar(String mainClass, String version, String sha256, int size) {
+record AppJar(
+    String mainClass, String version, String sha256, int size, Optional<String> pythonName) {
   static final String MAIN_CLASS = "Vantage-App";
   static final String API = "Vantage-Api";
 
@@ -29,7 +31,7 @@ record AppJar(String mainClass, String version, String sha256, int size) {
   private static final int MAX_MANIFEST_BYTES = 1 << 20;
 
   private static final List<String> RESERVED_PACKAGES =
-      List.of("io/vantage/", "java/", "javax/", "jdk/", "org/slf4j/");
+      List.of("io/vantage/", "java/", "jdk/", "org/slf4j/");
 
   /**
    * Reads and checks a jar without running any of its code.
@@ -66,12 +68,25 @@ record AppJar(String mainClass, String version, String sha256, int size) {
           entries == 0 ? "this is not a jar" : "the jar has no manifest (META-INF/MANIFEST.MF)");
     }
     checkApi(attribute(manifest.get(), API, "the API version that the app was built for"));
+    String main =
+        attribute(manifest.get(), MAIN_CLASS, "the class that implements " + App.class.getName());
+    if (main.endsWith(".py")) {
+      String name = attribute(manifest.get(), PythonJar.NAME, "the name of the app");
+      if (!name.matches("(?!(rest|requests)$)[a-z][a-z0-9_-]{0,39}")) {
+        throw new BadAppException(
+            "an app cannot have the name "
+                + name
+                + ". Use at most 40 lower-case letters, digits, - and _");
+      }
+      return new AppJar(main, DesiredApp.PYTHON, sha256(jar), jar.length, Optional.of(name));
+    }
     return new AppJar(
-        attribute(manifest.get(), MAIN_CLASS, "the class that implements " + App.class.getName()),
+        main,
         Optional.ofNullable(manifest.get().getValue(Attributes.Name.IMPLEMENTATION_VERSION))
             .orElse("0"),
         sha256(jar),
-        jar.length);
+        jar.length,
+        Optional.empty());
   }
 
   private static String attribute(Attributes manifest, String name, String meaning)

@@ -9,7 +9,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -17,24 +16,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /**
- * Loads the classes of one app. They see only Java, the app API and SLF4J, but no other classes of
- * Vantage and its libraries, so that an app can bundle its own version of any library.
+ * Loads the classes of one app. They see only Java, SLF4J and the modules that they were compiled
+ * against, but not the libraries of Vantage, so that an app can bundle its own version of any
+ * library.
  */
 final class AppLoader extends URLClassLoader {
-  private static final List<String> VISIBLE_PACKAGES =
-      List.of(
-          "io.vantage.northbound.",
-          "io.vantage.model.",
-          "io.vantage.network.",
-          "io.vantage.path.",
-          "io.vantage.concurrent.",
-          "io.vantage.cluster.",
-          "io.vantage.seer.placement.",
-          "org.slf4j.");
 
-  /** The subpackages of {@code io.vantage.cluster}, which are not part of the API. */
-  private static final Pattern CLUSTER_INTERNALS =
-      Pattern.compile("io\\.vantage\\.cluster\\.[a-z].*");
+  /** All that the template of an app can compile against. */
+  private static final Pattern VISIBLE =
+      Pattern.compile("(org\\.slf4j|io\\.vantage(?!\\.(server|openflow)\\.))\\..*");
 
   private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
@@ -44,7 +34,12 @@ final class AppLoader extends URLClassLoader {
   }
 
   /** An app and the loader of its classes, which must be closed when the app has stopped. */
-  record Loaded(App app, String name, AppJar jar, AppLoader loader) {}
+  record Loaded(App app, String name, AppJar jar, AppLoader loader) implements RunningVersion {
+    @Override
+    public void close() {
+      loader.close();
+    }
+  }
 
   /**
    * Creates an instance of the app in a jar. Limits the time that the app's code may take.
@@ -122,10 +117,8 @@ final class AppLoader extends URLClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-      boolean isVisible =
-          !CLUSTER_INTERNALS.matcher(name).matches()
-              && VISIBLE_PACKAGES.stream().anyMatch(name::startsWith);
-      return (isVisible ? VANTAGE : JAVA).loadClass(name);
+
+      return (VISIBLE.matcher(name).matches() ? VANTAGE : JAVA).loadClass(name);
     }
   }
 }

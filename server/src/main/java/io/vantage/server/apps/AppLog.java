@@ -58,9 +58,14 @@ public final class AppLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     synchronized (INSTANCE.entries) {
       INSTANCE.entries.removeIf(each -> each.app.equals(app));
     }
+    inContextOf(app, start);
+  }
+
+  /** Runs code whose messages belong to the log of an app. */
+  static void inContextOf(String app, Runnable code) {
     MDC.put(APP, app);
     try {
-      start.run();
+      code.run();
     } finally {
       MDC.remove(APP);
     }

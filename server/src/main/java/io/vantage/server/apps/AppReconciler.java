@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,7 @@ final class AppReconciler implements AutoCloseable {
   private final ConcurrentMap<String, ActualState> actual = new ConcurrentHashMap<>();
 
   /** The running version of each installed app. */
-  private final ConcurrentMap<String, AppLoader.Loaded> loadedApps = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, RunningVersion> loadedApps = new ConcurrentHashMap<>();
 
   /** SHA-256 of jars that are being fetched, or could not be fetched a moment ago. */
   private final Set<String> fetching = ConcurrentHashMap.newKeySet();
@@ -69,6 +70,9 @@ final class AppReconciler implements AutoCloseable {
 
   /** Whether this replica had the jars of all installed apps at the last check. */
   volatile boolean hasAllJars;
+
+  /** Tells Python apps how to reach this replica. They wait until its API is there. */
+  volatile Optional<Supplier<Map<String, String>>> pythonEnvironment = Optional.empty();
 
   /** The result of the last change to an app, and the request that it was for. */
   private record ActualState(DesiredApp desired, State state, String reason) {}
@@ -133,6 +137,13 @@ final class AppReconciler implements AutoCloseable {
         || view.configuration().containsKey(DesiredApp.key(name));
   }
 
+  boolean isInstalledScript(String name) {
+    return Optional.ofNullable(view.configuration().get(DesiredApp.key(name)))
+        .flatMap(DesiredApp::parse)
+        .filter(DesiredApp::isPython)
+        .isPresent();
+  }
+
   /** Returns the desired state of all built-in and installed apps. */
   Map<String, DesiredApp> desired() {
     Map<String, DesiredApp> all = new TreeMap<>();
@@ -191,9 +202,10 @@ final class AppReconciler implements AutoCloseable {
     ActualState now = actual.getOrDefault(name, new ActualState(desired, before, desired.reason()));
     Optional<String> suspended = statistics.flatMap(AppStatistics::suspended);
     boolean isSuspended = now.state() == State.RUNNING && suspended.isPresent();
-    Optional<AppJar> jar = Optional.ofNullable(loadedApps.get(name)).map(AppLoader.Loaded::jar);
+    boolean awaitsCopy = desired.isPython() && now.state() == State.RUNNING && statistics.isEmpty();
+    Optional<AppJar> jar = Optional.ofNullable(loadedApps.get(name)).map(RunningVersion::jar);
     return AppOnReplica.of(
-        isSuspended ? State.SUSPENDED : now.state(),
+        isSuspended ? State.SUSPENDED : awaitsCopy ? State.PENDING : now.state(),
         now.desired().attempt(),
         jar.map(AppJar::version).orElse(""),
         jar.map(AppJar::sha256).orElse(""),
@@ -219,7 +231,7 @@ final class AppReconciler implements AutoCloseable {
     Sets.difference(actual.keySet(), desired.keySet())
         .forEach(name -> tryStep(name, () -> stopApp(name)));
     desired.forEach((name, app) -> tryStep(name, () -> reconcile(name, app)));
-    desired.forEach((name, app) -> tryStep(name, () -> removeForwardingRules(name, app)));
+    desired.forEach((name, app) -> tryStep(name, () -> removeRulesIfStopped(name, app)));
     Set<String> needed = new HashSet<>();
     desired.values().forEach(app -> needed.add(app.sha256()));
     loadedApps.values().forEach(app -> needed.add(app.jar().sha256()));
@@ -244,14 +256,15 @@ final class AppReconciler implements AutoCloseable {
   }
 
   /**
-   * Removes the rules of a stopped app that forwards. They would go out of date, and keep the
-   * packets from the app that takes over. Another replica may stop a moment later, so this is
-   * checked a few times.
+   * Removes the rules of a stopped Python app, as Ctrl-C does, and of one that forwards. Those
+   * would go out of date, and keep the packets from the app that takes over. Another replica may
+   * stop a moment later, so this is checked a few times.
    */
-  private void removeForwardingRules(String name, DesiredApp desired) {
+  private void removeRulesIfStopped(String name, DesiredApp desired) {
     if (desired.run()) {
       cleanChecks.setCount(name, 0);
-    } else if (BuiltInApps.isForwarder(name) && cleanChecks.count(name) < CLEAN_CHECKS) {
+    } else if ((BuiltInApps.isForwarder(name) || desired.isPython())
+        && cleanChecks.count(name) < CLEAN_CHECKS) {
       List<NetworkCommand> removals = removalOfRules(view, name);
       removals.forEach(network::submit);
       cleanChecks.setCount(name, removals.isEmpty() ? cleanChecks.count(name) + 1 : 0);
@@ -282,14 +295,25 @@ final class AppReconciler implements AutoCloseable {
 
   private void reconcile(String name, DesiredApp desired) {
     ActualState now = actual.get(name);
-    if (now == null ? !desired.run() : now.desired().equals(desired)) {
+    if (now != null
+        && now.state() == State.RUNNING
+        && now.desired().equals(desired)
+        && loadedApps.containsKey(name)
+        && loadedApps.get(name).hasEnded()) {
+      AppLog.inContextOf(
+          name,
+          () -> {
+            LOG.warn("the process of app {} has ended, and is started again", name);
+            jars.read(desired.sha256()).ifPresent(jar -> run(name, desired, Optional.of(jar)));
+          });
+    } else if (now == null ? !desired.run() : now.desired().equals(desired)) {
       return; // already in the desired state
     } else if (!desired.run()) {
       stopApp(name);
       actual.put(name, new ActualState(desired, State.STOPPED, desired.reason()));
     } else if (desired.isBuiltIn()) {
       run(name, desired, Optional.empty());
-    } else {
+    } else if (!desired.isPython() || pythonEnvironment.isPresent()) {
       Optional<byte[]> jar = jars.read(desired.sha256());
       if (jar.isPresent()) {
         AppLog.begin(name, () -> run(name, desired, jar));
@@ -335,6 +359,14 @@ final class AppReconciler implements AutoCloseable {
 
   /** Loads and starts a version of an app. It replaces the running version, if there is one. */
   private void load(String name, AppJar jar) throws BadAppException {
+    RunningVersion next =
+        jar.pythonName().isPresent()
+            ? new AppProcess(jars.file(jar.sha256()), jar, pythonEnvironment.orElseThrow().get())
+            : startJava(name, jar);
+    Optional.ofNullable(loadedApps.put(name, next)).ifPresent(RunningVersion::close);
+  }
+
+  private RunningVersion startJava(String name, AppJar jar) throws BadAppException {
     AppLoader.Loaded loaded = AppLoader.load(jars.file(jar.sha256()), jar);
     try {
       if (!loaded.name().equals(name)) {
@@ -345,13 +377,15 @@ final class AppReconciler implements AutoCloseable {
       loaded.loader().close();
       throw e;
     }
-    Optional.ofNullable(loadedApps.put(name, loaded)).ifPresent(old -> old.loader().close());
+    return loaded;
   }
 
   private void stopApp(String name) {
-    apps.stop(name);
+    if (!(loadedApps.get(name) instanceof AppProcess)) {
+      apps.stop(name);
+    }
     actual.remove(name);
-    Optional.ofNullable(loadedApps.remove(name)).ifPresent(old -> old.loader().close());
+    Optional.ofNullable(loadedApps.remove(name)).ifPresent(RunningVersion::close);
   }
 
   /** Stops reconciling. The apps keep running. */

@@ -21,6 +21,9 @@ public record DesiredApp(
     boolean run, long attempt, String reason, String version, String sha256, int size) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /** The version of every installed Python app. */
+  static final String PYTHON = "python";
+
   /** The state that is listed for a remote app, which has no stored state. */
   public static final DesiredApp REMOTE = new DesiredApp(true, 0, "", "remote", "", 0);
 
@@ -31,6 +34,10 @@ public record DesiredApp(
 
   public boolean isBuiltIn() {
     return sha256.isEmpty() && !equals(REMOTE);
+  }
+
+  public boolean isPython() {
+    return version.equals(PYTHON);
   }
 
   public static String key(String app) {

@@ -154,4 +154,27 @@ public final class JsonSettings implements AppSettingsReader {
         ? "an object, such as {\"a\": 1}"
         : "text";
   }
+
+  /**
+   * Throws an {@link InvalidSettingException} if a setting has no default, or another type than its
+   * default.
+   */
+  static void requireSameTypes(String text, ObjectNode defaults) {
+    object(text)
+        .properties()
+        .forEach(
+            each -> {
+              JsonNode byDefault = defaults.path(each.getKey());
+              if (byDefault.isMissingNode()) {
+                throw new InvalidSettingException(
+                    each.getKey(),
+                    "is unknown. The settings are "
+                        + String.join(", ", Lists.newArrayList(defaults.fieldNames())));
+              } else if (!byDefault.isNull()
+                  && byDefault.getNodeType() != each.getValue().getNodeType()) {
+                throw new InvalidSettingException(
+                    each.getKey(), "must have the same type as its default, " + byDefault);
+              }
+            });
+  }
 }

@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.vantage.network.store.NetworkCommands.MAX_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.InitializeConfiguration;
@@ -24,8 +26,11 @@ import java.util.function.UnaryOperator;
  *
  * @param defaults the default settings. They are empty for an installed app that is not running
  *     here, whose settings are then stored without validation
+ * @param remoteDefaults the same for an app in another process, whose settings must have the keys
+ *     and types of these
  */
-public record StoredSettings(Network network, String app, Optional<Record> defaults) {
+public record StoredSettings(
+    Network network, String app, Optional<Record> defaults, Optional<ObjectNode> remoteDefaults) {
   private static final JsonSettings READER = new JsonSettings();
 
   private String key() {
@@ -40,7 +45,12 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
   public ObjectNode get() {
     return defaults
         .map(known -> JsonSettings.complete(text(), known))
-        .orElseGet(() -> JsonSettings.object(text()));
+        .orElseGet(
+            () ->
+                remoteDefaults
+                    .map(ObjectNode::deepCopy)
+                    .orElseGet(JsonNodeFactory.instance::objectNode)
+                    .setAll(withoutOldKeys(text())));
   }
 
   /**
@@ -92,7 +102,7 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
         before ->
             defaults
                 .map(known -> JsonSettings.stored(before, known))
-                .orElseGet(() -> JsonSettings.object(before))
+                .orElseGet(() -> withoutOldKeys(before))
                 .setAll(some)
                 .toString());
   }
@@ -118,6 +128,7 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
     // Check the size first, because the app's checks may compare every line with every other line.
     int bytes = after.getBytes(UTF_8).length;
     checkArgument(bytes <= MAX_BYTES, "settings have %s bytes. At most %s fit", bytes, MAX_BYTES);
+    remoteDefaults.ifPresent(known -> JsonSettings.requireSameTypes(after, known));
     List<String> harmful =
         findings(after).stream().filter(Finding::harmful).map(Finding::text).toList();
     List<String> known = harmful.isEmpty() ? List.of() : warnings();
@@ -127,5 +138,12 @@ public record StoredSettings(Network network, String app, Optional<Record> defau
       }
     }
     return new ReplaceConfiguration(key(), before, Optional.of(after));
+  }
+
+  private ObjectNode withoutOldKeys(String text) {
+    ObjectNode all = JsonSettings.object(text);
+    return remoteDefaults
+        .map(known -> all.retain(Lists.newArrayList(known.fieldNames())))
+        .orElse(all);
   }
 }

@@ -14,6 +14,7 @@ import io.javalin.http.HttpStatus;
 import io.javalin.router.InternalRouter;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.Spelling;
+import io.vantage.network.CommandRejectedException;
 import io.vantage.network.names.UnknownNameException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
@@ -219,7 +220,10 @@ public final class HttpServer implements AutoCloseable {
 
   /** Responds to a failed request with a problem document. */
   static void fail(Context context, Throwable failure) {
-    ApiException error = toApiException(failure, context);
+    ApiException error =
+        failure instanceof CommandRejectedException
+            ? ApiException.conflict(failure.getMessage())
+            : toApiException(failure, context);
     int status = error.status();
     if (status == ApiException.UNAUTHORIZED) {
       context.header("WWW-Authenticate", "Bearer realm=\"vantage\"");

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -134,6 +136,33 @@ public final class Router {
     }
   }
 
+  /**
+   * Serves all methods at a path whose operations only an app knows. The handler gets the body, and
+   * may block.
+   */
+  public void addUntyped(String path, BiConsumer<Context, byte[]> handler) {
+    for (String method : List.of("GET", "POST", "PUT", "PATCH", "DELETE")) {
+      boolean changes = !method.equals("GET");
+      routes.addHttpHandler(
+          HandlerType.findOrCreate(method),
+          path,
+          context ->
+              respondLater(
+                  context,
+                  () ->
+                      transfers
+                          .receive(context, LARGE_BODY_BYTES)
+                          .thenAccept(
+                              body ->
+                                  serveWithPermits(
+                                      context,
+                                      changes ? auditor.begin(context, body) : status -> {},
+                                      /* isSlow= */ true,
+                                      () -> handler.accept(context, body)))),
+          new Authenticator.MinimumRole(changes ? Role.OPERATOR : Role.VIEWER));
+    }
+  }
+
   /** Serves a request once its body has arrived. A large request waits in a queue first. */
   private void receive(RequestBinder binder, Context context) throws IOException {
     Operation operation = binder.operation;
@@ -216,6 +245,20 @@ public final class Router {
     boolean audited = changes ? operation.role.includes(Role.OPERATOR) : operation.route.audited();
     boolean isSlow = isSlow(operation, context);
     IntConsumer auditEntry = audited ? auditor.begin(context, body) : status -> {};
+    serveWithPermits(
+        context,
+        auditEntry,
+        isSlow,
+        () -> serve(binder, context, binder.bind(context, body, aliases(state.names()))));
+  }
+
+  private interface Serving {
+    void run() throws Exception;
+  }
+
+  private void serveWithPermits(
+      Context context, IntConsumer auditEntry, boolean isSlow, Serving serving) {
+    boolean changes = !Set.of(HandlerType.GET, HandlerType.HEAD).contains(context.method());
     List<Runnable> permits = new ArrayList<>();
     try {
       if (isSlow) {
@@ -224,7 +267,7 @@ public final class Router {
       if (isSlow || changes) {
         permits.add(waiting.acquire(Optional.empty()));
       }
-      serve(binder, context, binder.bind(context, body, aliases(state.names())));
+      serving.run();
     } catch (Exception e) {
       HttpServer.fail(context, e);
     } finally {

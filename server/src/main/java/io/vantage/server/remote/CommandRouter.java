@@ -52,7 +52,7 @@ final class CommandRouter {
 
   /** Sends a command to its switch if this replica is the master. */
   Outcome execute(Command request) {
-    Optional<Switch> to = remoteApps.switchOf(request.app(), request.command().dpid());
+    Optional<Switch> to = remoteApps.switchOf(request.app(), request.command());
     if (to.isEmpty()) {
       return Outcome.TRY_AGAIN;
     }

@@ -91,6 +91,7 @@ final class RemoteApp {
         context.onFlowRemoved(removed -> app.sendHome(new RemoteCalls.Removal(name(), removed)));
       }
       context.onStop(app::stop);
+      context.reportPendingWork(() -> remoteApps.isBusy(name()));
       remoteApps.register(app);
     }
   }

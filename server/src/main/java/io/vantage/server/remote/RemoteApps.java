@@ -5,14 +5,14 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
-import io.vantage.model.DatapathId;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Masters;
-import io.vantage.network.NetworkView;
+import io.vantage.network.Network;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Switch;
 import io.vantage.runtime.apps.AppFailedException;
 import io.vantage.runtime.apps.Apps;
@@ -23,18 +23,16 @@ import io.vantage.server.remote.RemoteCalls.Offer;
 import io.vantage.southbound.Cookies;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Tracks the remote apps of the cluster, and runs a {@link RemoteApp} proxy for each on this
@@ -51,10 +49,12 @@ import java.util.stream.Stream;
  */
 public final class RemoteApps implements AutoCloseable {
 
+  /** The time that an app has to answer a REST request. */
+  public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
   private static final int MAX_APPS = 16;
   private static final Duration TICK = Duration.ofMillis(20);
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(500);
-  private static final Duration LEASE_TIME = Duration.ofSeconds(4);
 
   /**
    * How long a new app waits for the masters, and for the rules that send it its packets. It then
@@ -70,16 +70,16 @@ public final class RemoteApps implements AutoCloseable {
   private static final String ISOLATED = "this replica cannot reach a majority of the cluster";
   private static final String REPLACED = "another app with the name %s has started";
 
-  private record Announced(List<Lease> leases, long nanos) {}
-
+  public final Crashes crashes;
+  final Copies copies = new Copies();
   final Apps apps;
   final CommandRouter commands;
   private final Cluster cluster;
   private final Predicate<String> isTaken;
+  private final Predicate<String> isInstalledScript;
   private final ScheduledExecutorService worker = Async.thread("remote-apps");
-  private final Map<String, Subscriber> subscribers = new ConcurrentHashMap<>();
+  private final Map<String, Subscriber> subscribers = copies.active;
   private final Map<String, RemoteApp> running = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, Announced> announcements = new HashMap<>();
   private boolean ticking;
   private long lastHeartbeatNanos;
   private volatile long lastMajorityNanos;
@@ -88,15 +88,33 @@ public final class RemoteApps implements AutoCloseable {
    * Creates the registry, which starts to serve other replicas at once.
    *
    * @param isTaken whether a built-in or installed app has this name
+   * @param isInstalledScript whether the replicas run copies of a Python app with this name
    */
-  public RemoteApps(Cluster cluster, NetworkView view, Apps apps, Predicate<String> isTaken) {
+  public RemoteApps(
+      Cluster cluster,
+      Network network,
+      Apps apps,
+      Predicate<String> isTaken,
+      Predicate<String> isInstalledScript) {
+    this.isInstalledScript = isInstalledScript;
+    this.crashes = new Crashes(this, network);
     this.cluster = cluster;
     this.apps = apps;
     this.isTaken = isTaken;
-    this.commands = new CommandRouter(this, new Masters(cluster, view));
+    this.commands = new CommandRouter(this, new Masters(cluster, network.view()));
     ClusterMessaging messaging = cluster.messaging();
     RemoteCalls.ANNOUNCE.serve(messaging, this::onAnnouncement);
     RemoteCalls.OFFER.serve(messaging, (from, offer) -> offer(cluster.local(), offer));
+    RemoteCalls.REQUEST.serve(
+        messaging,
+        (from, call) ->
+            Optional.ofNullable(subscribers.get(call.app()))
+                .map(app -> app.outlet.request(call.request()))
+                .orElseGet(
+                    () ->
+                        CompletableFuture.completedFuture(
+                            new AppRequest.Response(
+                                503, "app " + call.app() + " is reconnecting"))));
     RemoteCalls.EXECUTE.serve(
         messaging, (from, command) -> CompletableFuture.completedFuture(commands.execute(command)));
     RemoteCalls.NOTIFY.serve(
@@ -110,6 +128,31 @@ public final class RemoteApps implements AutoCloseable {
   /** Returns the names of the remote apps. */
   public Set<String> names() {
     return Set.copyOf(running.keySet());
+  }
+
+  /** Returns the subscription of the copy of an app that runs. */
+  public Optional<Subscription> subscriptionOf(String app) {
+    return Optional.ofNullable(running.get(app)).map(each -> each.lease.subscription());
+  }
+
+  /** Passes a REST request to an app, or returns empty if the app does not run. */
+  public Optional<CompletableFuture<AppRequest.Response>> serve(String app, AppRequest request) {
+    return Optional.ofNullable(running.get(app))
+        .map(
+            each ->
+                RemoteCalls.REQUEST.call(
+                    cluster.messaging(),
+                    each.lease.home(),
+                    new RemoteCalls.Request(app, request),
+                    REQUEST_TIMEOUT));
+  }
+
+  /** Returns whether a copy of an app is about to take over, or is still adding its rules here. */
+  boolean isBusy(String app) {
+    return copies.isVacant(app)
+        || Optional.ofNullable(subscribers.get(app))
+            .filter(each -> each.outlet.isBusy())
+            .isPresent();
   }
 
   /** Returns the sorted names of the remote apps that subscribe to any packets. */
@@ -146,23 +189,59 @@ public final class RemoteApps implements AutoCloseable {
   public Subscriber subscribe(Subscription subscription, Subscriber.Outlet outlet) {
     Subscriber added = new Subscriber(this, new Lease(subscription, cluster.local()), outlet);
     schedule(
-        Duration.ZERO, () -> refusal(added.lease).ifPresentOrElse(outlet::end, () -> add(added)));
+        Duration.ZERO,
+        () ->
+            refusal(added.lease)
+                .ifPresentOrElse(
+                    outlet::end, subscription.standby() ? () -> standBy(added) : () -> add(added)));
     return added;
   }
 
   private Optional<String> refusal(Lease lease) {
     RemoteApp before = running.get(lease.app());
-    if (isTaken.test(lease.app())) {
+    if (hasTakenName(lease)) {
       return Optional.of(lease.app() + " is the name of a built-in or installed app");
     } else if (before == null && running.size() >= MAX_APPS) {
       return Optional.of(MAX_APPS + " remote apps run already");
     }
-    return before == null || Lease.AGE.compare(lease, before.lease) >= 0
+    return before == null
+            || lease.subscription().standby()
+            || Lease.AGE.compare(lease, before.lease) >= 0
         ? Optional.empty()
         : Optional.of(REPLACED.formatted(lease.app()));
   }
 
+  private boolean hasTakenName(Lease lease) {
+    return isTaken.test(lease.app())
+        && !(lease.subscription().standby() && isInstalledScript.test(lease.app()));
+  }
+
+  private void standBy(Subscriber added) {
+    copies.standbys.add(added);
+    reconcile();
+    subscribers.values().forEach(Subscriber::heartbeat);
+    var unused = announce().thenRun(added.outlet::standingBy);
+  }
+
+  private void recordStart(String app) {
+    if (!isTaken.test(app)) {
+      crashes.recordStart(app);
+    }
+  }
+
+  /** Notes that a copy has stopped on purpose. */
+  void finished(Subscriber copy) {
+    schedule(
+        Duration.ZERO,
+        () -> {
+          if (subscribers.get(copy.lease.app()) == copy) {
+            crashes.recordStop(copy.lease.app());
+          }
+        });
+  }
+
   private void add(Subscriber added) {
+    recordStart(added.lease.app());
     lastMajorityNanos = subscribers.isEmpty() ? System.nanoTime() : lastMajorityNanos;
     Optional.ofNullable(subscribers.put(added.lease.app(), added))
         .ifPresent(RemoteApps::endReplaced);
@@ -182,7 +261,11 @@ public final class RemoteApps implements AutoCloseable {
   }
 
   private static void endReplaced(Subscriber old) {
-    old.outlet.end(REPLACED.formatted(old.lease.app()));
+    if (old.lease.subscription().standby()) {
+      old.outlet.leave(REPLACED.formatted(old.lease.app()));
+    } else {
+      old.outlet.end(REPLACED.formatted(old.lease.app()));
+    }
     old.close();
   }
 
@@ -190,15 +273,11 @@ public final class RemoteApps implements AutoCloseable {
     schedule(
         Duration.ZERO,
         () -> {
-          if (subscribers.remove(gone.lease.app(), gone)) {
+          if (subscribers.remove(gone.lease.app(), gone) || copies.standbys.remove(gone)) {
             reconcile();
             var unused = announce();
           }
         });
-  }
-
-  private List<Lease> localLeases() {
-    return subscribers.values().stream().map(each -> each.lease).toList();
   }
 
   /**
@@ -206,7 +285,7 @@ public final class RemoteApps implements AutoCloseable {
    */
   private CompletableFuture<Boolean> announce() {
     return RemoteCalls.ANNOUNCE
-        .callMajority(cluster, new Announcement(localLeases()), HEARTBEAT_INTERVAL)
+        .callMajority(cluster, copies.announcement(), HEARTBEAT_INTERVAL)
         .thenApply(
             answered -> {
               int acknowledged = 1 + Collections.frequency(answered.values(), true);
@@ -222,7 +301,7 @@ public final class RemoteApps implements AutoCloseable {
    * the app the first packets of its switches.
    */
   private CompletableFuture<?> announceToMasters() {
-    Announcement announcement = new Announcement(localLeases());
+    Announcement announcement = copies.announcement();
     List<ReplicaId> masters =
         cluster.partitions().values().stream()
             .flatMap(log -> log.leadership().leader().stream())
@@ -237,23 +316,20 @@ public final class RemoteApps implements AutoCloseable {
 
   /** Runs a proxy for the newest subscription of each name, and ends older local subscriptions. */
   private void reconcile() {
-    Map<String, Lease> newest = new HashMap<>();
-    Stream.concat(
-            localLeases().stream(),
-            announcements.values().stream().flatMap(each -> each.leases.stream()))
-        .forEach(lease -> newest.merge(lease.app(), lease, BinaryOperator.maxBy(Lease.AGE)));
-    newest.keySet().removeIf(isTaken);
+    Map<String, Lease> newest = copies.newest();
+    newest.values().removeIf(this::hasTakenName);
     subscribers.values().stream()
         .filter(each -> !each.lease.equals(newest.get(each.lease.app())))
         .forEach(RemoteApps::endReplaced);
     for (RemoteApp app : running.values()) {
-      if (!newest.containsKey(app.name())) {
+      // While a standby takes over, the packets wait for it.
+      if (!newest.containsKey(app.name()) && !copies.hasStandby(app.name())) {
         running.remove(app.name());
         apps.stop(app.descriptor);
       }
     }
     newest.values().forEach(this::run);
-    if (!ticking && !(running.isEmpty() && announcements.isEmpty())) {
+    if (!ticking && !(running.isEmpty() && copies.isEmpty())) {
       ticking = true;
       lastHeartbeatNanos = System.nanoTime();
       schedule(TICK, this::tick);
@@ -286,18 +362,21 @@ public final class RemoteApps implements AutoCloseable {
   private void tick() {
     long now = System.nanoTime();
     subscribers.values().forEach(each -> each.expire(now));
+    copies.promote().ifPresent(this::add);
     if (now - lastHeartbeatNanos >= HEARTBEAT_INTERVAL.toNanos()) {
       lastHeartbeatNanos = now;
-      heartbeat(now);
+      heartbeat();
     }
-    ticking = !(running.isEmpty() && announcements.isEmpty());
+    ticking = !(running.isEmpty() && copies.isEmpty());
     if (ticking) {
       schedule(TICK, this::tick);
     }
   }
 
-  private void heartbeat(long nowNanos) {
-    announcements.values().removeIf(each -> nowNanos - each.nanos > LEASE_TIME.toNanos());
+  private void heartbeat() {
+    copies.expire();
+    subscribers.keySet().forEach(this::recordStart);
+    copies.standbys.forEach(Subscriber::heartbeat);
     reconcile();
     for (RemoteApp app : running.values()) {
       long lost = app.lost.getAndSet(0);
@@ -305,7 +384,7 @@ public final class RemoteApps implements AutoCloseable {
         notifyHome(app.lease.home(), new Loss(app.name(), lost), HEARTBEAT_INTERVAL);
       }
     }
-    if (!subscribers.isEmpty()) {
+    if (!subscribers.isEmpty() || !copies.standbys.isEmpty()) {
       subscribers.values().forEach(Subscriber::heartbeat);
       var unused = announce().thenAccept(isKnown -> leaveIfIsolated());
     }
@@ -337,9 +416,20 @@ public final class RemoteApps implements AutoCloseable {
     Async.tryExecute(later -> worker.schedule(later, delay.toNanos(), TimeUnit.NANOSECONDS), task);
   }
 
-  /** Returns a switch on behalf of an app, if this replica is its master. */
-  Optional<Switch> switchOf(String app, DatapathId dpid) {
-    return Optional.ofNullable(running.get(app)).flatMap(each -> each.context.switchOf(dpid));
+  /**
+   * Returns a switch on behalf of an app, if this replica is its master. The rules of an app can
+   * also be cleared after it has gone.
+   */
+  Optional<Switch> switchOf(String app, SwitchCommand command) {
+    return Optional.ofNullable(running.get(app))
+        .map(each -> each.context)
+        .or(
+            () ->
+                apps.runtimes()
+                    .filter(any -> command instanceof SwitchCommand.ClearRules)
+                    .findFirst()
+                    .map(any -> any.context))
+        .flatMap(context -> context.switchOf(command.dpid()));
   }
 
   /**
@@ -364,7 +454,11 @@ public final class RemoteApps implements AutoCloseable {
   private CompletableFuture<Rpc.Empty> onAnnouncement(ReplicaId from, Announcement announcement) {
     return CompletableFuture.supplyAsync(
         () -> {
-          announcements.put(from, new Announced(announcement.leases(), System.nanoTime()));
+          copies.record(from, announcement);
+          announcement.standbys().stream()
+              .map(subscribers::get)
+              .filter(Objects::nonNull)
+              .forEach(Subscriber::heartbeat);
           reconcile();
           return Rpc.EMPTY;
         },

@@ -4,6 +4,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ final class RemoteCalls {
       Rpc.of("remote-apps/execute", Command.class, CommandRouter.Outcome.class);
   static final Rpc<Notification, Rpc.Empty> NOTIFY =
       Rpc.of("remote-apps/notify", Notification.class);
+
+  static final Rpc<Request, AppRequest.Response> REQUEST =
+      Rpc.of("remote-apps/request", Request.class, AppRequest.Response.class);
 
   private RemoteCalls() {}
 
@@ -40,8 +44,11 @@ final class RemoteCalls {
     }
   }
 
-  /** Lists all subscriptions whose home is the sender. */
-  record Announcement(List<Lease> leases) {}
+  /** Lists all subscriptions whose home is the sender, and the apps that have a standby there. */
+  record Announcement(List<Lease> leases, List<String> standbys) {}
+
+  /** Carries a REST request to the app's home. */
+  record Request(String app, AppRequest request) {}
 
   /**
    * Offers a packet. It goes from the switch's master to the app's home, and the response is a

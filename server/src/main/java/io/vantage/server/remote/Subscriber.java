@@ -2,6 +2,7 @@ package io.vantage.server.remote;
 
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
 import io.vantage.server.remote.RemoteCalls.Lease;
 import java.util.Map;
@@ -19,6 +20,14 @@ public final class Subscriber {
   public interface Outlet {
     void subscribed();
 
+    /** Tells a standby that it has been accepted, and must wait. */
+    void standingBy();
+
+    /** Returns whether the app has yet to report that its rules follow its settings. */
+    boolean isBusy();
+
+    CompletableFuture<AppRequest.Response> request(AppRequest request);
+
     /** Sends a packet to the app. Returns false if the send buffer is full. */
     boolean packet(long id, PacketIn packet);
 
@@ -27,7 +36,7 @@ public final class Subscriber {
     void refused(Refusal refusal);
 
     /** Shows the app that this replica is alive. It is called twice a second. */
-    void heartbeat();
+    void heartbeat(boolean hasStandby);
 
     void warn(String message);
 
@@ -40,7 +49,7 @@ public final class Subscriber {
 
   private record Pending(CompletableFuture<Verdict> verdict, long deadlineNanos) {}
 
-  final Lease lease;
+  volatile Lease lease;
   final Outlet outlet;
   private final RemoteApps remoteApps;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -121,7 +130,7 @@ public final class Subscriber {
 
   /** Sends a heartbeat, and a warning if packets have timed out since the last one. */
   void heartbeat() {
-    outlet.heartbeat();
+    outlet.heartbeat(remoteApps.copies.hasStandby(lease.app()));
     long packets = missed.getAndSet(0);
     if (packets > 0) {
       outlet.warn("packets that skipped this app because it missed its deadline: " + packets);
@@ -132,6 +141,14 @@ public final class Subscriber {
     outlet.warn(
         "packets and ephemeral rules lost because their switch is not connected or is overloaded: "
             + commands);
+  }
+
+  /** Ends the subscription of an app that has stopped on purpose. */
+  public void finish() {
+    if (!closed) {
+      remoteApps.finished(this);
+    }
+    close();
   }
 
   /** Ends the subscription. */

@@ -17,6 +17,8 @@ import java.util.List;
  * @param deadlineMillis the time without an answer after which a packet goes to the next app
  * @param started when the app's process started, in milliseconds since 1970
  * @param attempt how often that process has tried to subscribe before
+ * @param standby whether the app waits until no other copy runs, instead of replacing that copy
+ * @param defaults the default settings, as a JSON object
  */
 public record Subscription(
     String app,
@@ -25,7 +27,24 @@ public record Subscription(
     boolean removals,
     int deadlineMillis,
     long started,
-    long attempt) {
+    long attempt,
+    boolean standby,
+    String description,
+    String defaults) {
+  Subscription startedAt(long millis) {
+    return new Subscription(
+        app,
+        filters,
+        late,
+        removals,
+        deadlineMillis,
+        millis,
+        attempt,
+        standby,
+        description,
+        defaults);
+  }
+
   /**
    * A kind of packet-in.
    *

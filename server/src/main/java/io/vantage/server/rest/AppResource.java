@@ -3,6 +3,7 @@ package io.vantage.server.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.vantage.apps.acl.Acl;
 import io.vantage.network.Receipt;
 import io.vantage.server.admin.AppLogs;
@@ -13,6 +14,7 @@ import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.CommitResponse;
 import io.vantage.server.api.apps.AppApi;
+import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BadAppException;
 import io.vantage.server.apps.DesiredApp;
@@ -44,13 +46,20 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
                 responses.add(
                     new AppResponse(
                         name,
+                        apps.description(name),
                         app.run() ? RunState.RUNNING : RunState.STOPPED,
                         app.attempt(),
                         app.version(),
                         app.sha256(),
                         app.isBuiltIn(),
                         Optional.of(inOrder.indexOf(name) + 1).filter(position -> position > 0),
-                        Maps.transformValues(status, replica -> replica.of(name)),
+                        Maps.transformValues(
+                            status,
+                            replica ->
+                                app.equals(DesiredApp.REMOTE) && hasCrashed(name)
+                                    ? AppOnReplica.missing(
+                                        AppOnReplica.State.FAILED, "it has crashed")
+                                    : replica.of(name)),
                         app.run()
                             ? apps.settings(name).map(StoredSettings::warnings).orElse(List.of())
                             : List.of())));
@@ -59,7 +68,8 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
 
   private Map<String, DesiredApp> localAndRemote() {
     Map<String, DesiredApp> all = new TreeMap<>(apps.list());
-    apps.remote.names().forEach(name -> all.putIfAbsent(name, DesiredApp.REMOTE));
+    Sets.union(apps.remote.names(), apps.crashed())
+        .forEach(name -> all.putIfAbsent(name, DesiredApp.REMOTE));
     return all;
   }
 
@@ -89,6 +99,9 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
 
   @Override
   public CommitResponse setStateOfApp(String app, AppStateRequest request) {
+    if (request.state() == RunState.STOPPED && hasCrashed(app)) {
+      return new CommitResponse(Commit.of(await(apps.clearCrashed(app))), List.of());
+    }
     findLocal(app);
     Commit commit = Commit.of(await(apps.setRunning(app, request.state() == RunState.RUNNING)));
     return new CommitResponse(commit, access.withWarningIfNotInForce(List.of()));
@@ -110,7 +123,7 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
   }
 
   private ObjectNode resolveNames(String app, ObjectNode settings) {
-    return findLocal(app).isBuiltIn() ? names.resolve(settings) : settings;
+    return find(app).isBuiltIn() ? names.resolve(settings) : settings;
   }
 
   private CommitResponse changeSettings(
@@ -119,10 +132,10 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
     try {
       Commit commit = Commit.of(await(change.apply(settings)));
       List<String> warnings = new ArrayList<>(settings.warnings());
-      if (settings.defaults().isEmpty()) {
+      if (settings.defaults().isEmpty() && settings.remoteDefaults().isEmpty()) {
         warnings.add(
             "app " + app + " is not running, so the settings are not checked until it starts");
-      } else if (!findLocal(app).run()) {
+      } else if (!find(app).run()) {
         warnings.add("app " + app + " is stopped. The settings take effect when it starts");
       } else {
         return new CommitResponse(commit, access.withWarningIfNotInForce(warnings));
@@ -140,17 +153,26 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
   }
 
   private DesiredApp findLocal(String app) {
-    if (apps.remote.names().contains(app)) {
+    if (find(app).equals(DesiredApp.REMOTE)) {
       throw ApiException.conflict("app " + app + " runs in another process. Control it there");
     }
-    if (app.equals("firewall") && !apps.list().containsKey(app)) {
+    return find(app);
+  }
+
+  private boolean hasCrashed(String app) {
+    return !apps.list().containsKey(app) && apps.crashed().contains(app);
+  }
+
+  private DesiredApp find(String app) {
+    if (app.equals("firewall") && !localAndRemote().containsKey(app)) {
       throw ApiException.notFound("no app firewall. The built-in firewall is called " + Acl.NAME);
     }
-    return ApiException.find("no app", app, apps.list().entrySet(), Map.Entry::getKey).getValue();
+    return ApiException.find("no app", app, localAndRemote().entrySet(), Map.Entry::getKey)
+        .getValue();
   }
 
   private StoredSettings settingsOf(String app) {
-    findLocal(app);
+    find(app);
     return apps.settings(app)
         .orElseThrow(() -> ApiException.notFound("app " + app + " has no settings"));
   }

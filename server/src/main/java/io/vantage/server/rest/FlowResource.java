@@ -151,14 +151,24 @@ record FlowResource(ReplicatedState state, FlowRules flows, SwitchAccess access,
       Optional<DatapathId> dpid,
       Optional<String> owner,
       Optional<OneOrMany<FlowKeyRequest>> rules) {
-    checkField(
-        owner.isEmpty() || rules.isEmpty(), "owner", "already selects the rules. Send no body");
+
     checkField(
         owner.isPresent() || rules.isPresent(),
         "body",
         "is missing. Send the rules, or name their owner");
     if (owner.isEmpty()) {
       return remove(dpid, rules.get());
+    } else if (rules.isPresent()) {
+      return remove(
+          Optional.empty(),
+          flows.ownKeys(
+              resolve(
+                  dpid,
+                  rules.get().all(),
+                  FlowKeyRequest::dpid,
+                  FlowKeyRequest::toKey,
+                  state.hostAddresses()),
+              owner.get()));
     }
     FlowChangeResponse removed =
         remove(

@@ -5,7 +5,9 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.RuleOwnership;
 import io.vantage.server.admin.EntryCounterTable;
+import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
@@ -55,6 +57,9 @@ record GroupResource(ReplicatedState state, SwitchRequests requests, SwitchAcces
   @Override
   public CommitResponse putGroup(
       DatapathId dpid, long id, Optional<ETag> version, GroupRequest definition) {
+    if (FlowRules.isApp(definition.owner())) {
+      RuleOwnership.requireOwnGroup(state.view(), dpid, (int) id, definition.owner());
+    }
     Group group = definition.toGroup(dpid, (int) id);
     Commit commit = state.commit(version, new NetworkCommand.PutGroup(group));
     return new CommitResponse(
@@ -64,11 +69,13 @@ record GroupResource(ReplicatedState state, SwitchRequests requests, SwitchAcces
   }
 
   @Override
-  public Commit removeGroup(DatapathId dpid, long id, Optional<ETag> version) {
+  public Commit removeGroup(
+      DatapathId dpid, long id, Optional<ETag> version, Optional<String> owner) {
     if (state.view().groups(dpid).stream().noneMatch(each -> each.group().id() == (int) id)) {
       state.catchUp(dpid);
     }
     getGroup(dpid, id);
+    owner.ifPresent(app -> RuleOwnership.requireOwnGroup(state.view(), dpid, (int) id, app));
     return state.commit(version, new NetworkCommand.RemoveGroup(dpid, (int) id));
   }
 }

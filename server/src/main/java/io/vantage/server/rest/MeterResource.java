@@ -4,7 +4,9 @@ import com.google.common.collect.Lists;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.NetworkCommand;
+import io.vantage.network.RuleOwnership;
 import io.vantage.server.admin.EntryCounterTable;
+import io.vantage.server.admin.FlowRules;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.admin.SwitchAccess;
 import io.vantage.server.api.ApiException;
@@ -54,17 +56,22 @@ record MeterResource(ReplicatedState state, SwitchRequests requests, SwitchAcces
   @Override
   public CommitResponse putMeter(
       DatapathId dpid, int id, Optional<ETag> version, MeterRequest definition) {
+    if (FlowRules.isApp(definition.owner())) {
+      RuleOwnership.requireOwnMeter(state.view(), dpid, id, definition.owner());
+    }
     return new CommitResponse(
         state.commit(version, new NetworkCommand.PutMeter(definition.toMeter(dpid, id))),
         access.withWarningIfNotInForce(List.of(), List.of(dpid)));
   }
 
   @Override
-  public Commit removeMeter(DatapathId dpid, int id, Optional<ETag> version) {
+  public Commit removeMeter(
+      DatapathId dpid, int id, Optional<ETag> version, Optional<String> owner) {
     if (state.view().meters(dpid).stream().noneMatch(each -> each.meter().id() == id)) {
       state.catchUp(dpid);
     }
     getMeter(dpid, id);
+    owner.ifPresent(app -> RuleOwnership.requireOwnMeter(state.view(), dpid, id, app));
     return state.commit(version, new NetworkCommand.RemoveMeter(dpid, id));
   }
 }

@@ -2,6 +2,7 @@ package io.vantage.server.rest;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
 import io.vantage.model.counters.FlowRemoved;
@@ -60,7 +61,10 @@ final class PacketMessages {
       @Default("true") boolean decode,
       @Default("false") boolean removals,
       Optional<Long> started,
-      @Default("0") long attempt) {
+      @Default("0") long attempt,
+      @Default("false") boolean standby,
+      @Default("\"\"") @Bounds(max = 200) String description,
+      @Default("{}") ObjectNode settings) {
     SubscribeMessage {
       if (!app.matches("[a-z][a-z0-9_-]*") || List.of("core", "requests", "rest").contains(app)) {
         throw new InvalidFieldException(
@@ -81,7 +85,10 @@ final class PacketMessages {
           removals,
           deadlineMs,
           started.orElseGet(System::currentTimeMillis),
-          attempt);
+          attempt,
+          standby,
+          description,
+          settings.toString());
     }
   }
 
@@ -110,6 +117,8 @@ final class PacketMessages {
           actions);
     }
   }
+
+  record ResponseMessage(long id, @Bounds(min = 200, max = 599) int status, String body) {}
 
   record ClearFlowsMessage(DatapathId dpid) {}
 

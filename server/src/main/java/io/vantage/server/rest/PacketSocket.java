@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import io.javalin.config.RoutesConfig;
@@ -17,7 +18,9 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.network.GatewayMode;
+import io.vantage.northbound.AppRequest;
 import io.vantage.northbound.Refusal;
+import io.vantage.runtime.apps.Apps;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
@@ -43,7 +46,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.eclipse.jetty.websocket.api.Callback;
@@ -89,6 +96,10 @@ final class PacketSocket implements Subscriber.Outlet {
               FailureMessage.class,
               (target, request) ->
                   target.subscriber.orElseThrow().failed(request.during(), request.error())),
+          "ready",
+          (target, message) -> target.appliedSettings = target.sentSettings,
+          "response",
+          handler(PacketMessages.ResponseMessage.class, PacketSocket::respond),
           "clear-flows",
           handler(
               ClearFlowsMessage.class,
@@ -101,6 +112,11 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private volatile Subscription subscription;
   private volatile boolean decode;
+  private final Map<Long, CompletableFuture<AppRequest.Response>> requests =
+      new ConcurrentHashMap<>();
+  private final AtomicLong lastRequest = new AtomicLong();
+  private volatile String sentSettings = "{}";
+  private volatile String appliedSettings = "";
   private volatile Optional<Subscriber> subscriber = Optional.empty();
 
   private PacketSocket(ReplicatedState state, RemoteApps apps, Session session) {
@@ -135,7 +151,7 @@ final class PacketSocket implements Subscriber.Outlet {
           socket.onClose(
               ws -> {
                 open.decrementAndGet();
-                of(ws).onClosed();
+                of(ws).onClosed(ws.status() == StatusCode.NORMAL);
               });
         });
   }
@@ -234,7 +250,7 @@ final class PacketSocket implements Subscriber.Outlet {
   private void removeFlow(FlowApi.FlowKeyRequest request) {
     DatapathId dpid = requireSwitch(request.dpid());
     FlowKey key = request.toKey(dpid, state.target(dpid));
-    checkArgument(state.view().flow(key).isEmpty(), "this rule is stored, and not ephemeral");
+
     command(new SwitchCommand.RemoveRule(key));
   }
 
@@ -247,15 +263,28 @@ final class PacketSocket implements Subscriber.Outlet {
     subscriber.orElseThrow().send(command);
   }
 
-  private void onClosed() {
+  private void respond(PacketMessages.ResponseMessage response) {
+    Optional.ofNullable(requests.get(response.id()))
+        .ifPresent(
+            waiting ->
+                waiting.complete(new AppRequest.Response(response.status(), response.body())));
+  }
 
-    subscriber.ifPresent(Subscriber::close);
+  private void onClosed(boolean isOnPurpose) {
+    subscriber.ifPresent(isOnPurpose ? Subscriber::finish : Subscriber::close);
+    requests
+        .values()
+        .forEach(
+            waiting ->
+                waiting.complete(
+                    new AppRequest.Response(502, "the app has ended before it has answered")));
   }
 
   // ---- to the app
 
   @Override
   public void subscribed() {
+    sendChangedSettings();
     sendJson(Map.of("type", "subscribed", "replica", state.cluster().local()));
   }
 
@@ -286,8 +315,43 @@ final class PacketSocket implements Subscriber.Outlet {
   }
 
   @Override
-  public void heartbeat() {
-    sendJson(Map.of("type", "heartbeat"));
+  public void heartbeat(boolean hasStandby) {
+    sendChangedSettings();
+    sendJson(Map.of("type", "heartbeat", "hasStandby", hasStandby));
+  }
+
+  @Override
+  public void standingBy() {
+    sendJson(Map.of("type", "standby", "replica", state.cluster().local()));
+  }
+
+  @Override
+  public boolean isBusy() {
+    return (subscription.standby() || !subscription.defaults().equals("{}"))
+        && !storedSettings().equals(appliedSettings);
+  }
+
+  private String storedSettings() {
+    return state.view().configuration().getOrDefault(Apps.settingsKey(subscription.app()), "{}");
+  }
+
+  private synchronized void sendChangedSettings() {
+    String settings = storedSettings();
+    if (!settings.equals(sentSettings)) {
+      sentSettings = settings;
+      sendJson(Map.of("type", "settings", "settings", new RawValue(settings)));
+    }
+  }
+
+  @Override
+  public CompletableFuture<AppRequest.Response> request(AppRequest request) {
+    long id = lastRequest.incrementAndGet();
+    CompletableFuture<AppRequest.Response> response = new CompletableFuture<>();
+    requests.put(id, response);
+    sendJson(Map.of("type", "request", "id", id, "request", request));
+    return response
+        .orTimeout(RemoteApps.REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((done, error) -> requests.remove(id));
   }
 
   @Override

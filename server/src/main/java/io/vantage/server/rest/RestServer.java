@@ -62,6 +62,7 @@ import io.vantage.server.security.Identity;
 import io.vantage.server.security.Tokens;
 import java.io.UncheckedIOException;
 import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -116,8 +117,17 @@ public final class RestServer implements AutoCloseable {
             origin -> false,
             local ? Optional.empty() : Optional.of(Https.context(identity)),
             this::register);
-    admin.health.setUrl(
-        (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port()));
+    String url = (local ? "http://" : "https://") + HostAndPort.fromParts(publicHost(), port());
+    admin.health.setUrl(url);
+    admin.apps.setPythonEnvironment(
+        () ->
+            Map.of(
+                "VANTAGE_URL",
+                url,
+                "VANTAGE_TOKEN",
+                identity.token(),
+                "VANTAGE_CA",
+                identity.authorityFile().toString()));
   }
 
   private void register(RoutesConfig routes) {
@@ -163,7 +173,8 @@ public final class RestServer implements AutoCloseable {
     router.add(
         "topology",
         TopologyApi.class,
-        new TopologyResource(state, switchResource, admin.hosts, dispatcher.paths(), admin.apps));
+        new TopologyResource(
+            state, switchResource, admin.hosts, dispatcher.paths(), admin.apps, dispatcher.loads));
     router.add("names", NameApi.class, new NameResource(state, admin.hosts));
     router.add(
         "flows", FlowApi.class, new FlowResource(state, admin.flows, admin.access, admin.hosts));
@@ -186,6 +197,7 @@ public final class RestServer implements AutoCloseable {
         "apps",
         AppApi.class,
         new AppResource(apps, admin.appLogs, admin.access, new SettingNames(admin.hosts)));
+    router.addUntyped(AppRequests.PATH, new AppRequests(apps)::serve);
     router.add("maps", AppMapApi.class, new AppMapResource(admin.appMaps));
   }
 

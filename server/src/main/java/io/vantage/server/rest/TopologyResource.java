@@ -19,6 +19,7 @@ import io.vantage.path.Metric;
 import io.vantage.path.Path;
 import io.vantage.path.Paths;
 import io.vantage.path.WeightedPaths;
+import io.vantage.runtime.delivery.LinkLoads;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
@@ -34,7 +35,12 @@ import java.util.regex.Pattern;
 
 /** Serves links, hosts, and the paths between them as the apps compute them. */
 record TopologyResource(
-    ReplicatedState state, SwitchResource switches, HostFinder hosts, Paths paths, AppControl apps)
+    ReplicatedState state,
+    SwitchResource switches,
+    HostFinder hosts,
+    Paths paths,
+    AppControl apps,
+    LinkLoads loads)
     implements TopologyApi {
 
   /** Matches the forms of a datapath ID. Any other text with colons is a MAC or IPv6 address. */
@@ -43,8 +49,8 @@ record TopologyResource(
           "[sS]?[0-9]+|0x[0-9a-fA-F]+|(of:)?[0-9a-fA-F]{16}|([0-9a-fA-F]{2}:){7}[0-9a-fA-F]{2}");
 
   @Override
-  public List<LinkResponse> listLinks(Optional<DatapathId> dpid) {
-    LinkMetrics metrics = LinkMetrics.of(state.view());
+  public List<LinkResponse> listLinks(Optional<DatapathId> dpid, boolean fresh) {
+    LinkMetrics metrics = metrics(fresh);
     return state.topology().links().stream()
         .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
         .map(link -> LinkResponse.of(link, metrics))
@@ -87,6 +93,10 @@ record TopologyResource(
         .ifPresent(value -> commands.add(set(LinkMetrics.Setting.CAPACITY_MBPS.key(link), value)));
     state.awaitApplied(state.commitAll(commands), Network.VIEW_TIMEOUT);
     return LinkResponse.of(link, LinkMetrics.of(state.view()));
+  }
+
+  private LinkMetrics metrics(boolean fresh) {
+    return fresh ? loads.currentMetrics().join() : LinkMetrics.of(state.view());
   }
 
   private static NetworkCommand set(String key, long value) {
@@ -153,7 +163,7 @@ record TopologyResource(
     Optional<Path> path =
         metric == Metric.HOPS
             ? paths.shortest(pointOf(start), pointOf(end))
-            : new WeightedPaths(state.view(), metric)
+            : new WeightedPaths(state.topology(), metrics(metric == Metric.FREE_CAPACITY), metric)
                 .shortest(pointOf(start), pointOf(end), 1).stream().findFirst();
     return toResponse(start, end, path.orElseThrow(() -> ApiException.notFound(missing)));
   }
@@ -163,7 +173,8 @@ record TopologyResource(
       String from, String to, Metric metric, int count, boolean disjoint) {
     PathEndpoint start = find("from", from);
     PathEndpoint end = find("to", to);
-    WeightedPaths finder = new WeightedPaths(state.view(), metric);
+    WeightedPaths finder =
+        new WeightedPaths(state.topology(), metrics(metric == Metric.FREE_CAPACITY), metric);
     List<Path> found =
         disjoint
             ? finder

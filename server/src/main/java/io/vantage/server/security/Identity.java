@@ -258,4 +258,9 @@ public final class Identity {
   public List<Path> tokenFiles() {
     return Stream.concat(Stream.of(files.tokenFile()), sudoCopy.stream()).toList();
   }
+
+  /** Returns the file with the trusted CA certificates. */
+  public Path authorityFile() {
+    return files.certificate(Credentials.AUTHORITY).toAbsolutePath();
+  }
 }

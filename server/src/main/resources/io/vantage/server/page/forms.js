@@ -4,6 +4,9 @@ import { announce } from "./actions.js";
 import { ApiError, change, describeFieldError, read } from "./api.js";
 import { byId, element } from "./dom.js";
 
+const LOG_MILLIS = 1000;
+const MAX_LOG_LINES = 2000;
+
 function control({ name, value = "", choices, lines }) {
   const common = { name, id: `field-${name}`, "aria-describedby": `error-${name}` };
   if (choices) return element("select", common, choices.map(([id, text]) => element("option", { value: id, selected: id === value }, text)));
@@ -135,4 +138,29 @@ export async function configureApp(name) {
     const { warnings = [] } = await change("POST", path, body);
     return [`changed the settings of ${name}`, ...warnings].join(". Warning: ");
   });
+}
+
+/** Shows the log of an app on all replicas, and follows it until the dialog is closed. */
+export async function showLog(name) {
+  const dialog = byId("form");
+  const text = element("pre", { tabindex: 0, role: "log", "aria-labelledby": "form-title" });
+  dialog.replaceChildren(element("h2", { id: "form-title" }, `Log of ${name}`), text,
+    element("div", { class: "row" }, element("button", { type: "button", onclick: () => dialog.close() }, "Close")));
+  dialog.showModal();
+  let lines = [];
+  for (let query = ""; dialog.open && text.isConnected; await new Promise(resolve => setTimeout(resolve, LOG_MILLIS))) {
+    try {
+      const { replicas, next } = await read(`apps/${encodeURIComponent(name)}/log${query}`);
+      const added = Object.entries(replicas).flatMap(([replica, messages]) => messages.map(each => ({ ...each, replica })))
+        .sort((a, b) => a.number - b.number).map(each => `${each.when} ${each.replica} ${each.message}`);
+      if (query && added.length === 0) continue;
+      lines = [...lines, ...added].slice(-MAX_LOG_LINES);
+      text.textContent = lines.join("\n") || "The app has logged nothing in the cluster.";
+      text.scrollTop = text.scrollHeight;
+      query = `?after=${next}`;
+    } catch (failure) {
+      text.textContent = `The log cannot be read: ${failure.message}`;
+      [lines, query] = [[], ""];
+    }
+  }
 }

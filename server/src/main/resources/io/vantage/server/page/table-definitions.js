@@ -5,7 +5,7 @@ import { read } from "./api.js";
 import { appButton, leadership } from "./cluster.js";
 import { bits } from "./counters.js";
 import { byId, element, millis } from "./dom.js";
-import { addIntent, addRoute, configureApp, editRule } from "./forms.js";
+import { addIntent, addRoute, configureApp, editRule, showLog } from "./forms.js";
 
 const READ_MILLIS = 60000;
 const STALE_MILLIS = 30000;
@@ -18,6 +18,11 @@ const entryState = ({ state, reason }) => state.toLowerCase().replace("_", " ") 
 const entryClass = ({ state }) => STATE_CLASSES[state.toLowerCase()] ?? "";
 const stateColumn = (textOf, classOf) => ["state", textOf, (text, item) => element("span", { class: `state ${classOf(item)}` }, text)];
 const goodIf = flag => item => (item[flag] ? "good" : "bad");
+
+function appErrors(app) {
+  return Object.entries(app.replicas).filter(([, status]) => status.lastFailure)
+    .map(([replica, { failures, lastFailure }]) => `${failures} on ${replica}, last: ${lastFailure.error}`).join(". ");
+}
 
 function appClass(app) {
   const classes = Object.values(app.replicas).map(entryClass);
@@ -135,9 +140,10 @@ export function defineTables(network) {
     },
     apps: {
       load: () => list("apps"),
-      columns: [["app", app => app.name], ["version", app => app.version || "built in"],
-        stateColumn(app => [...new Set(Object.values(app.replicas).map(entryState))].join(", "), appClass), ["warnings", app => app.warnings.join(". ")]],
-      buttons: app => [button("Settings", app.name, () => configureApp(app.name)), appButton(app)],
+      columns: [["app", app => app.name], ["description", app => app.description], ["version", app => app.version || "built in"],
+        stateColumn(app => [...new Set(Object.values(app.replicas).map(entryState))].join(", "), appClass),
+        ["errors", appErrors], ["warnings", app => app.warnings.join(". ")]],
+      buttons: app => [button("Settings", app.name, () => configureApp(app.name)), button("Log", app.name, () => showLog(app.name)), appButton(app)],
     },
     replicas: {
       load: () => network.replicas,

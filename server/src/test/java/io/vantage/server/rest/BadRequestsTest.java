@@ -124,7 +124,6 @@ class BadRequestsTest {
           PUT    | seer/strategy | {"name":"native"}                               | 400 | name           | unknown field
           PUT    | seer/strategy?now=true | {"strategy":"native"}                  | 400 | now            | unknown query parameter
           GET    | seer?x=1 |                                                      | 400 | x              | unknown query parameter
-          DELETE | flows?owner=a | {"dpid":"1","priority":1}                     | 400 | owner          | Send no body
           DELETE | flows?onwer=a |                                                 | 400 | onwer          | Did you mean owner?
           DELETE | switches/1/flows?match=in_port=1 |                               | 400 | priority       | is missing
           PUT    | configuration/a | {}                                            | 400 | value          | is missing

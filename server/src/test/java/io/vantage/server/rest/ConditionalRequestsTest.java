@@ -49,28 +49,26 @@ class ConditionalRequestsTest {
     return Map.of("If-Match", tag);
   }
 
-  private static String body(String path, String text) {
-    return switch (path) {
-      case GROUP -> "{\"type\":\"all\",\"owner\":\"" + text + "\"}";
-      case METER -> "{\"unit\":\"kbps\",\"rate\":2,\"owner\":\"" + text + "\"}";
-      default -> "{\"value\":\"" + text + "\"}";
-    };
-  }
+private static String body(String path, int value) { return switch (path) {
+case GROUP -> "{\"type\":\"all\",\"buckets\":[{\"actions\":\"set_queue:" + value + "\"}]}";
+case METER -> "{\"unit\":\"kbps\",\"rate\":" + value + "}";
+default -> "{\"value\":\"" + value + "\"}"; }; }
+
 
   @ParameterizedTest
   @ValueSource(strings = {GROUP, METER, VALUE})
   void shouldChangeOnlyWhatWasSeen(String path) {
     String seen = tag(path);
 
-    Answer changed = put(path, body(path, "second"), ifMatch(seen));
+    Answer changed = put(path, body(path, 2222), ifMatch(seen));
     assertThat(changed.status()).as(changed.toString()).isEqualTo(200);
     assertThat(tag(path)).isNotEqualTo(seen);
 
-    Answer late = put(path, body(path, "third"), ifMatch(seen));
+    Answer late = put(path, body(path, 3333), ifMatch(seen));
     assertThat(late.status()).as(late.toString()).isEqualTo(412);
     assertThat(late.type()).isEqualTo("application/problem+json");
     assertThat(api.send("DELETE", path, "", ifMatch(seen)).status()).isEqualTo(412);
-    assertThat(api.get(path).toString()).contains("second");
+    assertThat(api.get(path).toString()).contains("2222");
 
     assertThat(api.send("DELETE", path, "", ifMatch(tag(path))).status()).isEqualTo(200);
   }
@@ -78,10 +76,10 @@ class ConditionalRequestsTest {
   @ParameterizedTest
   @ValueSource(strings = {GROUP, METER, VALUE})
   void shouldTakeAnyTagForWhatExistsOnly(String path) {
-    assertThat(put(path, body(path, "second"), ifMatch("*")).status()).isEqualTo(200);
+    assertThat(put(path, body(path, 2222), ifMatch("*")).status()).isEqualTo(200);
 
     String other = path.replace("/7", "/8").replace("/3", "/4").replace("mode", "other");
-    assertThat(put(other, body(path, "new"), ifMatch("*")).status()).isEqualTo(412);
+    assertThat(put(other, body(path, 4444), ifMatch("*")).status()).isEqualTo(412);
     assertThat(api.send("GET", other, "").status()).isEqualTo(404);
   }
 
@@ -109,7 +107,7 @@ class ConditionalRequestsTest {
             .mapToObj(
                 n ->
                     CompletableFuture.supplyAsync(
-                        () -> put(GROUP, body(GROUP, "w" + n), ifMatch(seen)).status()))
+                        () -> put(GROUP, body(GROUP, n), ifMatch(seen)).status()))
             .toList()
             .stream()
             .map(CompletableFuture::join)
@@ -125,8 +123,8 @@ class ConditionalRequestsTest {
     put("/api/v1/switches/1/partition", "{\"partition\":\"p2\"}", Map.of());
 
     assertThat(tag(GROUP)).isEqualTo(seen);
-    assertThat(put(GROUP, body(GROUP, "second"), ifMatch(seen)).status()).isEqualTo(200);
-    assertThat(put(GROUP, body(GROUP, "third"), ifMatch(seen)).status()).isEqualTo(412);
+    assertThat(put(GROUP, body(GROUP, 2222), ifMatch(seen)).status()).isEqualTo(200);
+    assertThat(put(GROUP, body(GROUP, 3333), ifMatch(seen)).status()).isEqualTo(412);
   }
 
   @Test

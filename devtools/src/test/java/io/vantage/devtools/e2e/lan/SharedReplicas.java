@@ -134,7 +134,7 @@ public final class SharedReplicas {
         () -> {
           switches.listSwitches().forEach(sw -> switches.forgetSwitch(sw.id()));
           return switches.listSwitches().isEmpty()
-              && topology.listLinks(Optional.empty()).isEmpty()
+              && topology.listLinks(Optional.empty(), false).isEmpty()
               && topology.listHosts(Optional.empty()).isEmpty();
         });
   }

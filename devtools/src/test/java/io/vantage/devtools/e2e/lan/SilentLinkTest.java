@@ -35,7 +35,7 @@ class SilentLinkTest {
       ClusterProcesses.await(
           "the link to go",
           TIMEOUT,
-          () -> lab.api(TopologyApi.class).listLinks(Optional.empty()).size() == 5);
+          () -> lab.api(TopologyApi.class).listLinks(Optional.empty(), false).size() == 5);
       System.out.printf(
           "%s: gone after %d ms%n", protocol, (System.nanoTime() - begin) / 1_000_000);
 

@@ -41,10 +41,11 @@ public interface AppApi {
   @Description("An app.")
   record AppResponse(
       @Description("Name of the app.") String name,
+      @Description("What the app does. It may be empty.") String description,
       @Description("The state that was last requested.") RunState desiredState,
       @Description("Number of the latest request to start or stop it.") long attempt,
       @Description(
-              "Requested version. It is empty for a built-in app, and 'remote' for an app"
+              "Requested version. It is empty for a built-in app, 'python' for an installed Python app, and 'remote' for an app"
                   + " that runs in its own process, such as a Python app.")
           String version,
       @Description("SHA-256 of the requested jar, or empty for a built-in app.") String sha256,

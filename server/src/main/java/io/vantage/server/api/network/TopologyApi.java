@@ -56,7 +56,9 @@ public interface TopologyApi {
           Optional<Double> latencyMillis,
       @Description("Capacity in Mbit/s, as set by a user or reported by the ports.")
           Optional<Double> capacityMbps,
-      @Description("Traffic in Mbit/s, accurate to 1 Mbit/s or a quarter.") double loadMbps,
+      @Description(
+              "Traffic in Mbit/s. Without 'fresh', it is accurate to 1 Mbit/s or a quarter, and up to 12 s old.")
+          double loadMbps,
       @Description("Cost of the link for the metric 'weight'.") int weight) {
     public static LinkResponse of(Link link, LinkMetrics metrics) {
       return new LinkResponse(
@@ -116,7 +118,12 @@ public interface TopologyApi {
 
   @Route(value = "GET links", ofSwitch = "switches/{dpid}/links")
   @Description("Lists the links of all switches or one")
-  List<LinkResponse> listLinks(Optional<DatapathId> dpid);
+  List<LinkResponse> listLinks(
+      Optional<DatapathId> dpid,
+      @Description(
+              "Measures the exact loads of the last second. After a pause of 30 s, that takes a quarter of a second.")
+          @Default("false")
+          boolean fresh);
 
   @Route(value = "GET links/protection", large = true)
   @Description("Lists which links have a detour, and why the others do not")

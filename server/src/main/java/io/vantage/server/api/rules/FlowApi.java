@@ -49,7 +49,8 @@ public interface FlowApi {
   int MAX_RULES = 10_000;
   String DPID = "Switch of the rule. May be omitted if the path names it.";
 
-  @Description("A flow rule to install. Replaces the rule with the same table, priority and match.")
+  @Description(
+      "A flow rule to install. Replaces the rule with the same table, priority and match, but only the owners rest, cli and web replace the rules of others.")
   @RequestBody(
       response = FlowResponse.class,
       examples = {
@@ -315,7 +316,7 @@ public interface FlowApi {
       value = "DELETE flows",
       notes =
           "Deletes the rules in the body, which must all exist, or all rules of an owner."
-              + " For an owner, it deletes the rules that are in this replica's view.")
+              + " For an owner, it deletes the rules that are in this replica's view. With both, it refuses to delete the rules of other owners.")
   @Description("Deletes flow rules from one or more switches")
   FlowChangeResponse removeFlows(
       Optional<DatapathId> dpid,

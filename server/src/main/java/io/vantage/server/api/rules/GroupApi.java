@@ -149,5 +149,6 @@ public interface GroupApi {
   Commit removeGroup(
       DatapathId dpid,
       @Description("Group ID.") @Bounds(max = MAX_ID) long group,
-      @Header("If-Match") Optional<ETag> version);
+      @Header("If-Match") Optional<ETag> version,
+      @Description("Deletes the group only if it has this owner.") Optional<String> owner);
 }

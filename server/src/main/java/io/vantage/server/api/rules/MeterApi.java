@@ -109,5 +109,6 @@ public interface MeterApi {
   Commit removeMeter(
       DatapathId dpid,
       @Description("Meter ID.") @Bounds(min = 1, max = Integer.MAX_VALUE) int meter,
-      @Header("If-Match") Optional<ETag> version);
+      @Header("If-Match") Optional<ETag> version,
+      @Description("Deletes the meter only if it has this owner.") Optional<String> owner);
 }

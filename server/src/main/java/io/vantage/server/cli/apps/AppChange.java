@@ -10,12 +10,15 @@ import io.vantage.server.api.apps.AppApi.InstallResponse;
 import io.vantage.server.api.apps.AppApi.RunState;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.schema.Types;
+import io.vantage.server.apps.PythonJar;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.InputFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,9 +55,18 @@ final class AppChange extends ApiOptions {
     return await(app, status -> status.state().name().equals(state.name()), Types.jsonName(state));
   }
 
-  InstallResponse upload(Path jar) {
-    byte[] bytes = InputFiles.read(jar, AppApi.MAX_JAR_BYTES);
-    return apps().installApp(bytes);
+  InstallResponse upload(List<Path> files) throws IOException {
+    Map<String, byte[]> contents = new LinkedHashMap<>();
+    files.forEach(
+        file ->
+            contents.put(
+                String.valueOf(file.getFileName()), InputFiles.read(file, AppApi.MAX_JAR_BYTES)));
+    String first = String.valueOf(files.get(0).getFileName());
+    if (files.size() > 1 && !first.endsWith(".py")) {
+      throw wrongUsage("a Java app must be one jar");
+    }
+    return apps()
+        .installApp(first.endsWith(".py") ? PythonJar.of(first, contents) : contents.get(first));
   }
 
   /** Waits until all replicas run the uploaded jar. */

@@ -15,6 +15,7 @@ import io.vantage.server.apps.BuiltInApps;
 import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.ReadOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -50,15 +51,21 @@ public final class AppCommands {
 
   @Command(
       description = {
-        "Installs an app from its jar on all replicas, and starts it.",
+        "Installs a jar or a Python script on all replicas, and starts it.",
         "Replicas that join or restart later install it too. An installed app of the same name is"
             + " replaced while traffic keeps flowing."
       },
-      footer = "  vantage app install target/my-app-1.0.jar")
+      footer = {"  vantage app install target/my-app-1.0.jar", "  vantage app install firewall.py"})
   static void install(
       @Mixin AppChange change,
-      @Parameters(paramLabel = "JAR", description = "Jar of the app.") Path jar) {
-    change.print(change.awaitInstalled(change.upload(jar)));
+      @Parameters(
+              paramLabel = "FILE",
+              arity = "1..*",
+              description =
+                  "The jar of a Java app. Or the script of a Python app, followed by its own modules.")
+          List<Path> files)
+      throws IOException {
+    change.print(change.awaitInstalled(change.upload(files)));
     change.awaitConvergence();
   }
 
@@ -105,9 +112,19 @@ public final class AppCommands {
     BooleanSupplier hasRules =
         () -> !flows.listFlows(Optional.empty(), owned, Optional.empty(), false, false).isEmpty();
     // An app in another process, such as a Ryu app, is no longer listed when it has ended.
-    boolean isListed =
-        change.of(AppApi.class).listApps().stream().anyMatch(each -> each.name().equals(app));
-    if (isListed || !clear || !hasRules.getAsBoolean()) {
+    Optional<String> version =
+        change.of(AppApi.class).listApps().stream()
+            .filter(each -> each.name().equals(app))
+            .map(AppApi.AppResponse::version)
+            .findAny();
+    if (version.equals(Optional.of("remote"))) {
+      change.print(
+          change.apps().setStateOfApp(app, new AppApi.AppStateRequest(RunState.STOPPED)),
+          "the rules of the crashed app " + app + " are removed");
+      change.awaitConvergence();
+      return;
+    }
+    if (version.isPresent() || !clear || !hasRules.getAsBoolean()) {
       change.print(change.setState(app, RunState.STOPPED));
     }
     if (clear) {
@@ -116,11 +133,17 @@ public final class AppCommands {
       GroupApi groups = change.of(GroupApi.class);
       groups.listGroups(Optional.empty(), owned).stream()
           .filter(group -> group.status().state() != FlowState.PENDING_REMOVE)
-          .forEach(group -> groups.removeGroup(group.dpid(), group.id(), Optional.empty()));
+          .forEach(
+              group ->
+                  groups.removeGroup(group.dpid(), group.id(), Optional.empty(), Optional.of(app)));
       MeterApi meters = change.of(MeterApi.class);
       meters.listMeters(Optional.empty(), owned).stream()
           .filter(meter -> meter.status().state() != FlowState.PENDING_REMOVE)
-          .forEach(meter -> meters.removeMeter(meter.dpid(), meter.id(), Optional.empty()));
+          .forEach(
+              meter ->
+                  meters.removeMeter(meter.dpid(), meter.id(), Optional.empty(), Optional.of(app)));
+      change.awaitConvergence();
+    } else if (version.equals(Optional.of("python"))) {
       change.awaitConvergence();
     } else if (!change.json && !BuiltInApps.isForwarder(app) && hasRules.getAsBoolean()) {
       change.out().println("its flow rules remain on the switches. --clear deletes them");

@@ -89,14 +89,24 @@ final class AppNewCommand extends LocalCommand {
 
   private Map<String, String> values() {
     return Map.of(
-        "@NAME@", name,
-        "@CLASS@", CaseFormat.LOWER_HYPHEN.to(CaseFormat.UPPER_CAMEL, name) + "App",
-        "@PACKAGE@", javaPackage,
-        "@API@", String.valueOf(App.API),
-        "@VERSION@", Version.of("version"),
-        "@REPOSITORY@", repository(),
-        "@JUNIT@", Version.of("junit"),
-        "@ASSERTJ@", Version.of("assertj"));
+        "@NAME@",
+        name,
+        "@CLASS@",
+        CaseFormat.LOWER_HYPHEN.to(CaseFormat.UPPER_CAMEL, name) + "App",
+        "@PACKAGE@",
+        javaPackage,
+        "@API@",
+        String.valueOf(App.API),
+        "@VERSION@",
+        Version.of("version"),
+        "@REPOSITORY@",
+        repository(),
+        "@SLF4J@",
+        Version.of("slf4j"),
+        "@JUNIT@",
+        Version.of("junit"),
+        "@ASSERTJ@",
+        Version.of("assertj"));
   }
 
   /**

@@ -31,7 +31,7 @@ public final class LinkCommands {
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "links",
-        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid(api)),
+        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid(api), /* fresh= */ true),
         new Columns<LinkResponse>()
             .add("FROM", LinkResponse::from)
             .add("TO", LinkResponse::to)

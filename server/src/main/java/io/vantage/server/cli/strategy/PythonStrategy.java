@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.SeerApi.MovesRequest;
 import io.vantage.server.api.cluster.SeerApi.RoundResponse;
+import io.vantage.server.apps.Python;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,18 +41,9 @@ public final class PythonStrategy implements Closeable {
       throw new StrategyFailedException("there is no file " + file);
     }
     ProcessBuilder builder =
-        new ProcessBuilder(
-                "python3",
-                "-B",
-                "-m",
-                "vantage_sdn.strategy_runner",
-                file.toString(),
-                Long.toString(seed))
+        Python.module("vantage_sdn.strategy_runner", file.toString(), Long.toString(seed))
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    Path library = Path.of(System.getProperty("vantage.home", ""), "python", "src");
-    builder
-        .environment()
-        .merge("PYTHONPATH", library.toString(), (theirs, ours) -> ours + ":" + theirs);
+
     builder
         .environment()
         .put("PYTHONHASHSEED", "0"); // Otherwise, the order of a set differs between runs.

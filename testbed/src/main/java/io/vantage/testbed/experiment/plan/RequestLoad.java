@@ -1,11 +1,11 @@
 package io.vantage.testbed.experiment.plan;
-import java.util.Map;
-import io.vantage.runtime.apps.Apps;
 
 import io.vantage.apps.forwarding.Forwarding;
 import io.vantage.apps.reactive.Reactive;
+import io.vantage.runtime.apps.Apps;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The requests of an experiment. They arrive at random times, as in a Poisson process.
@@ -63,10 +63,17 @@ public record RequestLoad(Kind kind, double perSecond, Duration cost, boolean im
     return kind == Kind.REPAIRS ? Forwarding.NAME : Reactive.NAME;
   }
 
-  /** Returns the settings of that app in the cluster's configuration. Detours would hide how long a repair takes. */
-public Map<String, String> configuration() { return kind == Kind.REPAIRS ? Map.of(Apps.settingsKey(Forwarding.NAME), "{\"protection\":false}") : Map.of(); }
+  /**
+   * Returns the settings of that app in the cluster's configuration. Detours would hide how long a
+   * repair takes.
+   */
+  public Map<String, String> configuration() {
+    return kind == Kind.REPAIRS
+        ? Map.of(Apps.settingsKey(Forwarding.NAME), "{\"protection\":false}")
+        : Map.of();
+  }
 
-/** Returns the part of a flow's response time that does not depend on distances. */
+  /** Returns the part of a flow's response time that does not depend on distances. */
   public double processingMillis() {
     return cost.toNanos() / 1e6 + OWN_WORK_MILLIS;
   }

@@ -114,7 +114,8 @@ public final class LiveTestbed implements Testbed {
             CLIENT_THREADS, task -> Async.daemon("experiment-client", task));
     closer.register(clients::shutdownNow);
     closer.register(strategyThread::shutdownNow);
-    cluster.configure(experiment.load().configuration()); cluster.awaitNetwork(network.size());
+    cluster.configure(experiment.load().configuration());
+    cluster.awaitNetwork(network.size());
     rehearseTransfers();
     IntStream.range(0, experiment.replicas()).forEach(this::limit);
     cpu.ifPresent(disturbances -> closer.register(disturbances::lift));

@@ -125,7 +125,8 @@ public final class SimulatedTestbed implements Testbed {
           () -> {
             SimulatedTestbed testbed =
                 new SimulatedTestbed(schedule.experiment(), simulation, directory, taskNanos);
-            testbed.sites.start(); schedule.experiment().load().configuration().forEach(testbed::configure);
+            testbed.sites.start();
+            schedule.experiment().load().configuration().forEach(testbed::configure);
             return code.apply(testbed);
           });
     } finally {
@@ -310,9 +311,12 @@ public final class SimulatedTestbed implements Testbed {
                       .anyMatch(app -> app.state() == AppOnReplica.State.FAILED),
           "the strategy does not run on all replicas");
     }
-    configure(SeerSettings.STRATEGY_KEY, name); }
+    configure(SeerSettings.STRATEGY_KEY, name);
+  }
 
-private void configure(String key, String value) { sites.await(submit(0, 0, new NetworkCommand.SetConfiguration(key, value))::isDone, key + " is not set");
+  private void configure(String key, String value) {
+    sites.await(
+        submit(0, 0, new NetworkCommand.SetConfiguration(key, value))::isDone, key + " is not set");
   }
 
   @Override

@@ -1,0 +1,168 @@
+"""Holds the handlers of an app, and calls them so that their exceptions do not end it."""
+
+from __future__ import annotations
+
+import abc
+import asyncio
+import collections
+import inspect
+from collections.abc import Awaitable, Callable, Iterable
+from typing import Any, TypeVar, overload
+
+from .model import Host, Json, Link, Match, Port, Refusal, RemovedFlow, Switch, match_json, switch_json
+from .packet import Packet
+from .routes import Request, Routes
+
+OnPacket = TypeVar("OnPacket", bound=Callable[[Packet], Any])
+OnSwitch = TypeVar("OnSwitch", bound=Callable[[Switch], Any])
+OnPort = TypeVar("OnPort", bound=Callable[[Port], Any])
+OnLink = TypeVar("OnLink", bound=Callable[[Link], Any])
+OnHost = TypeVar("OnHost", bound=Callable[[Host], Any])
+OnRemoval = TypeVar("OnRemoval", bound=Callable[[RemovedFlow], Any])
+OnRefusal = TypeVar("OnRefusal", bound=Callable[[Refusal], Any])
+OnRequest = TypeVar("OnRequest", bound=Callable[[Request], Any])
+Handler = TypeVar("Handler", bound=Callable[..., Any])
+Task = TypeVar("Task", bound=Callable[[], Any])
+
+_EXIT_EXCEPTIONS = (KeyboardInterrupt, SystemExit, GeneratorExit, asyncio.CancelledError)
+
+
+class Handlers(abc.ABC):
+    """The decorators of an `App`."""
+
+    def __init__(self) -> None:
+        self._filters: list[Json] = []
+        self._packet_handlers: list[Callable[[Packet], Any]] = []
+        self._handlers: dict[str, list[Callable[..., Any]]] = collections.defaultdict(list)
+        self._timers: list[tuple[float, Callable[[], Any]]] = []
+        self._tasks: set[asyncio.Future[Any]] = set()
+        self._routes = Routes()
+
+    @overload
+    def on_packet_in(self, handler: OnPacket, /) -> OnPacket: ...
+
+    @overload
+    def on_packet_in(self, match: Match = "", *, switches: Iterable[int] = ()) -> Callable[[OnPacket], OnPacket]: ...
+
+    def on_packet_in(self, match: Any = "", *, switches: Iterable[int] = ()) -> Any:
+        """Calls a function with each `Packet` that it asks for.
+
+        `@app.on_packet_in("icmp", switches=[1])` gets such packets although the built-in apps have rules for them,
+        once, where they enter the network. A packet that no handler claims continues on its way. Without a match, the
+        function gets only the packets that no rule forwards, which are very few while the app `forwarding` runs.
+
+        Handlers are tried in order until one claims the packet.
+        LLDP frames of hosts reach only a handler whose match has `eth_type=0x88cc`.
+        """
+
+        def register(handler: OnPacket) -> OnPacket:
+            self._require_stopped()
+            condition = "" if match is handler else match_json(match)
+            self._filters.append({"match": condition, "switches": [switch_json(each) for each in switches]})
+            self._packet_handlers.append(handler)
+            return handler
+
+        return register(match) if callable(match) else register
+
+    def on_switch(self, handler: OnSwitch) -> OnSwitch:
+        """Calls a function with each `Switch` that is connected at the start, connects, or disconnects."""
+        return self._on("switch", handler)
+
+    def on_port(self, handler: OnPort) -> OnPort:
+        """Calls a function with each `Port` that is up at the start, comes up, or goes down."""
+        return self._on("port", handler)
+
+    def on_link(self, handler: OnLink) -> OnLink:
+        """Calls a function with each `Link` that exists at the start, is found, or is lost."""
+        return self._on("link", handler)
+
+    def on_host(self, handler: OnHost) -> OnHost:
+        """Calls a function with each `Host` that is known at the start, appears, changes, or is gone."""
+        return self._on("host", handler)
+
+    def on_flow_removed(self, handler: OnRemoval) -> OnRemoval:
+        """Calls a function with a `RemovedFlow` for each stored rule, and each ephemeral one of this app, that is gone.
+
+        A report can be lost while a switch gets a new master, or while the app reconnects.
+        """
+        return self._on("flow-removed", handler)
+
+    def on_error(self, handler: OnRefusal) -> OnRefusal:
+        """Calls a function with each `Refusal` of this app's requests by a switch. By default, they are logged."""
+        return self._on("refused", handler)
+
+    def on_stop(self, handler: Task) -> Task:
+        """Calls a function when the app is stopped, before its rules are removed."""
+        return self._on("stop", handler)
+
+    def route(self, method: str, path: str) -> Callable[[OnRequest], OnRequest]:
+        """Serves a REST operation at `/api/v1/apps/NAME/api/PATH`, such as `@app.route("PUT", "blocked/{ip}")`.
+
+        The function gets a `Request`, and its result is sent as JSON. A `ValueError` becomes the status 400, and a
+        `KeyError` 404. GET needs a viewer's token, and all other methods an operator's.
+        """
+
+        def register(handler: OnRequest) -> OnRequest:
+            self._routes.add(method, path, handler)
+            return handler
+
+        return register
+
+    def after(self, seconds: float, task: Callable[[], Any]) -> None:
+        """Calls a function once after a delay, unless the app stops first. Use it only in a handler."""
+
+        async def later() -> None:
+            await asyncio.sleep(seconds)
+            if rest := self._call(task):
+                await rest
+
+        asyncio.get_running_loop()  # raises outside of a handler
+        self._spawn(later())
+
+    def every(self, seconds: float) -> Callable[[Task], Task]:
+        """Calls a function at this interval, or as soon as its last call has returned."""
+        if callable(seconds) or seconds <= 0:
+            raise ValueError("every needs a positive number of seconds, as in @app.every(10)")
+
+        def register(task: Task) -> Task:
+            self._require_stopped()
+            self._timers.append((seconds, task))
+            return task
+
+        return register
+
+    def _on(self, kind: str, handler: Handler) -> Handler:
+        self._require_stopped()
+        self._handlers[kind].append(handler)
+        return handler
+
+    def _call(self, handler: Callable[..., Any], *arguments: Any) -> Awaitable[None] | None:
+        """Calls a handler and logs its exceptions. For an async handler, returns what must still be awaited."""
+        try:
+            result = handler(*arguments)
+        except _EXIT_EXCEPTIONS:
+            raise
+        except BaseException as error:  # such as that of pytest.fail
+            self._failed(getattr(handler, "__name__", "a handler"), error)
+            return None
+        return self._finish(handler, result) if result is not None and inspect.isawaitable(result) else None
+
+    async def _finish(self, handler: Callable[..., Any], result: Awaitable[Any]) -> None:
+        try:
+            await result
+        except _EXIT_EXCEPTIONS:
+            raise
+        except BaseException as error:  # such as that of pytest.fail
+            self._failed(getattr(handler, "__name__", "a handler"), error)
+
+    def _spawn(self, work: Awaitable[Any]) -> asyncio.Future[Any]:
+        task = asyncio.ensure_future(work)
+        self._tasks.add(task)  # the event loop holds only a weak reference
+        task.add_done_callback(self._tasks.discard)
+        return task
+
+    @abc.abstractmethod
+    def _require_stopped(self) -> None: ...
+
+    @abc.abstractmethod
+    def _failed(self, who: str, error: BaseException) -> None: ...

@@ -1,0 +1,61 @@
+"""Answers the REST requests for an app's own operations."""
+
+from __future__ import annotations
+
+import dataclasses
+import inspect
+import json
+import re
+from collections.abc import Callable
+from typing import Any
+
+from .model import Json
+
+_METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
+_MAX_RESPONSE_BYTES = 400_000
+
+
+@dataclasses.dataclass(frozen=True)
+class Request:
+    """An HTTP request for an operation of `App.route`."""
+
+    parameters: dict[str, str]
+    """Those of the query, and the parts of the path that the operation has in braces."""
+    body: str
+
+    def json(self) -> Any:
+        """Returns the parsed body. If that is not JSON, the client gets the status 400."""
+        return json.loads(self.body)
+
+
+class Routes:
+    """The operations of one app."""
+
+    def __init__(self) -> None:
+        self._handlers: dict[str, Callable[[Request], Any]] = {}
+
+    def add(self, method: str, path: str, handler: Callable[[Request], Any]) -> None:
+        if method.upper() not in _METHODS:
+            raise ValueError(f"the method must be one of {', '.join(_METHODS)}, but got {method!r}")
+        self._handlers[f"{method.upper()} {path.strip('/')}"] = handler
+
+    async def answer(self, request: Json) -> tuple[int, str]:
+        """Returns the status and the body. An unexpected exception of the handler is passed on."""
+        try:
+            result = self._call(request)
+            result = await result if inspect.isawaitable(result) else result
+        except LookupError as error:
+            return 404, f"not found: {error}"
+        except ValueError as error:
+            return 400, str(error)
+        body = json.dumps(result, default=lambda it: vars(it) if dataclasses.is_dataclass(it) else list(it))
+        if len(body) > _MAX_RESPONSE_BYTES:
+            raise OverflowError(f"a response may have {_MAX_RESPONSE_BYTES} bytes, but this one has {len(body)}")
+        return 200, body
+
+    def _call(self, request: Json) -> Any:
+        wanted = f"{request['method']} {request['path'].strip('/')}"
+        for operation, handler in self._handlers.items():
+            if found := re.fullmatch(re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(operation)), wanted):
+                return handler(Request({**request["parameters"], **found.groupdict()}, request["body"]))
+        raise LookupError(f"{wanted}. The app serves {list(self._handlers)}")

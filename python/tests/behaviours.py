@@ -1,0 +1,150 @@
+"""What an app can rely on. Each function runs in the test kit, and in a real cluster with Open vSwitch.
+
+Its network is `ring,3` with the apps `forwarding` and `intents`, and all hosts are known.
+"""
+
+import asyncio
+import threading
+
+import pytest
+from vantage_sdn import App, Client, NotFound, VantageError
+
+DENIED = "ip,ip_src=10.0.0.1,ip_dst=10.0.0.3"
+
+
+def with_rules(name, *rules, **options):
+    """Returns an app that adds rules to s1. Each is a match, actions, and further arguments."""
+    app = App(name, **options)
+
+    @app.on_switch
+    def add(switch):
+        for match, actions, arguments in rules if switch.id == 1 else ():
+            app.add_flow(switch, match, actions, **arguments)
+
+    return app
+
+
+def open_ports(net, *ports):
+    return [port for port in ports if net.reaches("h1", "h3", f"udp/{port}", timeout=10)]
+
+
+def is_blocked(net, port):
+    return not net.reaches("h1", "h3", f"udp/{port}", timeout=0.3)
+
+
+def rules_of(net, app):
+    return net.request("GET", "flows", owner=app)["flows"]
+
+
+def a_drop_wins_but_keeps_its_exceptions(net):
+    port = net.path(1, 3)[0].out_port
+    for ephemeral in False, True:
+        exceptions = [(f"udp,udp_dst={each}", port, {"priority": 20}) for each in (80, 81)]
+        apps = [
+            with_rules("steer", (DENIED, port, {"priority": 500, "ephemeral": ephemeral})),
+            with_rules("first", (DENIED, "drop", {"priority": 10}), *exceptions),
+            with_rules("second", ("udp,udp_dst=81", "drop", {"priority": 5})),
+            with_rules("miss", ("", "drop", {"priority": 1})),
+        ]
+        stops = [net.start(app) for app in (apps if ephemeral else reversed(apps))]
+        assert open_ports(net, 80) and is_blocked(net, 81) and is_blocked(net, 82)
+        for stop in stops:
+            stop()
+
+
+def no_app_replaces_or_removes_the_rule_of_another(net):
+    stop_first = net.start(with_rules("first", (DENIED, "drop", {}), ("arp,arp_op=9", 1, {})))
+    second = with_rules("second", (DENIED, "drop", {}))
+    net.start(second)
+    other = Client("other")
+    with pytest.raises(VantageError, match="would replace a rule of first"):
+        other.add_flow(1, "arp,arp_op=9", 2)
+    with pytest.raises(VantageError, match="belongs to first"):
+        other.remove_flow(1, DENIED)
+    second.add_meter(1, 7, 1000)
+    with pytest.raises(VantageError, match="belongs to second"):
+        other.add_meter(1, 7, 5000)
+
+    stop_first()
+    net.until(lambda: not rules_of(net, "first"))
+    assert is_blocked(net, 80)
+    second.remove_flow(1, DENIED)
+    net.until(lambda: not is_blocked(net, 80))
+
+
+def a_requested_packet_does_not_evade_a_drop(net):
+    port = net.path(1, 3)[0].out_port
+    relay = App("relay")
+    relay.on_packet_in("udp")(lambda packet: packet.output(port))
+    net.start(relay)
+    net.start(with_rules("guard", ("udp,udp_dst=81", "drop", {"priority": 5})))
+    assert open_ports(net, 80) and is_blocked(net, 81)
+
+
+def a_standby_keeps_the_common_rules_and_removes_the_others(net):
+    stop = net.start(with_rules("guard", (DENIED, "drop", {}), ("tcp", "drop", {"priority": 7})))
+    kept, _ = rules_of(net, "guard")
+    net.start(with_rules("guard", (DENIED, "drop", {}), standby=True))
+    assert len(rules_of(net, "guard")) == 2
+    stop()
+    net.until(lambda: [(it["text"], it["revision"]) for it in rules_of(net, "guard")] == [(kept["text"], kept["revision"])])
+
+
+def rules_follow_the_settings(net):
+    app = App("guard", settings={"port": 80})
+    app.on_switch(lambda switch: app.add_flow(switch, f"udp,udp_dst={app.settings['port']}", "drop"))
+    net.start(app)
+    with pytest.raises(VantageError, match="same type"):
+        net.request("POST", "apps/guard/settings", {"port": "web"})
+    net.request("POST", "apps/guard/settings", {"port": 81})
+    net.until(lambda: [rule["match"]["udp_dst"] for rule in rules_of(net, "guard")] == [81, 81, 81])
+    net.request("PUT", "apps/guard/settings", {})
+
+
+def an_app_serves_its_map_by_rest(net):
+    app = App("notes")
+    notes = app.map("notes")
+    app.route("PUT", "notes/{key}")(lambda request: notes.update({request.parameters["key"]: int(request.json())}))
+    app.route("GET", "notes/{key}")(lambda request: notes[request.parameters["key"]])
+    net.start(app)
+    net.request("PUT", "apps/notes/api/notes/a", 7)
+    assert net.request("GET", "apps/notes/api/notes/a") == Client("notes").map("notes")["a"] == 7
+    with pytest.raises(NotFound):
+        net.request("GET", "apps/notes/api/notes/b")
+    with pytest.raises(VantageError, match="invalid literal"):
+        net.request("PUT", "apps/notes/api/notes/a", "seven")
+
+
+def an_intent_is_installed(net):
+    assert net.add_intent("pair", "10.0.0.1", "10.0.0.3", protect=True)["state"].lower() == "installed"
+    net.remove_intent("pair")
+    assert net.intents() == {}
+
+
+def a_small_load_is_not_zero(net):
+    net.until(lambda: open_ports(net, 80) and any(it.load_mbps for it in net.links() if (it.src, it.dst) == (1, 3)))
+
+
+def an_app_runs_inside_an_event_loop(net):
+    app, called = App("notebook", net.url), threading.Event()
+    app.on_switch(lambda switch: called.set())
+
+    async def cell():
+        app.run()
+
+    asyncio.run(cell())
+    assert called.is_set()
+    app.stop()
+
+
+ALL = [
+    a_drop_wins_but_keeps_its_exceptions,
+    no_app_replaces_or_removes_the_rule_of_another,
+    a_requested_packet_does_not_evade_a_drop,
+    a_standby_keeps_the_common_rules_and_removes_the_others,
+    rules_follow_the_settings,
+    an_app_serves_its_map_by_rest,
+    an_intent_is_installed,
+    a_small_load_is_not_zero,
+    an_app_runs_inside_an_event_loop,
+]

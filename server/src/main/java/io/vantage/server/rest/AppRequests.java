@@ -1,0 +1,41 @@
+package io.vantage.server.rest;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.javalin.http.Context;
+import io.vantage.northbound.AppRequest;
+import io.vantage.server.admin.Await;
+import io.vantage.server.api.ApiException;
+import io.vantage.server.api.schema.Operation;
+import io.vantage.server.apps.AppControl;
+import io.vantage.server.remote.RemoteApps;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/** Passes REST requests to the apps that serve operations of their own. */
+record AppRequests(AppControl apps) {
+  static final String PATH = Operation.PREFIX + "apps/{app}/api/<path>";
+
+  void serve(Context http, byte[] body) {
+    String app = http.pathParam("app");
+    AppRequest request =
+        new AppRequest(
+            http.method().toString(),
+            http.pathParam("path"),
+            Map.copyOf(
+                Maps.transformValues(
+                    http.queryParamMap(), values -> Iterables.getLast(values, ""))),
+            new String(body, StandardCharsets.UTF_8));
+    AppRequest.Response response =
+        Await.result(
+            apps.serve(app, request)
+                .orElseThrow(
+                    () -> ApiException.notFound("no running app", app, apps.statistics().keySet())),
+            RemoteApps.REQUEST_TIMEOUT,
+            "app " + app + " does not answer");
+    if (response.status() != 200) {
+      throw new ApiException(response.status(), response.body());
+    }
+    http.contentType("application/json").result(response.body().getBytes(StandardCharsets.UTF_8));
+  }
+}
