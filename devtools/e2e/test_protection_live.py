@@ -38,7 +38,9 @@ def set_link(net: Any, a: str, b: str, state: str) -> None:
     net.configLinkStatus(a, b, state)
     for port in net[a].connectionsTo(net[b])[0]:
         show = "dump-ports-desc", port.node.name
-        eventually(lambda s=show, p=port: ("LIVE" in ofctl(*s).split(f"({p})")[1].split("speed")[0]) == (state == "up"), state)
+        eventually(
+            lambda s=show, p=port: ("LIVE" in ofctl(*s).split(f"({p})")[1].split("speed")[0]) == (state == "up"), state
+        )
     subprocess.run(["ovs-appctl", "revalidator/purge"], check=True)
 
 
@@ -77,9 +79,28 @@ def test_should_follow_bfd_and_report_a_small_mtu() -> None:
         port = net["s1"].connectionsTo(net["s2"])[0][0]
 
         port.cmd(f"tc qdisc add dev {port} root pfifo limit 0")
-        eventually(lambda: [each["up"] for each in vantage("switches/1/ports")["ports"]].count(False) == 1, "a dead port")
+        eventually(
+            lambda: [each["up"] for each in vantage("switches/1/ports")["ports"]].count(False) == 1, "a dead port"
+        )
         await_protection(0)
         assert net.pingAll(timeout="5") == 0
 
         port.cmd(f"ip link set {port} mtu 1500; tc qdisc del dev {port} root")
         eventually(lambda: command("link protection").count(f"MTU of 1504 at {port} ") == 2, "the small MTU")
+
+
+def test_should_not_flood_over_a_link_that_returns_beside_a_disconnected_switch() -> None:
+    with network(topology("ring,4"), 1) as net, contextlib.closing(Frames(net)) as frames:
+        assert net.pingAll(timeout="5") == 0
+        await_protection(4)
+        net["s2"].vsctl("set-controller s2 tcp:127.0.0.1:1")
+        eventually(lambda: not vantage("switches/2")["connected"], "s2 is disconnected")
+        set_link(net, "s1", "s2", "down")
+        eventually(lambda: len(vantage("links")["links"]) <= 6, "the link is gone")
+
+        set_link(net, "s1", "s2", "up")
+        net["h2"].cmd("ping -b -c 10 -i 0.5 -W 1 10.255.255.255")  # At s1, these look like the frames of a new host.
+        flood = frames.send(net["h1"], BROADCAST, 9)
+
+        assert net.pingAll(timeout="5") == 0
+        assert frames.hosts(flood) == {"h2": 1, "h3": 1, "h4": 1}

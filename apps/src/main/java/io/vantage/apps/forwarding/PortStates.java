@@ -156,9 +156,22 @@ final class PortStates {
         && !(isEdge && !topology.hostsAt(port.connectPoint()).isEmpty())) {
       return Optional.of(new FloodPort(port, /* isOpen= */ false, /* hadLink= */ true));
     }
-    return isEdge
+    boolean mayCloseLoop =
+        before.filter(FloodPort::hadLink).isPresent() && hasFrozenPortWithoutLink(topology);
+    return isEdge && !mayCloseLoop
         ? Optional.of(new FloodPort(port, /* isOpen= */ true, /* hadLink= */ false))
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether a disconnected switch still floods into a link that is no longer known. Hosts
+   * behind it would seem to be at the other end.
+   */
+  private boolean hasFrozenPortWithoutLink(Topology topology) {
+    return frozenPorts(topology).stream()
+        .filter(port -> !topology.hasLinkTo(port))
+        .map(port -> FloodPort.stored(context, port.dpid()).get(port.port()))
+        .anyMatch(state -> state != null && state.hadLink());
   }
 
   private boolean isSafeToOpen(ForwardingGraph graph) {

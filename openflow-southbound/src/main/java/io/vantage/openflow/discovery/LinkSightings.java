@@ -4,6 +4,8 @@ import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
+import io.vantage.model.Port;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
@@ -61,7 +63,16 @@ final class LinkSightings {
   private final Map<Link, Integer> lastCongestedRound = new HashMap<>();
 
   private final Set<NetworkCommand> inFlight = new HashSet<>();
+  private final Map<ConnectPoint, LostNeighbour> lostNeighbours = new HashMap<>();
   private int round;
+
+  /**
+   * A switch that had no master when its link went down. No probe would show that the link has
+   * returned.
+   *
+   * @param portMac the address of this switch's port, which shows if the port has been replaced
+   */
+  private record LostNeighbour(DatapathId dpid, MacAddress portMac) {}
 
   /** The last round in which BDDP arrived over a link, and the number of such rounds. */
   private record BddpSighting(int lastRound, int rounds) {}
@@ -137,6 +148,7 @@ final class LinkSightings {
    */
   void endRound() {
     round++;
+    lostNeighbours.values().removeIf(neighbour -> !hasNoMaster(neighbour.dpid));
     for (int port : List.copyOf(lastDirectRound.keySet())) {
       if (isExpired(lastDirectRound.get(port))) {
         lastDirectRound.remove(port);
@@ -211,14 +223,25 @@ final class LinkSightings {
     }
   }
 
-  /** Returns whether the port has recently received probes over a link that is not accepted yet. */
+  /**
+   * Returns whether the port has recently received probes over a link that is not accepted yet, or
+   * may lead to a {@link LostNeighbour}.
+   */
   boolean isUndecided(ConnectPoint port) {
-    return bddpSightings.keySet().stream()
-        .anyMatch(link -> link.to().equals(port) && !isKnown(link));
+    LostNeighbour lost = lostNeighbours.get(port);
+    Port current = topology().ports().get(port);
+    return (lost != null && current != null && lost.portMac.equals(current.mac()))
+        || bddpSightings.keySet().stream()
+            .anyMatch(link -> link.to().equals(port) && !isKnown(link));
   }
 
   /** Removes all links that start or end at a port that has gone down. */
-  void portDown(ConnectPoint port) {
+  void portDown(Port down) {
+    ConnectPoint port = down.connectPoint();
+    topology().linksTo(context.dpid()).stream()
+        .filter(link -> link.to().equals(port) && hasNoMaster(link.from().dpid()))
+        .forEach(
+            link -> lostNeighbours.put(port, new LostNeighbour(link.from().dpid(), down.mac())));
     lastLldpRound.remove(port.port());
     lastDirectRound.remove(port.port());
     bddpSightings.keySet().removeIf(link -> link.to().equals(port));

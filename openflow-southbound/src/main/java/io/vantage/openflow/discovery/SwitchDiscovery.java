@@ -207,7 +207,7 @@ public final class SwitchDiscovery {
     UpPort before = ports.remove(number);
     if (context.isMaster() && before != null) {
       discovery.unsettle(before.port.connectPoint());
-      sightings.portDown(before.port.connectPoint());
+      sightings.portDown(before.port);
 
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
