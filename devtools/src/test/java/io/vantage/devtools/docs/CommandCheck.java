@@ -26,7 +26,7 @@ record CommandCheck(CommandLine vantage) {
 
   /** The commands that the launcher script handles itself. */
   private static final Set<String> LAUNCHER_COMMANDS =
-      Set.of("build", "docs", "gateway", "package", "ryu", "sbom", "test");
+      Set.of("build", "docs", "gateway", "package", "pox", "ryu", "sbom", "test");
 
   /** Returns the problems of a page in Markdown. Each names the command. */
   List<String> problems(String markdown) {
