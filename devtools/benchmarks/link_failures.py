@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import json
+import re
 import statistics
 import subprocess
 import time
@@ -13,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from on_emulated_switches import Figures
-from on_openvswitch import longest_gap, network
+from on_openvswitch import network
 from programs import Vantage, until
 from topologies import topology
 
@@ -44,6 +45,15 @@ def busiest(links: list[Any], send: Callable[[], object]) -> Any:
     before = {link: frames(link) for link in links}
     send()
     return max(links, key=lambda link: frames(link) - before[link])
+
+
+def outage(source: Any, target: Any, change: Callable[[], object]) -> float:
+    """Returns for how many milliseconds the pings are lost. Those that a busy machine only delays do not count."""
+    ping = source.popen(["fping", "-q", "-c1500", "-p2", "-i1", "-t1000", target.IP()], text=True)
+    time.sleep(1)
+    change()
+    sent, received = map(int, re.findall(r"= (\d+)/(\d+)/", ping.communicate()[1])[0])
+    return 2 * (sent - received)
 
 
 def cut_pairs(hosts: list[Any]) -> int:
@@ -86,14 +96,16 @@ def protection(vantage: Vantage, _: float, name: str) -> Figures:
             for _attempt in range(3):
                 converge()
                 link = busiest(links, lambda: source.cmd(f"ping -c50 -i0.002 -s1400 {target.IP()}"))
-                gaps.append(longest_gap(source, target, functools.partial(at_both_ends, link, tool, cause)))
+                gaps.append(outage(source, target, functools.partial(at_both_ends, link, tool, cause)))
                 at_both_ends(link, tool, end)
-            yield f"{name}: longest gap when a link {what}, ms", statistics.median(gaps)
+            yield f"{name}: traffic lost when a link {what}, ms", statistics.median(gaps)
         converge()
         vantage.kill()
         # BFD would need seconds to accept each link that returns.
         ports = [str(end) for link in links for end in (link.intf1, link.intf2)]
-        subprocess.run("ovs-vsctl" + "".join(f" -- clear interface {port} bfd" for port in ports), shell=True, check=True)
+        subprocess.run(
+            "ovs-vsctl" + "".join(f" -- clear interface {port} bfd" for port in ports), shell=True, check=True
+        )
         cut = 0
         for link in links:
             at_both_ends(link, *DOWN[:2])
@@ -101,4 +113,7 @@ def protection(vantage: Vantage, _: float, name: str) -> Figures:
             cut += cut_pairs(net.hosts)
             at_both_ends(link, DOWN[0], DOWN[2])
         yield f"{name}, no controller, each link in turn: pairs cut", cut
-        yield f"{name}, no controller: slowest second of TCP during a cut, Mbit/s", slowest_second(source, target, links)
+        yield (
+            f"{name}, no controller: slowest second of TCP during a cut, Mbit/s",
+            slowest_second(source, target, links),
+        )

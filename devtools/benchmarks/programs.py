@@ -237,7 +237,8 @@ class TestController(Program):
 
     def start(self) -> None:
         control = f"--unixctl={self.directory}/control"
-        self.spawn("ovs-testcontroller", "-O", "OpenFlow13", control, f"ptcp:{OPENFLOW_PORT}:{HOSTS[0]}")
+        idle = "--max-idle=10"  # as long as the app reactive keeps its rules
+        self.spawn("ovs-testcontroller", "-O", "OpenFlow13", idle, control, f"ptcp:{OPENFLOW_PORT}:{HOSTS[0]}")
         until(self.name, lambda: listens(HOSTS[0], OPENFLOW_PORT))
 
 
