@@ -74,7 +74,9 @@ def net() -> Iterator[RealNetwork]:
 
 
 def command(*words: object) -> str:
-    return subprocess.run([LAUNCHER, *map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+    return subprocess.run(
+        [LAUNCHER, *map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ).stdout
 
 
 def test_should_behave_as_in_the_kit(net: RealNetwork) -> None:
@@ -133,6 +135,8 @@ def test_should_never_open_an_installed_firewall(net: RealNetwork, tmp_path: Pat
         script.write_text(FIREWALL + "# version 2\n")
         survive("an upgrade", lambda _: command("app", "install", script))
         assert "ready: app firewall" in command("app", "log", "firewall")
+        Client("firewall").add_flow(1, "udp,udp_dst=7", "drop")  # as a handler of packets would
         survive("its process was killed", lambda copy: os.kill(copy["pid"], signal.SIGKILL))
         survive("its replica was killed", kill_its_replica)
         assert h3.cmd("nstat -az IcmpInEchos").split()[2] == echoes
+        assert len(behaviours.rules_of(net, "firewall")) == 4

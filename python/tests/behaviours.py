@@ -72,6 +72,19 @@ def no_app_replaces_or_removes_the_rule_of_another(net):
     net.until(lambda: not is_blocked(net, 80))
 
 
+def firewalls_share_an_exception_and_keep_their_own_order(net):
+    exception = "udp,udp_dst=80", [], {"priority": 200, "goto_table": 6}
+    stop_first = net.start(with_rules("first", exception, (DENIED, "drop", {"priority": 100})))
+    second = with_rules("second", exception, (DENIED, "drop", {"priority": 100}))
+    net.start(second)
+    stop_first()
+    second.add_flow(1, DENIED, [], priority=101, goto_table=6)
+    net.until(lambda: not is_blocked(net, 81))
+    second.remove_flow(1, DENIED, priority=101)
+    net.until(lambda: len(rules_of(net, "second")) == 2)
+    assert open_ports(net, 80) and is_blocked(net, 81)
+
+
 def a_requested_packet_does_not_evade_a_drop(net):
     port = net.path(1, 3)[0].out_port
     relay = App("relay")
@@ -81,13 +94,25 @@ def a_requested_packet_does_not_evade_a_drop(net):
     assert open_ports(net, 80) and is_blocked(net, 81)
 
 
-def a_standby_keeps_the_common_rules_and_removes_the_others(net):
-    stop = net.start(with_rules("guard", (DENIED, "drop", {}), ("tcp", "drop", {"priority": 7})))
-    kept, _ = rules_of(net, "guard")
-    net.start(with_rules("guard", (DENIED, "drop", {}), standby=True))
-    assert len(rules_of(net, "guard")) == 2
+def a_standby_inherits_all_rules(net):
+    first, standby, working = App("guard"), App("guard", standby=True), threading.Event()
+    standby.every(0.1)(working.set)
+    stop = net.start(first)
+    first.add_flow(1, DENIED, "drop")
+    net.start(standby)
+    net.until(lambda: first._connection.has_standby)
     stop()
-    net.until(lambda: [(it["text"], it["revision"]) for it in rules_of(net, "guard")] == [(kept["text"], kept["revision"])])
+    net.until(working.is_set)
+    assert is_blocked(net, 80)
+
+
+def a_new_run_keeps_the_common_rules_and_removes_the_others(net):
+    net.start(with_rules("guard", (DENIED, "drop", {}), ("tcp", "drop", {"priority": 7}), keep_flows=True))()
+    kept, _ = rules_of(net, "guard")
+    net.start(with_rules("guard", (DENIED, "drop", {})))
+    net.until(
+        lambda: [(it["text"], it["revision"]) for it in rules_of(net, "guard")] == [(kept["text"], kept["revision"])]
+    )
 
 
 def rules_follow_the_settings(net):
@@ -107,8 +132,8 @@ def an_app_serves_its_map_by_rest(net):
     app.route("PUT", "notes/{key}")(lambda request: notes.update({request.parameters["key"]: int(request.json())}))
     app.route("GET", "notes/{key}")(lambda request: notes[request.parameters["key"]])
     net.start(app)
-    net.request("PUT", "apps/notes/api/notes/a", 7)
-    assert net.request("GET", "apps/notes/api/notes/a") == Client("notes").map("notes")["a"] == 7
+    net.request("PUT", "apps/notes/api/notes/a%2F8", 7)
+    assert net.request("GET", "apps/notes/api/notes/a%2F8") == Client("notes").map("notes")["a/8"] == 7
     with pytest.raises(NotFound):
         net.request("GET", "apps/notes/api/notes/b")
     with pytest.raises(VantageError, match="invalid literal"):
@@ -116,7 +141,7 @@ def an_app_serves_its_map_by_rest(net):
 
 
 def an_intent_is_installed(net):
-    assert net.add_intent("pair", "10.0.0.1", "10.0.0.3", protect=True)["state"].lower() == "installed"
+    assert net.add_intent("pair", "10.0.0.1", "10.0.0.3", protect=True)["state"] == "INSTALLED"
     net.remove_intent("pair")
     assert net.intents() == {}
 
@@ -140,8 +165,10 @@ def an_app_runs_inside_an_event_loop(net):
 ALL = [
     a_drop_wins_but_keeps_its_exceptions,
     no_app_replaces_or_removes_the_rule_of_another,
+    firewalls_share_an_exception_and_keep_their_own_order,
     a_requested_packet_does_not_evade_a_drop,
-    a_standby_keeps_the_common_rules_and_removes_the_others,
+    a_standby_inherits_all_rules,
+    a_new_run_keeps_the_common_rules_and_removes_the_others,
     rules_follow_the_settings,
     an_app_serves_its_map_by_rest,
     an_intent_is_installed,

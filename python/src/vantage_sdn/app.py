@@ -50,7 +50,8 @@ class App(Client, Handlers):
             app, this one gets at least ten seconds.
         keep_flows: keeps the app's rules, groups and meters when it starts and stops. By default, they are removed
             when it stops. At its start, it removes those of an earlier run that its handlers have not added again.
-        standby: waits until no other copy with this name runs, and then takes over. `VANTAGE_STANDBY=1` does the same.
+        standby: waits until no other copy with this name runs, and then takes over with all its stored rules.
+            `VANTAGE_STANDBY=1` does the same.
         settings: the defaults of `settings`.
         description: one sentence for the web UI. The default is the first line of the script's docstring.
     """
@@ -263,7 +264,7 @@ class App(Client, Handlers):
         self._connection = connection
         is_first = not self._ready.is_set()
         if self._adopt(connection.settings) or is_first:
-            self._replace_rules()
+            self._replace_rules(is_takeover=is_first and self._options["standby"])
         else:
             self._read_topology(again=may_be_new)
             self._send({"type": "ready"})
@@ -298,11 +299,14 @@ class App(Client, Handlers):
         self.settings.update({key: stored.get(key, default) for key, default in self._options["settings"].items()})
         return self.settings != before
 
-    def _replace_rules(self) -> None:
+    def _find_leftovers(self, is_takeover: bool) -> Leftovers:
+        return Leftovers(self, inherits=is_takeover)
+
+    def _replace_rules(self, is_takeover: bool = False) -> None:
         """Calls the handlers for everything that exists, and then removes the rules that they have not added again."""
         failures = self._failures
         if not self._keep_flows:
-            self._leftovers = Leftovers(self)
+            self._leftovers = self._find_leftovers(is_takeover)
             self._clear_ephemeral()
             for change in self._changes_before_start:
                 self._call(change)
@@ -312,7 +316,7 @@ class App(Client, Handlers):
     def _remove_leftovers(self, failures_before: int) -> None:
         """A disconnected switch keeps its leftovers, because the handlers have not seen it."""
         if unfinished := next((task for task in self._event_tasks if not task.done()), None):
-            unfinished.add_done_callback(lambda task: task.cancelled() or self._remove_leftovers(failures_before))
+            unfinished.add_done_callback(lambda task: None if task.cancelled() else self._remove_leftovers(failures_before))
             return
         if self._leftovers and self._leftovers.switches:
             if self._failures == failures_before:

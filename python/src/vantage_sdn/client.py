@@ -150,10 +150,10 @@ class Client:
         added = [{"prefix": prefix, "via": via} for prefix, via in (add or {}).items()]
         self.request("POST", "routes", {"add": added, "withdraw": list(withdraw)})
 
-    def add_intent(self, name: str, a: str | Host, b: str | Host, **options: Any) -> Json:
+    def add_intent(self, /, name: str, a: str | Host, b: str | Host, **options: Any) -> Json:
         """Adds or replaces an intent, which stays until it is removed. It needs the built-in app `intents`.
 
-        Returns the intent as `intents` does, as soon as its state is `installed` or `failed`.
+        Returns the intent as `intents` does, as soon as its state is `INSTALLED` or `FAILED`.
 
         Args:
             a: a host such as `"h1"`, or an ingress port such as `"s1/1"`.
@@ -163,8 +163,8 @@ class Client:
         if self.request("GET", "apps/intents")["desiredState"].lower() != "running":
             raise VantageError("intents need the built-in app. Run 'vantage app start intents'", 409)
         a, b = _endpoints(a, b).values()
-        ports = {"type": "point-to-point", "ingress": [a], "egress": [b]}
-        ends = ports if re.search("/|-eth", str(a)) else {"type": "host-to-host", "a": a, "b": b}
+        ports: Json = {"type": "point-to-point", "ingress": [a], "egress": [b]}
+        ends: Json = ports if re.search("/|-eth", str(a)) else {"type": "host-to-host", "a": a, "b": b}
         further = {re.sub("_(.)", lambda it: it[1].upper(), key): value for key, value in options.items()}
         self.request("PUT", path := f"intents/{quote(name, '')}", {**ends, **further})
         return self._await_answer(path, "INSTALLING")

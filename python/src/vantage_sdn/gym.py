@@ -11,10 +11,10 @@ from typing import Any
 import gymnasium
 import numpy as np
 
+from .launcher import launcher
 from .model import Json
 from .rest import VantageError
 from .strategy import Cluster
-from .launcher import launcher
 
 _MAX_VALUE = 1000.0
 _STOP_SECONDS = 10

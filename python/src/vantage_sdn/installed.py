@@ -2,28 +2,40 @@
 
 from __future__ import annotations
 
+import hashlib
 import linecache
 import os
 import sys
 import threading
 import types
 import zipfile
+from pathlib import Path
 from typing import Any
 
 import vantage_sdn
+from vantage_sdn.leftovers import Leftovers
 
 NAME, JAR, SCRIPT = sys.argv[1:]
+VERSION = hashlib.sha256(Path(JAR).read_bytes()).hexdigest()
 
 
 class InstalledApp(vantage_sdn.App):
     """Always a standby at its own replica. The cluster removes its rules when it is stopped."""
 
     def __init__(self, name: str = NAME, url: object = None, **options: Any) -> None:
-        super().__init__(NAME, **{**options, "standby": True})
+        options["standby"] = True
+        super().__init__(NAME, **options)
 
     def _stand_by(self, replica: str) -> None:
         super()._stand_by(replica)
         os.write(1, b"vantage: the app has started\n")
+
+    def _find_leftovers(self, is_takeover: bool) -> Leftovers:
+        """A copy inherits the rules only from a copy with the same version and settings."""
+        state, current = self.map("vantage-run"), [VERSION, self.settings]
+        leftovers = super()._find_leftovers(is_takeover and state.get("last") == current)
+        state["last"] = current
+        return leftovers
 
     def _clear_stored(self) -> None:
         """Leaves the rules to the next version."""

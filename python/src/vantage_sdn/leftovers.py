@@ -27,13 +27,14 @@ def groups_and_meters(client: Client) -> list[str]:
 class Leftovers:
     """Marks the purposes of the app's rules, which touches no switch. A rule that is added again loses its mark."""
 
-    def __init__(self, client: Client) -> None:
+    def __init__(self, client: Client, inherits: bool) -> None:
+        """With `inherits`, only those rules are leftovers that the earlier run has marked already."""
         self._client = client
         rules = _stored(client, "flows")
-        self.paths = set(groups_and_meters(client))
+        self.paths = set(() if inherits else groups_and_meters(client))
         """The groups and meters that this run has not stored again."""
         self.switches = {rule["dpid"] for rule in rules} | {path.split("/")[1] for path in self.paths}
-        unmarked = (rule for rule in rules if not rule.get("purpose", "").startswith(_MARK))
+        unmarked = (rule for rule in rules if not inherits and not rule.get("purpose", "").startswith(_MARK))
         self._send("POST", [{**it, "purpose": (_MARK + it.get("purpose", ""))[:_MAX_PURPOSE]} for it in unmarked])
 
     def remove(self, switches: Iterable[str]) -> None:

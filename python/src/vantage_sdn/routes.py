@@ -8,6 +8,7 @@ import json
 import re
 from collections.abc import Callable
 from typing import Any
+from urllib.parse import unquote
 
 from .model import Json
 
@@ -57,5 +58,6 @@ class Routes:
         wanted = f"{request['method']} {request['path'].strip('/')}"
         for operation, handler in self._handlers.items():
             if found := re.fullmatch(re.sub(r"\\{(\w+)\\}", r"(?P<\1>[^/]+)", re.escape(operation)), wanted):
-                return handler(Request({**request["parameters"], **found.groupdict()}, request["body"]))
+                in_path = {name: unquote(value) for name, value in found.groupdict().items()}
+                return handler(Request({**request["parameters"], **in_path}, request["body"]))
         raise LookupError(f"{wanted}. The app serves {list(self._handlers)}")

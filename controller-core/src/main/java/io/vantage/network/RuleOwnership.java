@@ -19,9 +19,10 @@ import java.util.stream.IntStream;
 /**
  * Keeps the apps of users from replacing or removing each other's rules.
  *
- * <p>Two apps may want rules with the same table, priority and match. If one of them drops, both
- * are stored, and the later one gets a neighbouring priority. Its purpose says so, and its app can
- * still name it by the priority that it has asked for. Otherwise, the later rule is refused.
+ * <p>Two apps may want rules with the same table, priority and match. If one of them drops, or if
+ * they do the same, both are stored, and the later one gets a neighbouring priority. Its purpose
+ * says so, and its app can still name it by the priority that it has asked for. Otherwise, the
+ * later rule is refused.
  */
 public record RuleOwnership(Function<FlowKey, Optional<FlowEntry>> stored) {
   private static final int MAX_DISTANCE = 4;
@@ -37,14 +38,15 @@ public record RuleOwnership(Function<FlowKey, Optional<FlowEntry>> stored) {
    * @throws CommandRejectedException if it would replace a rule of another owner
    */
   public FlowRule place(FlowRule rule) {
-    Optional<FlowRule> own = find(rule.key(), rule.owner());
+    Optional<FlowRule> own = find(asRequested(rule).key(), rule.owner());
     Optional<FlowRule> other =
         at(rule.key(), 0).filter(old -> !(old.isTableMiss() && old.owner().equals(StateKey.CORE)));
     if (own.isPresent() || other.isEmpty()) {
       return withPriority(rule, own.orElse(rule).priority());
     }
-    return IntStream.rangeClosed(1, rule.drops() || other.get().drops() ? MAX_DISTANCE : 0)
-        .map(distance -> rule.drops() ? distance : -distance)
+    int direction = direction(rule, other.get());
+    return IntStream.rangeClosed(1, MAX_DISTANCE)
+        .map(distance -> direction * distance)
         .filter(offset -> isPriority(rule.priority() + offset) && at(rule.key(), offset).isEmpty())
         .mapToObj(offset -> withPriority(rule, rule.priority() + offset))
         .findFirst()
@@ -55,6 +57,23 @@ public record RuleOwnership(Function<FlowKey, Optional<FlowEntry>> stored) {
                         .formatted(RuleText.text(rule), other.get().owner(), rule.dpid())));
   }
 
+  /**
+   * Returns 1 if a rule must go above the one that has its key, -1 if it must go below, and 0 if
+   * the two are in conflict.
+   */
+  private static int direction(FlowRule rule, FlowRule other) {
+    if (other.owner().equals(rule.owner())) {
+      return Integer.signum(rule.priority() - asRequested(other).priority());
+    } else if (rule.drops()) {
+      return 1;
+    }
+    boolean doesTheSame =
+        rule.actions().equals(other.actions())
+            && rule.gotoTable().equals(other.gotoTable())
+            && rule.meter().equals(other.meter());
+    return other.drops() || doesTheSame ? -1 : 0;
+  }
+
   /** Returns the stored rule that an owner has added with this key. */
   public Optional<FlowRule> find(FlowKey key, String owner) {
     for (int offset = -MAX_DISTANCE; offset <= MAX_DISTANCE; offset++) {
@@ -62,9 +81,7 @@ public record RuleOwnership(Function<FlowKey, Optional<FlowEntry>> stored) {
           at(key, offset)
               .filter(
                   rule ->
-                      rule.owner().equals(owner)
-                          && (rule.priority() == key.priority()
-                              || asRequested(rule).priority() == key.priority()));
+                      rule.owner().equals(owner) && asRequested(rule).priority() == key.priority());
       if (found.isPresent()) {
         return found;
       }

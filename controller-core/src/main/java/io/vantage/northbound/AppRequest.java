@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * An HTTP request for an operation that an app {@linkplain AppContext#serve serves}.
  *
- * @param path the part after {@code /api/v1/apps/NAME/api/}
+ * @param path the part after {@code /api/v1/apps/NAME/api/}, with its percent-encoding
  * @param parameters those of the query, and the parts of the path that the operation has in braces
  * @param body the text that the client has sent, which may be empty
  */

@@ -473,12 +473,14 @@ public final class Fabric implements AutoCloseable {
     try {
       time.until(() -> failure.isPresent() || condition.getAsBoolean(), LIMIT);
     } catch (AssertionError e) {
+      requireNoFailure();
       throw new AssertionError(what + ": " + e.getMessage(), e);
     }
     requireNoFailure();
   }
 
   private void requireNoFailure() {
+    replicas.requireNoFailure();
     failure.ifPresent(
         cause -> {
           throw new AssertionError("the network failed: " + cause.getMessage(), cause);

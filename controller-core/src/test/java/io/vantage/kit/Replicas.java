@@ -12,17 +12,21 @@ import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.apps.Apps;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The living replicas of a {@link Fabric}. The first one leads every partition. */
 final class Replicas implements AutoCloseable {
   private final SingleReplicaCluster logs;
   private final Deque<Member> alive = new ArrayDeque<>();
+  private final Set<String> usersApps = new HashSet<>();
 
   private record Member(Cluster cluster, Dispatcher dispatcher) {}
 
@@ -48,6 +52,7 @@ final class Replicas implements AutoCloseable {
                   Collectors.partitioningBy(
                       app -> app.getClass().getName().startsWith("io.vantage.")));
       member.dispatcher.start(isBuiltIn.get(true));
+      isBuiltIn.get(false).forEach(app -> usersApps.add(app.name()));
       isBuiltIn
           .get(false)
           .forEach(app -> member.dispatcher.apps().start(app, Apps.Isolation.OWN_THREAD));
@@ -92,5 +97,24 @@ final class Replicas implements AutoCloseable {
   @Override
   public void close() {
     alive.forEach(member -> member.dispatcher.close());
+  }
+
+  /**
+   * Fails if a handler of a user's app has thrown an exception, which a real replica would only
+   * log.
+   */
+  void requireNoFailure() {
+    for (String app : usersApps) {
+      alive.stream()
+          .flatMap(member -> Stream.ofNullable(member.dispatcher.apps().statistics().get(app)))
+          .flatMap(statistics -> statistics.lastFailure().stream())
+          .findFirst()
+          .ifPresent(
+              failure -> {
+                throw new AssertionError(
+                    "app %s failed on %s at %s: %s"
+                        .formatted(app, failure.during(), failure.place(), failure.error()));
+              });
+    }
   }
 }

@@ -363,13 +363,19 @@ public final class IntentCompiler {
     }
     return FlowRule.on(in.dpid())
         .table(topology.table(in.dpid(), Stage.FORWARDING))
-        .priority(TableLayout.INTENT_PRIORITY)
+        .priority(priority())
         .match(new Match(fields))
         .actions(actions)
         .cookie(intent.id().number())
         .owner(Intent.OWNER)
         .purpose("intent " + name)
         .build();
+  }
+
+  /** Where intents overlap, the one for which the user has given more conditions wins. */
+  private int priority() {
+    int conditions = intent instanceof Intent.HostToHost ? 0 : intent.selector().fields().size();
+    return Math.min(TableLayout.INTENT_PRIORITY + conditions, TableLayout.ROUTER_PRIORITY - 1);
   }
 
   private Installable installed() {

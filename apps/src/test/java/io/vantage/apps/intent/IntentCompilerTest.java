@@ -102,7 +102,7 @@ class IntentCompilerTest {
         .allSatisfy(
             rule -> {
               assertThat(rule.owner()).isEqualTo(Intent.OWNER);
-              assertThat(rule.priority()).isEqualTo(50);
+              assertThat(rule.priority()).isEqualTo(50 + SELECTOR.fields().size());
               assertThat(rule.cookie()).isEqualTo(7);
               assertThat(rule.match().get(Field.IN_PORT)).isPresent();
             });

@@ -3,6 +3,8 @@ package io.vantage.runtime.apps;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.vantage.northbound.AppRequest;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +58,9 @@ record AppOperation(String method, String path, Function<AppRequest, String> han
     boolean matches = method.equalsIgnoreCase(request.method()) && pattern.size() == parts.size();
     for (int i = 0; matches && i < parts.size(); i++) {
       if (pattern.get(i).startsWith("{")) {
-        parameters.put(CharMatcher.anyOf("{}").trimFrom(pattern.get(i)), parts.get(i));
+        parameters.put(
+            CharMatcher.anyOf("{}").trimFrom(pattern.get(i)),
+            URLDecoder.decode(parts.get(i).replace("+", "%2B"), StandardCharsets.UTF_8));
       } else {
         matches = pattern.get(i).equals(parts.get(i));
       }

@@ -253,6 +253,14 @@ class TablesTest {
   }
 
   @Test
+  void shouldShowTheDescriptionAndTheLogOfAnApp() {
+    open("table=apps");
+    awaitText("listing-rows", "Filters traffic, as a firewall");
+    press("Log intents");
+    awaitText("form", "Log of intents.*r1 started app intents");
+  }
+
+  @Test
   void shouldDrainAReplica() {
     open("table=replicas");
     press("Drain r3");

@@ -21,7 +21,7 @@ record AppRequests(AppControl apps) {
     AppRequest request =
         new AppRequest(
             http.method().toString(),
-            http.pathParam("path"),
+            http.path().replaceFirst(".*?/apps/[^/]+/api/", ""),
             Map.copyOf(
                 Maps.transformValues(
                     http.queryParamMap(), values -> Iterables.getLast(values, ""))),
