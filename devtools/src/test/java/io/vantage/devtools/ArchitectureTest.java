@@ -31,6 +31,8 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
+import io.vantage.openflow.capture.CapturedMessage;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -169,10 +171,12 @@ class ArchitectureTest {
                       "io.vantage.cluster.transport..",
                       "io.vantage.openflow..",
                       "io.atomix..")
-                  // The server attaches external controllers here, and passes only bytes.
+                  // The server attaches external controllers and reads captures here, but parses no
+                  // message.
                   .and(
                       DescribedPredicate.not(
-                          JavaClass.Predicates.belongToAnyOf(GatewaySwitch.class))));
+                          JavaClass.Predicates.belongToAnyOf(
+                              GatewaySwitch.class, Captures.class, CapturedMessage.class))));
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_CONTRACT_FREE_OF_SERVER_AND_CLIENT =

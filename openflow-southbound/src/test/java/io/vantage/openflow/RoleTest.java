@@ -100,10 +100,11 @@ class RoleTest {
     assertThat(scenario.packets(1)).hasSize(1);
     assertThat(sw.roles()).containsExactly(Role.MASTER, Role.SLAVE, Role.SLAVE);
 
-// A busy successor can take seconds.
-scenario.pass(Duration.ofSeconds(3));
-assertThat(sw.roles()).contains(Role.MASTER);
-scenario.pass(Duration.ofSeconds(1)); assertThat(sw.roles()).containsOnly(Role.SLAVE);
+    // A busy successor can take seconds.
+    scenario.pass(Duration.ofSeconds(3));
+    assertThat(sw.roles()).contains(Role.MASTER);
+    scenario.pass(Duration.ofSeconds(1));
+    assertThat(sw.roles()).containsOnly(Role.SLAVE);
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.vantage.network.store.LocalView;
 import io.vantage.network.store.ReplicatedNetwork;
 import io.vantage.network.store.SwitchMoveCoordinator;
 import io.vantage.openflow.Southbound;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.flow.BaseRules;
 import io.vantage.openflow.session.SwitchLoop;
@@ -236,7 +237,7 @@ public final class Controller implements AutoCloseable {
    *     version
    */
   public Administration startAdministration(
-      BooleanSupplier acceptsSwitches, Supplier<List<String>> versionAlarms) {
+      BooleanSupplier acceptsSwitches, Supplier<List<String>> versionAlarms, Captures captures) {
     ReplicatedState state = new ReplicatedState(cluster, externalNetwork);
     SwitchCounters counters =
         new SwitchCounters(state.masters(), southbound::channel, southbound::rulesOn);
@@ -246,7 +247,8 @@ public final class Controller implements AutoCloseable {
         seer,
         apps,
         dispatcher,
-        new SouthboundConnections(southbound, counters, dispatcher.convergence(), versionAlarms),
+        new SouthboundConnections(
+            southbound, counters, dispatcher.convergence(), versionAlarms, captures),
         () -> Health.of(cluster, acceptsSwitches.getAsBoolean()));
   }
 

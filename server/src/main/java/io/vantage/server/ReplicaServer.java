@@ -94,7 +94,8 @@ public final class ReplicaServer implements AutoCloseable {
     return new RestServer(
         settings,
         identity,
-        controller.startAdministration(this::acceptsSwitches, switches::versionAlarms),
+        controller.startAdministration(
+            this::acceptsSwitches, switches::versionAlarms, switches.captures),
         controller.backups(),
         new Subscribers(controller.events, controller.cluster(), Subscribers.Limits.DEFAULTS),
         controller.dispatcher,

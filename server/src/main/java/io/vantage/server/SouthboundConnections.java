@@ -6,6 +6,7 @@ import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.openflow.Southbound;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.runtime.Convergence;
@@ -23,7 +24,8 @@ record SouthboundConnections(
     Southbound southbound,
     SwitchCounters counters,
     Convergence convergence,
-    Supplier<List<String>> refusedVersions)
+    Supplier<List<String>> refusedVersions,
+    Captures captures)
     implements SwitchConnections {
   @Override
   public SwitchConnectivity connectivity(DatapathId dpid) {

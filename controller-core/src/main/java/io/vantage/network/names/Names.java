@@ -125,12 +125,17 @@ public final class Names {
             });
   }
 
+  /**
+   * Does what {@link #insertInto(String)} does, and also replaces the MAC addresses of hosts,
+   * except those in a match.
+   */
+  public String insertWithHostsInto(String text) {
+    return MAC_IN_TEXT.matcher(insertInto(text)).replaceAll(mac -> label(Kind.HOST, mac.group()));
+  }
+
   /** Returns a rule whose purpose has names in place of the IDs of hosts, switches and ports. */
   public FlowRule insertInto(FlowRule rule) {
-    String text =
-        MAC_IN_TEXT
-            .matcher(insertInto(rule.purpose().text()))
-            .replaceAll(mac -> label(Kind.HOST, mac.group()));
+    String text = insertWithHostsInto(rule.purpose().text());
     return rule.toBuilder().purpose(new Purpose(rule.purpose().kind(), text)).build();
   }
 

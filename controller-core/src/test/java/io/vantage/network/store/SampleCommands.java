@@ -82,7 +82,9 @@ final class SampleCommands {
         new NetworkCommand.DeclareSwitch(sw),
         new NetworkCommand.UpdatePorts(SWITCH, List.of(), List.of(PortNumbers.LOCAL)),
         new NetworkCommand.UpdateHostAtSwitch(
-            new Host(MAC, 0, Set.of(), new ConnectPoint(SWITCH, 1), 1)), new NetworkCommand.AddOwnFlows(SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Exit()).build())));
+            new Host(MAC, 0, Set.of(), new ConnectPoint(SWITCH, 1), 1)),
+        new NetworkCommand.AddOwnFlows(
+            SWITCH, List.of(FlowRule.on(SWITCH).actions(new Action.Exit()).build())));
   }
 
   private static List<NetworkCommand> conditional() {
@@ -149,7 +151,6 @@ final class SampleCommands {
         new NetworkCommand.RemoveAddresses(host, Set.of(ADDRESS4)),
         new NetworkCommand.RemoveHost(SWITCH, MAC, 0, 300),
         new NetworkCommand.AddFlows(SWITCH, List.of(fullRule(), FlowRule.on(SWITCH).build())),
-        
         new NetworkCommand.RemoveFlows(SWITCH, keys()),
         new NetworkCommand.ReportFlows(
             SWITCH,

@@ -13,6 +13,7 @@ import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchDescription;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.Hello;
 import io.vantage.openflow.protocol.MessageType;
@@ -240,6 +241,7 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
 
   private CompletableFuture<Void> describe(Setup.Features features) {
     dpid = Optional.of(features.dpid());
+    connection.channel.attr(Captures.DPID).set(features.dpid());
     if (features.auxiliary() != 0) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("auxiliary connections are not supported"));

@@ -20,12 +20,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.protocol.Setup;
 import io.vantage.openflow.session.MemoryLimit;
 import io.vantage.southbound.SwitchListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +51,9 @@ public final class OpenFlowServer implements AutoCloseable {
   private static final int MAX_UNFLUSHED = 1024;
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+
+  /** The captures of the TCP connections to this replica, including those that it relays. */
+  public final Captures captures = new Captures(Clock.systemUTC());
 
   final OpenFlowSettings settings;
   final SwitchListener listener;
@@ -163,6 +168,8 @@ public final class OpenFlowServer implements AutoCloseable {
         .tls()
         .ifPresent(tls -> channel.pipeline().addLast("tls", tls.get().newHandler(channel.alloc())));
     Connection connection = serve(channel, Optional.empty());
+    Optional.ofNullable(channel.pipeline().context(FrameDecoder.class))
+        .ifPresent(captures::register);
     channel.config().setAutoRead(true);
     return connection.setUp;
   }

@@ -3,6 +3,7 @@ package io.vantage.openflow.protocol;
 import io.netty.buffer.ByteBuf;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.southbound.SwitchMessage;
+import java.util.Optional;
 
 /**
  * Encodes the messages of bundles for OpenFlow 1.3 (ONF extension 230, which became section 6.8 of
@@ -72,5 +73,17 @@ public final class Bundles {
           : 0;
     }
     return MessageType.of(message) == MessageType.BUNDLE_CONTROL + 1 ? 16 : 0;
+  }
+
+  /** Returns the number of the request or reply, if a message controls a bundle. */
+  static Optional<Integer> step(ByteBuf message) {
+    ByteBuf body = MessageType.body(message);
+    boolean isControl =
+        MessageType.of(message) == MessageType.EXPERIMENTER
+            ? body.isReadable(Long.BYTES) && body.readInt() == ONF && body.readInt() == CONTROL
+            : MessageType.of(message) == MessageType.BUNDLE_CONTROL;
+    return isControl
+        ? Optional.of(body.skipBytes(Integer.BYTES).readUnsignedShort())
+        : Optional.empty();
   }
 }

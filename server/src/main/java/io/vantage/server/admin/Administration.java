@@ -30,6 +30,7 @@ public final class Administration {
   final ReplyProbes replyProbes;
   public final IntentStore intents;
   public final AppLogs appLogs;
+  public final ClusterCapture capture;
   public final AppMaps appMaps;
   public final SeerControl seer;
   public final ManualMoves moves;
@@ -70,6 +71,7 @@ public final class Administration {
     replyProbes = dispatcher.replyProbes();
     intents = new IntentStore(state);
     appLogs = new AppLogs(cluster);
+    capture = new ClusterCapture(cluster, switches.captures());
     appMaps = new AppMaps(state.network());
     seer = new SeerControl(state, elector, apps::strategies);
     moves = new ManualMoves(state, access, elector::movesLeaders, settings.transferTimeout());

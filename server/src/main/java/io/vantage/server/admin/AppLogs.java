@@ -2,13 +2,9 @@ package io.vantage.server.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.base.Joiner;
-import com.google.common.base.Splitter;
-import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
-import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.apps.AppApi.AppLogResponse;
 import io.vantage.server.api.apps.AppLogMessage;
@@ -46,7 +42,7 @@ public final class AppLogs {
 
   /** Returns the first messages, or those that follow an earlier response. */
   public AppLogResponse read(String app, Optional<String> after) {
-    Map<String, Long> positions = after.map(AppLogs::parsePositions).orElseGet(TreeMap::new);
+    Map<String, Long> positions = after.map(ReplicaPositions::parse).orElseGet(TreeMap::new);
     Map<ReplicaId, LogPart> parts =
         READ.callAll(cluster, new LogQuery(app, positions), TIMEOUT).join();
     Map<String, List<AppLogMessage>> entries = new TreeMap<>();
@@ -55,16 +51,6 @@ public final class AppLogs {
       positions.putIfAbsent(id.name(), 0L);
       entries.get(id.name()).forEach(entry -> positions.put(id.name(), entry.number()));
     }
-    return new AppLogResponse(entries, Joiner.on(',').withKeyValueSeparator(':').join(positions));
-  }
-
-  private static Map<String, Long> parsePositions(String text) {
-    try {
-      return new TreeMap<>(
-          Maps.transformValues(
-              Splitter.on(',').withKeyValueSeparator(':').split(text), Long::valueOf));
-    } catch (IllegalArgumentException e) {
-      throw ApiException.badRequest("after", "must be the value of next in a response, like r1:17");
-    }
+    return new AppLogResponse(entries, ReplicaPositions.text(positions));
   }
 }

@@ -5,6 +5,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.southbound.SwitchChannel;
 import java.util.List;
@@ -44,4 +45,7 @@ public interface SwitchConnections {
    * io.vantage.runtime.Convergence#pendingWork} does.
    */
   CompletableFuture<List<String>> pendingWork();
+
+  /** Returns the captures of this replica's OpenFlow messages. */
+  Captures captures();
 }

@@ -1,6 +1,7 @@
 package io.vantage.server.cli;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableMap;
 import io.vantage.server.cli.apps.AppCommands;
 import io.vantage.server.cli.apps.IntentCommands;
 import io.vantage.server.cli.apps.PolicyCommands;
@@ -16,6 +17,7 @@ import io.vantage.server.cli.cluster.PartitionCommands;
 import io.vantage.server.cli.cluster.ReplicaCommands;
 import io.vantage.server.cli.cluster.RunCommand;
 import io.vantage.server.cli.cluster.SeerCommands;
+import io.vantage.server.cli.diagnosis.CaptureCommand;
 import io.vantage.server.cli.diagnosis.DoctorCommand;
 import io.vantage.server.cli.network.EventsCommand;
 import io.vantage.server.cli.network.FlowCommands;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -77,9 +80,28 @@ final class CommandCatalog {
           Map.entry("tokens", "token list"),
           Map.entry("upgrade", "cluster upgrade"));
 
-  /** The launcher passes this command to Python, so it has no class. */
+  /** The commands that the launcher passes to scripts, with their options. They have no class. */
+  static final Map<String, String> OF_LAUNCHER =
+      ImmutableMap.of(
+          "ryu",
+          "--clear --url --ryu-source --observe-links --ofp-listen-host --ofp-tcp-listen-port",
+          "pox",
+          "--clear --url --pox-source",
+          "gateway",
+          "--clear --url --release",
+          "docs",
+          "",
+          "sbom",
+          "",
+          "build",
+          "",
+          "test",
+          "--slow --release --coverage --reverse",
+          "package",
+          "");
+
   private static final String RYU_HELP =
-      "  ryu          Runs Ryu apps unchanged, in place of ryu-manager.\n";
+      "  ryu, pox     Runs apps of Ryu or components of POX unchanged.\n";
 
   private CommandCatalog() {}
 
@@ -100,6 +122,7 @@ final class CommandCatalog {
               MeterCommands.class,
               QueueCommands.class,
               TraceCommand.class,
+              CaptureCommand.class,
               EventsCommand.class,
               AppCommands.class,
               IntentCommands.class,
@@ -138,9 +161,14 @@ final class CommandCatalog {
   /** Returns the command that a name or an alias stands for. */
   static Optional<Class<?>> find(String word) {
     String name = expand(word, Optional.empty()).get(0);
-    return all().stream()
-        .filter(type -> type.getAnnotation(Command.class).name().equals(name))
-        .findFirst();
+    Predicate<Class<?>> hasName = type -> type.getAnnotation(Command.class).name().equals(name);
+    // The commands of other modules come last, because the search for them opens every jar.
+    return Stream.concat(
+            Stream.of(CompletionCommand.class),
+            Stream.of(CommandGroup.values()).flatMap(group -> builtIn(group).stream()))
+        .filter(hasName)
+        .findFirst()
+        .or(() -> all().stream().filter(hasName).findFirst());
   }
 
   /** Returns the words that the first word of a command line stands for. */

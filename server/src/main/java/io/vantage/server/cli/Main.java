@@ -17,7 +17,6 @@ import io.vantage.server.cli.base.ApiOptions;
 import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.EscapingWriter;
 import io.vantage.server.cli.base.ExitCode;
-import io.vantage.server.cli.base.LocalCommand;
 import io.vantage.server.cli.base.Version;
 import io.vantage.server.config.BadConfigurationException;
 import java.io.PrintWriter;
@@ -29,7 +28,6 @@ import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgSpec;
@@ -57,6 +55,10 @@ public final class Main implements Runnable {
         || (args.length == 1 && Set.of("--help", "-h", "help").contains(args[0]))) {
       // This needs no parser, and so is five times as fast.
       System.out.print(CommandCatalog.help());
+      return;
+    }
+    if (List.of(args).equals(List.of("--version"))) {
+      System.out.println(String.join("\n", new Version().getVersion()));
       return;
     }
     System.exit(commandLine(args).execute(args));
@@ -175,19 +177,6 @@ public final class Main implements Runnable {
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());
-  }
-
-  /** Prints the script for completion. */
-  @Command(
-      name = "completion",
-      description = "Prints a script that completes commands in bash and zsh.",
-      footer = "  source <(vantage completion)")
-  static final class CompletionCommand extends LocalCommand {
-    @Override
-    public Integer call() {
-      out().println(AutoComplete.bash("vantage", commandLine()));
-      return ExitCode.OK;
-    }
   }
 
   private static int wrongUsage(ParameterException e, String[] args) {

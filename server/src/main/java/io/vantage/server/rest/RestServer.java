@@ -34,6 +34,7 @@ import io.vantage.server.api.cluster.SeerApi;
 import io.vantage.server.api.cluster.UpgradeApi;
 import io.vantage.server.api.events.EventApi;
 import io.vantage.server.api.network.AlarmApi;
+import io.vantage.server.api.network.CaptureApi;
 import io.vantage.server.api.network.ConvergenceApi;
 import io.vantage.server.api.network.CounterApi;
 import io.vantage.server.api.network.NameApi;
@@ -186,6 +187,7 @@ public final class RestServer implements AutoCloseable {
         RouteApi.class,
         new RouteResource(state.network(), apps, admin.access, admin.hosts));
     router.add("trace", TraceApi.class, new TraceResource(admin));
+    router.add("capture", CaptureApi.class, admin.capture);
     router.add("alarms", AlarmApi.class, admin.alarms::list);
     router.add("convergence", ConvergenceApi.class, new ConvergenceResource(admin.switches, apps));
     router.addPerRequest(

@@ -487,14 +487,31 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldPrintACompletionScriptThatBashAccepts() throws IOException, InterruptedException {
-    Run script = Run.execute("completion");
+  void shouldCompleteCommandsOptionsAndNames() throws IOException {
+    String attempts =
+        """
+        vantage() { echo "some-$3$4"; }
+        try() {
+          COMP_WORDS=(vantage "$@") COMP_CWORD=$# COMP_LINE="vantage $*"
+          _vantage && echo "${COMPREPLY[*]}"
+        }
+        try ry; try leader tr; try switch list --min; try flow list ''; try events --switch ''
+        try trace --json h1 ''; try app stop --url r2 ''
+        """;
+    Process bash =
+        new ProcessBuilder("bash", "-c", Run.execute("completion").out() + attempts)
+            .redirectErrorStream(true)
+            .start();
 
-    Process bash = new ProcessBuilder("bash", "-n").redirectErrorStream(true).start();
-    bash.getOutputStream().write(script.out().getBytes(StandardCharsets.UTF_8));
-    bash.getOutputStream().close();
-    assertThat(bash.waitFor()).isZero();
-    assertThat(script.out()).contains("transfer", "--min-index");
+    assertThat(bash.inputReader().lines())
+        .containsExactly(
+            "ryu",
+            "transfer",
+            "--min-index",
+            "some-switch",
+            "some-switch",
+            "some-host",
+            "some-app--url=r2");
   }
 
   @Test

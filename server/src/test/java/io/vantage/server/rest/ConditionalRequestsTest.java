@@ -49,11 +49,13 @@ class ConditionalRequestsTest {
     return Map.of("If-Match", tag);
   }
 
-private static String body(String path, int value) { return switch (path) {
-case GROUP -> "{\"type\":\"all\",\"buckets\":[{\"actions\":\"set_queue:" + value + "\"}]}";
-case METER -> "{\"unit\":\"kbps\",\"rate\":" + value + "}";
-default -> "{\"value\":\"" + value + "\"}"; }; }
-
+  private static String body(String path, int value) {
+    return switch (path) {
+      case GROUP -> "{\"type\":\"all\",\"buckets\":[{\"actions\":\"set_queue:" + value + "\"}]}";
+      case METER -> "{\"unit\":\"kbps\",\"rate\":" + value + "}";
+      default -> "{\"value\":\"" + value + "\"}";
+    };
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {GROUP, METER, VALUE})

@@ -5,10 +5,12 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.counters.Counters;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
 import io.vantage.server.admin.SwitchConnections;
 import io.vantage.server.admin.SwitchConnectivity;
 import io.vantage.southbound.SwitchChannel;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,5 +56,10 @@ class NoSwitches implements SwitchConnections {
   @Override
   public CompletableFuture<List<String>> pendingWork() {
     return CompletableFuture.completedFuture(List.of());
+  }
+
+  @Override
+  public Captures captures() {
+    return new Captures(Clock.systemUTC());
   }
 }

@@ -102,6 +102,8 @@ class OpenApiTest {
       exportCounters       | 200 | GET    /api/v1/counters.csv?dpid=1
       followCounters       | 404 | GET    /api/v1/counters/stream?dpid=77
       listAlarms           | 200 | GET    /api/v1/alarms?dpid=1
+      readCapture          | 200 | GET    /api/v1/capture?dpid=1&all=true
+      readCapture          | 400 | GET    /api/v1/capture?after=yesterday
       getConvergence       | 200 | GET    /api/v1/convergence
       listLinks            | 200 | GET    /api/v1/links
       listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links

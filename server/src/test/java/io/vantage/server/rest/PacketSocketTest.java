@@ -89,7 +89,8 @@ class PacketSocketTest {
     assertThat(app.at("/replicas/r1/state").asText()).isEqualTo("running");
     assertThat(API.send("DELETE", "/api/v1/apps/listed", "").status()).isEqualTo(409);
 
-    client.socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join(); await().until(() -> API.send("GET", "/api/v1/apps/listed", "").status() == 404);
+    client.socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
+    await().until(() -> API.send("GET", "/api/v1/apps/listed", "").status() == 404);
   }
 
   @Test

@@ -7,11 +7,13 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.StateKey;
+import io.vantage.openflow.capture.Captures;
 import io.vantage.server.Controller;
 import io.vantage.server.admin.Administration;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -235,7 +237,9 @@ class PartialPartitionTest {
             0,
             it ->
                 CompletableFuture.completedFuture(
-                    admin.complete(it.startAdministration(() -> true, List::of))));
+                    admin.complete(
+                        it.startAdministration(
+                            () -> true, List::of, new Captures(Clock.systemUTC())))));
 
     cut("1-2");
     simulation.sleep(PROMISED);

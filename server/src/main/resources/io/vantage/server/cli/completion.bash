@@ -1,0 +1,45 @@
+# Completes the commands of Vantage in bash and zsh. Load it with: source <(vantage completion)
+
+# Prints the words that may follow a command, one of its options, or a number of its arguments.
+_vantage_words() {
+  case $1 in
+    # TABLE
+    *) return 1 ;;
+  esac
+}
+
+_vantage() {
+  local command=vantage option='' url='' arguments=0 index word words current=${COMP_WORDS[COMP_CWORD]}
+  for ((index = 1; index < COMP_CWORD; index++)); do
+    word=${COMP_WORDS[index]}
+    if [[ $word == : ]]; then # Bash splits words at colons and equals signs.
+      index=$((index + 1))
+    elif [[ $option != '' ]]; then
+      [[ $word == '=' ]] || option=''
+    elif _vantage_words "$command $word" >/dev/null; then
+      if [[ $word == -* ]]; then option=$word; else command+=" $word"; fi
+    elif [[ $word != -* ]]; then
+      arguments=$((arguments + 1))
+    fi
+  done
+  [[ $current == '=' ]] && current=''
+  [[ $COMP_LINE == *' --url'* ]] && url=${COMP_LINE#* --url?}
+
+  if [[ $option != '' ]]; then
+    words=$(_vantage_words "$command $option")
+  elif [[ $current == -* ]]; then
+    words=$(_vantage_words "$command")
+  else
+    words=$(_vantage_words "$command #$arguments" || _vantage_words "$command" | sed 's/ -[^ ]*//g')
+  fi
+  if [[ $words == ' @'* ]]; then
+    words=$("${COMP_WORDS[0]}" completion --names "${words//[ @]/}" ${url:+"--url=${url%% *}"} 2>/dev/null)
+  fi
+  # shellcheck disable=SC2207 # zsh has no mapfile, and the words have no spaces.
+  COMPREPLY=($(compgen -W "$words" -- "$current"))
+}
+
+if [ -n "${ZSH_VERSION:-}" ]; then
+  autoload -U +X compinit bashcompinit && compinit && bashcompinit
+fi
+complete -o default -F _vantage vantage
