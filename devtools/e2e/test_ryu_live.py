@@ -56,7 +56,7 @@ class RyuTest(LiveTest):
 
         second = Program([LAUNCHER, "ryu", "ryu.app.simple_switch_13"])
         self.addCleanup(second.process.kill)
-        second.expect("name all Ryu apps in one command")
+        second.expect("name all apps in one command")
         self.assertEqual(second.wait(), 1)
 
         openvswitch.vsctl("set", "bridge", "s3", "protocols=OpenFlow10")

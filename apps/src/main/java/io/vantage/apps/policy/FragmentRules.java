@@ -13,6 +13,7 @@ import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
+import io.vantage.network.RuleOwnership;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketInterceptor;
 import java.util.ArrayList;
@@ -197,15 +198,13 @@ public record FragmentRules(SwitchInfo sw, Stage stage) {
     rule.match().fields().stream()
         .filter(field -> !LABEL_FIELDS.contains(field.field()))
         .forEach(fields::add);
+    String purpose = RuleOwnership.asRequested(rule).purpose().text();
     FlowRule.Builder builder =
         rule.toBuilder()
             .match(new Match(fields))
             .purpose(
                 Purpose.internal(
-                    "fragments for "
-                        + (rule.purpose().text().isEmpty()
-                            ? "another rule"
-                            : rule.purpose().text())));
+                    "fragments for " + (purpose.isEmpty() ? "another rule" : purpose)));
     return builder
         .idleTimeoutSeconds(0)
         .hardTimeoutSeconds(0)

@@ -65,7 +65,8 @@ public final class ReplicaProcess {
     command.add("VANTAGE_OPTS=" + String.join(" ", jvmOptions) + " " + overrides);
     command.add("bash"); // env would take a path that contains '=' for a variable
     command.addAll(supervisor);
-    command.addAll(List.of(script("run-java"), jit.workload, "-cp", classPath()));
+    command.addAll(
+        List.of(script("run-java"), jit.workload, "-Dvantage.home=" + home(), "-cp", classPath()));
     command.addAll(
         List.of(MAIN_CLASS, "replica", "run", "--config", replica.configFile().toString()));
     return command;
@@ -80,8 +81,10 @@ public final class ReplicaProcess {
   }
 
   private static String script(String name) {
-    return Path.of(System.getProperty("vantage.home", ""), "scripts", name)
-        .toAbsolutePath()
-        .toString();
+    return home().resolve("scripts").resolve(name).toString();
+  }
+
+  private static Path home() {
+    return Path.of(System.getProperty("vantage.home", "")).toAbsolutePath();
   }
 }
