@@ -38,7 +38,7 @@ NEW_CLUSTER = re.compile(r"--controller vantage,(?P<replicas>[13])(?:,apps=(?P<a
 """Matches the option with which Mininet starts an ordinary cluster."""
 
 MININET_PROMPT = "mininet> "
-READY = re.compile(f"^(ready|{MININET_PROMPT})", re.MULTILINE)
+READY = re.compile(f"^(ready|{MININET_PROMPT})|capture: listening", re.MULTILINE)
 END_MARK = "--- exit code"
 
 START_SECONDS = 300

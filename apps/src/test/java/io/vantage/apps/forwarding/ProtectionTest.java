@@ -284,6 +284,22 @@ class ProtectionTest {
   }
 
   @Test
+  void shouldProtectAGridOfAHundredSwitches() {
+    for (int number = 1; number <= 100; number++) {
+      fabric.addSwitch(number, 4);
+      if (number % 10 != 1) {
+        fabric.connect(Fabric.at(number - 1, 2), Fabric.at(number, 1));
+      }
+      if (number > 10) {
+        fabric.connect(Fabric.at(number - 10, 4), Fabric.at(number, 3));
+      }
+    }
+    fabric.advance(Duration.ofSeconds(5));
+
+    assertThat(status()).hasSize(180).allMatch(each -> each.detour().size() == 3);
+  }
+
+  @Test
   void shouldTraceADetour() {
     build(RING);
     fabric.desireTableMissRules();

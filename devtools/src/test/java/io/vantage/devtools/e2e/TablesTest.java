@@ -7,6 +7,7 @@ import io.vantage.devtools.e2e.lan.EndOfSharedReplicas.KeepSharedReplicas;
 import io.vantage.devtools.e2e.lan.SharedReplicas;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.Key;
+import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.cluster.AccessApi;
 import io.vantage.server.api.network.NameApi;
 import io.vantage.server.api.network.NameApi.NameRequest;
@@ -256,8 +257,11 @@ class TablesTest {
   void shouldShowTheDescriptionAndTheLogOfAnApp() {
     open("table=apps");
     awaitText("listing-rows", "Filters traffic, as a firewall");
-    press("Log intents");
-    awaitText("form", "Log of intents.*r1 started app intents");
+    AppApi apps = cluster.api(0, AppApi.class);
+    apps.setStateOfApp("limits", new AppApi.AppStateRequest(AppApi.RunState.RUNNING));
+    press("Log limits");
+    awaitText("form", "Log of limits.*r1 started app limits");
+    apps.setStateOfApp("limits", new AppApi.AppStateRequest(AppApi.RunState.STOPPED));
   }
 
   @Test
