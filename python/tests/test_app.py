@@ -162,7 +162,8 @@ def test_keeps_rules_while_it_runs_and_explains_wrong_ones():
         stop = net.start(app)
 
         def owners():
-            return sorted(flow.owner for flow in net.flows() if flow.owner != "core" and flow.state == "ADDED")
+            plumbing = "core", "requests"  # The latter owns the copies of drop rules.
+            return sorted(flow.owner for flow in net.flows() if flow.owner not in plumbing and flow.state == "ADDED")
 
         app.add_flow(1, "in_port=1", 2)
         app.add_flow(1, "in_port=2", 1, ephemeral=True)

@@ -113,7 +113,9 @@ class AccessTest {
                     .replace("{replica}", "r1")
                     .replaceAll("\\{\\w+}", "1")
                 + "?zzz=1";
-        boolean reads = method.equals("GET") || CHANGES_FOR_VIEWERS.contains(id);
+        // A capture shows the contents of packets, so a viewer must not read it.
+        boolean reads =
+            (method.equals("GET") && !id.equals("readCapture")) || CHANGES_FOR_VIEWERS.contains(id);
         int least =
             FOR_ANYONE.contains(id) ? 0 : FOR_ADMINISTRATORS.contains(id) ? 3 : reads ? 1 : 2;
         assertThat(operation.getValue().at("/security/0/token/0").asText())

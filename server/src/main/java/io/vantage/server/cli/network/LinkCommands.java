@@ -77,8 +77,7 @@ public final class LinkCommands {
   }
 
   @Command(
-      description =
-          "Shows which links the switches can bypass by themselves, and why not the others.",
+      description = "Shows which links the switches can bypass by themselves.",
       footer = "  vantage link protection")
   static void protection(@Mixin ReadOptions api) {
     api.list(
