@@ -312,7 +312,7 @@ final class AppReconciler implements AutoCloseable {
       stopApp(name);
       actual.put(name, new ActualState(desired, State.STOPPED, desired.reason()));
     } else if (desired.isBuiltIn()) {
-      run(name, desired, Optional.empty());
+      AppLog.begin(name, () -> run(name, desired, Optional.empty()));
     } else if (!desired.isPython() || pythonEnvironment.isPresent()) {
       Optional<byte[]> jar = jars.read(desired.sha256());
       if (jar.isPresent()) {
