@@ -316,7 +316,9 @@ class App(Client, Handlers):
     def _remove_leftovers(self, failures_before: int) -> None:
         """A disconnected switch keeps its leftovers, because the handlers have not seen it."""
         if unfinished := next((task for task in self._event_tasks if not task.done()), None):
-            unfinished.add_done_callback(lambda task: None if task.cancelled() else self._remove_leftovers(failures_before))
+            unfinished.add_done_callback(
+                lambda task: None if task.cancelled() else self._remove_leftovers(failures_before)
+            )
             return
         if self._leftovers and self._leftovers.switches:
             if self._failures == failures_before:
