@@ -1,10 +1,14 @@
 package io.vantage.openflow.discovery;
 
+import com.google.common.collect.Iterables;
+import com.google.common.graph.Traverser;
 import io.vantage.model.ConnectPoint;
+import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
+import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects flapping ports on one switch. A port flaps if it goes down, or its link goes silent, five
  * times within ten probe rounds. The port is then damped, which means not used, until it has been
- * stable for two full rounds. Confined to the switch's event loop.
+ * stable for two full rounds. A link without a stable detour stays in use, because a bad path is
+ * better than none. Confined to the switch's event loop.
  */
 final class FlapDamping {
   private static final Logger LOG = LoggerFactory.getLogger(FlapDamping.class);
@@ -73,20 +78,46 @@ final class FlapDamping {
     }
     boolean flaps = rounds.size() == FLAP_THRESHOLD && round - rounds.getFirst() <= WINDOW_ROUNDS;
     if (flaps && damped.add(port)) {
-      LOG.warn("Port {} flaps, and is not used until it is stable", connectPoint(port));
+      LOG.warn("Port {} flaps, and is avoided until it is stable", connectPoint(port));
       publish(port);
     }
   }
 
+  /** Returns whether a port flaps, and has no link that must stay in use. */
   boolean isDamped(int port) {
-    return damped.contains(port);
+    return damped.contains(port)
+        && view.topology().linksTo(context.dpid()).stream()
+            .filter(link -> link.to().port() == port)
+            .allMatch(this::hasStableDetour);
   }
 
-  /** Returns whether either end of a link into this switch is damped. */
+  /** Returns whether a link into this switch flaps, and the network can do without it. */
   boolean isDamped(Link link) {
-    return isDamped(link.to().port())
-        || PortAlarm.at(PortAlarm.Kind.DAMPED, link.from(), view, context.clock().millis())
-            .isPresent();
+    return flaps(link) && hasStableDetour(link);
+  }
+
+  /** Other links that flap are no detour, or two of them would displace each other in turn. */
+  private boolean hasStableDetour(Link link) {
+    Topology topology = view.topology();
+    Traverser<DatapathId> overStableLinks =
+        Traverser.forGraph(
+            dpid ->
+                topology.linksFrom(dpid).stream()
+                    .filter(other -> !flaps(other))
+                    .map(other -> other.to().dpid())
+                    .filter(topology.connected()::contains)
+                    .toList());
+    return Iterables.contains(overStableLinks.breadthFirst(link.from().dpid()), link.to().dpid());
+  }
+
+  private boolean flaps(Link link) {
+    return flaps(link.from()) || flaps(link.to());
+  }
+
+  private boolean flaps(ConnectPoint port) {
+    return port.dpid().equals(context.dpid())
+        ? damped.contains(port.port())
+        : PortAlarm.at(PortAlarm.Kind.DAMPED, port, view, context.clock().millis()).isPresent();
   }
 
   /** Ends a probe round, and retries the writes that have failed. */
@@ -98,13 +129,14 @@ final class FlapDamping {
     damped.forEach(this::publish);
     PortAlarm.stored(view)
         .filter(each -> each.port().dpid().equals(context.dpid()))
-        .filter(each -> each.kind() == PortAlarm.Kind.DAMPED && !isDamped(each.port().port()))
+        .filter(
+            each -> each.kind() == PortAlarm.Kind.DAMPED && !damped.contains(each.port().port()))
         .forEach(each -> write(each.remove(view)));
   }
 
   private void publish(int port) {
     String message =
-        "the port or its link flaps, and is not used until it is stable. Check the cable";
+        "the port or its link flaps, and is avoided until it is stable. Check the cable";
     PortAlarm.raise(
             PortAlarm.Kind.DAMPED, connectPoint(port), message, view, context.clock().millis())
         .ifPresent(this::write);

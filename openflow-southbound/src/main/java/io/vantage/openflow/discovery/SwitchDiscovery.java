@@ -363,25 +363,17 @@ public final class SwitchDiscovery {
     if (mode == Mode.OWNER
         && discovery.isDirect(port)
         && Integer.bitCount(++up.roundsWithCable) == 1) {
+      Probe probe = new Probe(port, Probe.Kind.DIRECT, context.clock().millis());
       discovery
           .codec()
-          .map(
-              codec ->
-                  codec.packetOut(
-                      new Probe(port, Probe.Kind.DIRECT, context.clock().millis()),
-                      up.port.mac(),
-                      port.port()))
-          .ifPresent(
-              small ->
-                  context
-                      .channel()
-                      .send(
-                          new SwitchMessage.PacketOut(
-                              small.bufferId(),
-                              small.inPort(),
-                              small.actions(),
-                              Arrays.copyOf(small.data(), LARGE_PROBE_BYTES))));
+          .map(codec -> padded(codec.packetOut(probe, up.port.mac(), port.port())))
+          .ifPresent(context.channel()::send);
     }
+  }
+
+  private static SwitchMessage padded(SwitchMessage.PacketOut probe) {
+    byte[] frame = Arrays.copyOf(probe.data(), LARGE_PROBE_BYTES);
+    return new SwitchMessage.PacketOut(probe.bufferId(), probe.inPort(), probe.actions(), frame);
   }
 
   private List<Probe.Kind> periodicKinds(UpPort up) {

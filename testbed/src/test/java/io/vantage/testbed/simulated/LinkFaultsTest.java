@@ -279,6 +279,37 @@ class LinkFaultsTest {
     within(SECOND, () -> isSettled(sw.at(1)) && isSettled(switches.get(1).at(2)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldUseAFlappingLinkUntilThereIsAStableDetour(boolean detourFlaps) {
+    start(4, 2, 1);
+    FaultySwitch sw = switches.get(0);
+    FaultySwitch detour = switches.get(2);
+    for (int i = 1; i <= 8; i++) {
+      sw.setPort(1, false);
+      detour.setPort(1, false);
+      pause(200, 300);
+      sw.setPort(1, true);
+      detour.setPort(1, detourFlaps);
+      pause(1400, 1500);
+      assertThat(everywhere(view -> links(view) == (detourFlaps ? 8 : 6)))
+          .as("flap %d", i)
+          .isTrue();
+      assertThat(isSettled(sw.at(1))).as("flap %d", i).isTrue();
+    }
+    assertThat(everywhere(view -> damped(view).contains(sw.at(1)))).isTrue();
+
+    detour.setPort(1, true);
+    for (int i = 1; i <= 5; i++) {
+      sw.setPort(1, false);
+      pause(200, 300);
+      sw.setPort(1, true);
+      pause(700, 800);
+    }
+    assertThat(everywhere(view -> links(view) == 6 && !view.topology().hasLinkFrom(sw.at(1))))
+        .isTrue();
+  }
+
   @Test
   void shouldShowWhatTheSwitchesHaveTwoSecondsAfterTwoHundredPortsHaveFlappedForAMinute() {
     start(10, 20, 1);

@@ -41,7 +41,7 @@ public interface AlarmApi {
       value = "GET alarms",
       diagnostic = true,
       notes =
-          "The alarm `damped` marks a port that is not used because it goes up and down"
+          "The alarm `damped` marks a port that is avoided because it goes up and down"
               + " too often.")
   @Description("Lists the active alarms")
   List<AlarmResponse> listAlarms(Optional<DatapathId> dpid);
