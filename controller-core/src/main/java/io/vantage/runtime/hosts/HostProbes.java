@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Probes whether a host is still at its known location and still has its address, with ARP or
@@ -62,6 +63,7 @@ public final class HostProbes {
 
   private static final int MAX_PENDING = 4096;
   private static final int MAX_SEARCHES = 100;
+  private static final int MAX_SEARCHED_VLANS = 16;
   private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(30);
 
   private final ClusterMessaging messaging;
@@ -157,9 +159,16 @@ public final class HostProbes {
         .exceptionally(error -> false);
   }
 
-  /** Asks all hosts without a VLAN tag who has an address. Those that answer are learned. */
+  /**
+   * Asks who has an address, without a tag and in the VLANs of known hosts. Those that answer are
+   * learned.
+   */
   public void search(InetAddress address) {
-    router.broadcast(Frames.whoHas(MacAddress.BROADCAST, address, 0), ConnectPoint.NOWHERE);
+    IntStream.concat(IntStream.of(0), edges.topology().get().hosts().stream().mapToInt(Host::vlan))
+        .distinct()
+        .limit(MAX_SEARCHED_VLANS)
+        .mapToObj(vlan -> Frames.whoHas(MacAddress.BROADCAST, address, vlan))
+        .forEach(frame -> router.broadcast(frame, ConnectPoint.NOWHERE));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
+import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.path.Paths;
 import io.vantage.runtime.Dispatcher;
@@ -247,5 +248,19 @@ class HostLearningTest {
 
   private void learn(MacAddress mac, Set<InetAddress> addresses, int port) {
     hosts.learn(new Host(mac, 0, addresses, new ConnectPoint(dpid, port), 1));
+  }
+
+  @Test
+  void shouldSearchForAHostInTheVlansOfOtherHosts() {
+    InetAddress address = InetAddresses.forString("10.0.0.2");
+    network.apply(
+        new NetworkCommand.UpdateHost(new Host(A, 30, Set.of(), new ConnectPoint(dpid, 1), 0)));
+
+    dispatcher.probes().search(address);
+
+    assertThat(broadcasts)
+        .containsExactly(
+            Frames.whoHas(MacAddress.BROADCAST, address, 0),
+            Frames.whoHas(MacAddress.BROADCAST, address, 30));
   }
 }
