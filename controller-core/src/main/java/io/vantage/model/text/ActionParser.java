@@ -15,6 +15,7 @@ import io.vantage.model.rule.FieldSlice;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -161,7 +162,7 @@ final class ActionParser {
       }
       case "resubmit" -> List.of(resubmit(value));
       case "bundle" -> List.of(bundle(value));
-      case "ct" -> List.of(ConntrackText.parse(value, this::onCommit));
+      case "ct" -> List.of(ConntrackText.parse(value, this::onCommit, this::addressOf));
       case "enqueue" -> {
         List<String> parts =
             split(value.replace(',', ':').replace(":q", ":"), ":", "enqueue:PORT:QUEUE");
@@ -338,5 +339,12 @@ final class ActionParser {
     List<String> parts = Splitter.on(separator).limit(2).trimResults().splitToList(text);
     checkArgument(parts.size() == 2 && !parts.contains(""), "must be %s", form);
     return parts;
+  }
+
+  /** Returns the address of a named host, in the IP version that the rule matches. */
+  private InetAddress addressOf(String host) {
+    Field field =
+        Field.Protocol.IPV6.missingFrom(match.fields()).isEmpty() ? Field.IPV6_DST : Field.IP_DST;
+    return target.values().apply(field, host).address();
   }
 }

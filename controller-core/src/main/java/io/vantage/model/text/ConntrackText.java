@@ -36,14 +36,21 @@ final class ConntrackText {
    */
   private static final Pattern WITH_PORTS = Pattern.compile("([^:]+|.+]):(\\d+(?:-\\d+)?)");
 
+  /** An IPv4 address begins with a digit, and an IPv6 address has a colon. */
+  private static final Pattern HOST_NAME = Pattern.compile("\\p{Alpha}[^:]*");
+
   private ConntrackText() {}
 
   /**
    * Parses the text between the parentheses.
    *
    * @param actionParser parses the actions of {@code exec}
+   * @param hosts returns the address for the name of a host
    */
-  static Action.Conntrack parse(String text, Function<String, List<Action>> actionParser) {
+  static Action.Conntrack parse(
+      String text,
+      Function<String, List<Action>> actionParser,
+      Function<String, InetAddress> hosts) {
     Map<String, Clause> options =
         options(text, List.of("commit", "force", "zone", "table", "nat", "exec"));
     Function<String, Optional<Clause>> option = name -> Optional.ofNullable(options.get(name));
@@ -55,7 +62,7 @@ final class ConntrackText {
         options.containsKey("force"),
         option.apply("zone").map(zone -> zone.number(0xffff)).orElse(0),
         option.apply("table").stream().mapToInt(table -> table.number(254)).findAny(),
-        option.apply("nat").map(nat -> nat(nat.value())),
+        option.apply("nat").map(nat -> nat(nat.value(), hosts)),
         option.apply("exec").map(Clause::value).map(actionParser).orElse(List.of()));
   }
 
@@ -72,7 +79,7 @@ final class ConntrackText {
     return options;
   }
 
-  private static Nat nat(String text) {
+  private static Nat nat(String text, Function<String, InetAddress> hosts) {
     Map<String, Clause> options =
         options(text, List.of("src", "dst", "persistent", "hash", "random"));
     checkArgument(
@@ -87,9 +94,12 @@ final class ConntrackText {
             : options.getOrDefault("src", options.get("dst")).value();
     Matcher withPorts = WITH_PORTS.matcher(range);
     boolean hasPorts = withPorts.matches();
+    String addresses = hasPorts ? withPorts.group(1) : range;
     return new Nat(
         direction,
-        ends(hasPorts ? withPorts.group(1) : range).map(ConntrackText::address).toList(),
+        HOST_NAME.matcher(addresses).matches()
+            ? List.of(hosts.apply(addresses))
+            : ends(addresses).map(ConntrackText::address).toList(),
         ends(hasPorts ? withPorts.group(2) : "")
             .map(port -> (int) Field.number(port, 0xffff))
             .toList(),

@@ -149,6 +149,16 @@ class NameCommandsTest {
   }
 
   @Test
+  void shouldAcceptHostsInNat() {
+    addWeb("10.0.0.7", "fd00::7");
+
+    run("flow add 1 tcp,actions=ct(commit,nat(dst=web:80))");
+    run("flow add 1 ipv6,actions=ct(commit,nat(src=web))");
+
+    assertThat(run("flow list").out()).contains("nat(dst=10.0.0.7:80)", "nat(src=[fd00::7])");
+  }
+
+  @Test
   void shouldAcceptHostsInRulesAndRoutes() {
     addWeb("10.0.0.7", "fd00::7", "fe80::7");
 
