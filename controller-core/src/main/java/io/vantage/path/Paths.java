@@ -2,7 +2,6 @@ package io.vantage.path;
 
 import com.google.common.base.Suppliers;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.network.topology.Topology;
 import java.util.Comparator;
@@ -67,14 +66,6 @@ public final class Paths {
     return portsOnSameLan(location).stream()
         .flatMap(from -> toHost(from, other).stream())
         .min(Comparator.comparingInt(path -> path.links().size()));
-  }
-
-  /**
-   * Returns whether there is a path between two switches, so that their hosts share a broadcast
-   * domain.
-   */
-  public boolean areJoined(DatapathId one, DatapathId other) {
-    return topology.get().areJoined(one, other);
   }
 
   /** Returns whether no link starts or ends at the port. */

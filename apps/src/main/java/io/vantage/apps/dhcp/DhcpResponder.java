@@ -18,6 +18,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.network.NetworkView;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
@@ -271,9 +272,10 @@ final class DhcpResponder {
 
   /** Returns whether another host of the client's broadcast domain is known to have an address. */
   private boolean isUsed(long address, Request request) {
-    return context.network().topology().hostsWith(Ipv4.of(address)).stream()
+    Topology topology = context.network().topology();
+    return topology.hostsWith(Ipv4.of(address)).stream()
         .filter(host -> host.vlan() == request.frame().vlan())
-        .filter(host -> context.paths().areJoined(host.location().dpid(), request.port().dpid()))
+        .filter(host -> topology.areJoined(host.location().dpid(), request.port().dpid()))
         .anyMatch(host -> !host.mac().equals(request.message().hardware()));
   }
 

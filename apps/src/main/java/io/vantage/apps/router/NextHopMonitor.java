@@ -130,7 +130,7 @@ public final class NextHopMonitor {
     Topology topology = context.network().topology();
     Set<DatapathId> apart =
         topology.connected().stream()
-            .filter(other -> !context.paths().areJoined(dpid, other))
+            .filter(other -> !topology.areJoined(dpid, other))
             .collect(Collectors.toSet());
     long hostsApart =
         apart.isEmpty()

@@ -180,7 +180,7 @@ public final class Neighbours {
             .filter(host -> host.vlan() == vlan)
             .filter(host -> !host.location().equals(requester))
             .filter(host -> isReachable(host, topology, context.paths()))
-            .filter(host -> context.paths().areJoined(requester.dpid(), host.location().dpid()))
+            .filter(host -> topology.areJoined(requester.dpid(), host.location().dpid()))
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }

@@ -323,8 +323,8 @@ final class TracedSwitch implements Pipeline.Tables {
                                 && topology.hostsAt(port).isEmpty())
                     .filter(
                         port ->
-                            paths.areJoined(one, port.dpid())
-                                || paths.areJoined(other, port.dpid()))
+                            topology.areJoined(one, port.dpid())
+                                || topology.areJoined(other, port.dpid()))
                     .map(port -> "port " + port + " is down"),
                 PortAlarm.damped(tracer.view, System.currentTimeMillis()).stream()
                     .map(damped -> "port " + damped.port() + " flaps"))

@@ -287,7 +287,7 @@ public final class PacketRouter {
 
   private boolean isInBroadcastDomain(Broadcast broadcast, DatapathId dpid) {
     return broadcast.port().equals(ConnectPoint.NOWHERE)
-        || edges.paths().areJoined(broadcast.dpid(), dpid);
+        || edges.topology().get().areJoined(broadcast.dpid(), dpid);
   }
 
   private void sendOutOfEdgePorts(SwitchHandle handle, Broadcast broadcast) {
