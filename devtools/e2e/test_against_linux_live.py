@@ -16,8 +16,8 @@ from typing import Any
 
 import pytest
 from harness import await_convergence, eventually, vantage
+from live_network import SEEDS, network
 from random_site import FAMILIES, HOSTS, Probe, Site
-from test_forwarding_live import SEEDS, network
 
 # isort: split
 from mininet.topo import Topo

@@ -21,7 +21,7 @@ from vantage_sdn.rest import Replicas
 
 # isort: split
 from frames import Frames
-from test_forwarding_live import network
+from live_network import network
 from topologies import topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=3, apps=["forwarding", "intents"])]

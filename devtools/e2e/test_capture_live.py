@@ -10,7 +10,7 @@ import pytest
 from harness import LAUNCHER, Program, await_convergence, eventually, kill_replica, openvswitch, vantage
 
 # isort: split
-from test_forwarding_live import network
+from live_network import network
 from topologies import topology
 
 pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=3)]

@@ -19,7 +19,7 @@ from harness import LAUNCHER, REPLICAS, await_discovery, eventually, kill_replic
 
 # isort: split
 from frames import BROADCAST, Frames
-from test_forwarding_live import await_rules_for_hosts, network, ofctl
+from live_network import await_rules_for_hosts, network, ofctl
 from test_router_live import HOSTS, SUBNETS, Ring, await_rules, configure, configure_hosts
 
 pytestmark = [pytest.mark.slow, pytest.mark.kernel, pytest.mark.cluster(replicas=3)]

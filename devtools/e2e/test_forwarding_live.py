@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import os
 import random
 import re
 import socket
@@ -24,82 +23,30 @@ from harness import (
     LAUNCHER,
     LiveTest,
     await_convergence,
-    await_discovery,
-    await_paths,
     eventually,
     kill_replica,
     openvswitch,
     vantage,
 )
+from live_network import (
+    NEVER_DROPPED,
+    SEEDS,
+    await_addresses,
+    await_broadcasts,
+    await_rules_for_hosts,
+    network,
+    ofctl,
+)
 from shared_cluster import forget_network
 
 # isort: split
-import cluster
-from emulation import Emulation
 from frames import BROADCAST, KINDS, MULTICAST, Frames
 from mininet.topo import Topo
 from namespaces import socket_in
-from network import links_between
 from topologies import topology
 
-SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(",")]
 PORTS = (5001, 5002)
-NEVER_DROPPED = 9
-API = "127.0.0.1"
 SILENT = ("02:00:00:00:00:99", "10.0.0.99")  # a receiver that never sends
-
-
-def ofctl(*words: str) -> str:
-    """Runs ovs-ofctl."""
-    return subprocess.check_output(["ovs-ofctl", "--no-names", "-O", "OpenFlow13", *words], text=True)
-
-
-@contextlib.contextmanager
-def network(topo: Topo, replicas: int) -> Iterator[Any]:
-    """Starts a network. With replicas, waits until Vantage knows it, and has it forgotten at the end."""
-    addresses = [f"127.0.0.{i}" for i in range(1, replicas + 1)] or ["127.0.0.1:1"]
-    emulation = Emulation(topo, cluster.replicas_at(",".join(addresses)), "OpenFlow13")
-    try:
-        emulation.start()
-        switches = emulation.net.switches
-        await_discovery(addresses[:replicas], len(switches), links_between(switches))
-        yield emulation.net
-    finally:
-        emulation.close()
-
-
-def await_broadcasts(net: Any, frames: Frames, parts: list[set[str]]) -> None:
-    """Waits until a broadcast of every host reaches its part. Other source addresses keep the hosts unknown."""
-
-    def all_arrive() -> bool:
-        sent = {host.name: frames.send(host, BROADCAST, NEVER_DROPPED, "02" + host.MAC()[2:]) for host in net.hosts}
-        with contextlib.suppress(AssertionError):
-            eventually(lambda: all(part <= {h, *frames.hosts(sent[h])} for part in parts for h in part), "", seconds=2)
-            return True
-        return False
-
-    eventually(all_arrive, "broadcasts arrive")
-
-
-def await_addresses(net: Any, frames: Frames) -> None:
-    """Waits until Vantage knows every IP address. The probes do not ensure that, because they use no ARP."""
-
-    def all_known() -> bool:
-        known = [(address, host["mac"]) for host in vantage("hosts")["hosts"] for address in host["addresses"]]
-        missing = [host for host in net.hosts if (host.IP(), host.MAC()) not in known]
-        for host in missing:
-            frames.announce(host)
-        return not missing
-
-    eventually(all_known, "the addresses of all hosts")
-
-
-def await_rules_for_hosts(net: Any) -> None:
-    """Waits until every switch has a rule towards every host, and all of them lead there."""
-    for switch, host in itertools.product(net.switches, net.hosts):
-        dump = ("--no-stats", "dump-flows", switch.name, f"table=7,dl_dst={host.MAC()}")
-        eventually(lambda words=dump: bool(ofctl(*words)), f"a rule towards {host} on {switch}", 60)
-    await_paths([host.IP() for host in net.hosts[1:]])
 
 
 def move_hosts(net: Any, frames: Frames, forest: Forest) -> None:

@@ -7,7 +7,7 @@ import statistics
 
 import pytest
 from harness import eventually
-from test_forwarding_live import network
+from live_network import network
 from test_router_live import SECONDS, Client, command
 
 # isort: split

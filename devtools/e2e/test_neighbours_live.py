@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from harness import LAUNCHER, LiveTest, await_convergence, eventually, kill_replica, vantage
-from test_forwarding_live import NEVER_DROPPED, await_broadcasts, network
+from live_network import NEVER_DROPPED, await_broadcasts, network
 
 # isort: split
 from frames import BROADCAST, Frames

@@ -12,7 +12,7 @@ from harness import LAUNCHER, await_convergence, eventually, kill_replica, vanta
 
 # isort: split
 from frames import BROADCAST, MULTICAST, Frames
-from test_forwarding_live import await_rules_for_hosts, network, ofctl
+from live_network import await_rules_for_hosts, network, ofctl
 from test_router_live import HOSTS, SUBNETS, Ring, configure, configure_hosts
 from topologies import topology
 

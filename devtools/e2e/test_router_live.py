@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 from harness import HOME, LAUNCHER, await_convergence, eventually, kill_replica
-from test_forwarding_live import network, ofctl
+from live_network import network, ofctl
 
 # isort: split
 from mininet.topo import Topo

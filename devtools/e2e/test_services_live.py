@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from harness import await_convergence, eventually, vantage
-from test_forwarding_live import network, ofctl
+from live_network import network, ofctl
 
 # isort: split
 from mininet.topo import SingleSwitchTopo

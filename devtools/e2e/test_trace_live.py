@@ -11,8 +11,8 @@ from typing import Any
 import cluster
 import pytest
 from harness import LAUNCHER, await_convergence, await_discovery, eventually, vantage
+from live_network import API, network
 from mininet.topo import Topo
-from test_forwarding_live import API, network
 
 pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=1, apps=["forwarding", "acl"], scope="module")]
 
