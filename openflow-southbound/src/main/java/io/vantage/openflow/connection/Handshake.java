@@ -8,6 +8,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.Port;
@@ -111,8 +113,15 @@ final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {
     if (version.isPresent()) {
       negotiated(version.get());
     } else {
-      var unused =
-          new Deadline(context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
+      // With TLS, the switch cannot send its hello before that handshake is over.
+      SslHandler tls = context.pipeline().get(SslHandler.class);
+      Future<?> isOpen = tls == null ? context.newSucceededFuture() : tls.handshakeFuture();
+      isOpen.addListener(
+          open -> {
+            var unused =
+                new Deadline(
+                    context.executor(), HELLO_DELAY, () -> sendHello(OpenFlowVersion.OF_1_3));
+          });
     }
     super.channelActive(context);
   }

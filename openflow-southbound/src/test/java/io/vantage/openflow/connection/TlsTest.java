@@ -93,4 +93,15 @@ class TlsTest extends ServerTest {
     }
     Awaitility.await().until(() -> log.lines().stream().anyMatch(line -> line.startsWith("WARN")));
   }
+
+  @Test
+  void shouldOfferOpenFlow14AfterASlowTlsHandshake() throws Exception {
+    try (RawSwitch peer = new RawSwitch(client.getSocketFactory().createSocket(), address())) {
+      // The client begins its TLS handshake with the first message.
+      Awaitility.await().during(Duration.ofMillis(700)).until(listener.events::isEmpty);
+      peer.send(5, 0, 1, "0001000800000020");
+
+      assertThat(peer.read(0).version()).isEqualTo(5);
+    }
+  }
 }
