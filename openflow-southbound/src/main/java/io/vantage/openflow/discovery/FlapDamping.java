@@ -78,7 +78,7 @@ final class FlapDamping {
     }
     boolean flaps = rounds.size() == FLAP_THRESHOLD && round - rounds.getFirst() <= WINDOW_ROUNDS;
     if (flaps && damped.add(port)) {
-      LOG.warn("Port {} flaps, and is avoided until it is stable", connectPoint(port));
+      LOG.warn("Port {} flaps", connectPoint(port));
       publish(port);
     }
   }
@@ -136,7 +136,7 @@ final class FlapDamping {
 
   private void publish(int port) {
     String message =
-        "the port or its link flaps, and is avoided until it is stable. Check the cable";
+        "the port or its link flaps. Until it is stable, it is used only if no other link can replace it. Check the cable";
     PortAlarm.raise(
             PortAlarm.Kind.DAMPED, connectPoint(port), message, view, context.clock().millis())
         .ifPresent(this::write);
