@@ -4,6 +4,8 @@ import com.google.common.collect.EvictingQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vantage.model.DatapathId;
+import io.vantage.model.packet.EthernetHeader;
+import io.vantage.model.packet.Frames;
 import io.vantage.openflow.discovery.SwitchDiscovery;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Events;
@@ -14,9 +16,9 @@ import io.vantage.southbound.SwitchMessage;
 import java.util.Queue;
 
 /**
- * Recognises what Vantage exchanges with a switch even in an idle network: echoes, link probes, and
- * readings of tables and counters. It must see the messages of one connection in order. Not
- * thread-safe.
+ * Recognises what Vantage exchanges with a switch even in an idle network: echoes, probes for links
+ * and hosts, and readings of tables and counters. It must see the messages of one connection in
+ * order. Not thread-safe.
  */
 final class RoutineMessages {
   private static final DatapathId ANY_SWITCH = new DatapathId(0);
@@ -52,11 +54,9 @@ final class RoutineMessages {
     try {
       return switch (type) {
         case MessageType.ECHO_REQUEST, MessageType.ECHO_REPLY -> true;
-        case MessageType.PACKET_IN ->
-            SwitchDiscovery.isProbe(Events.packetIn(message, ANY_SWITCH).data());
+        case MessageType.PACKET_IN -> isProbe(Events.packetIn(message, ANY_SWITCH).data());
         case MessageType.PACKET_OUT ->
-            SwitchDiscovery.isProbe(
-                ((SwitchMessage.PacketOut) Commands.read(message, ANY_SWITCH)).data());
+            isProbe(((SwitchMessage.PacketOut) Commands.read(message, ANY_SWITCH)).data());
         case MessageType.MULTIPART_REQUEST, MessageType.MULTIPART_REPLY ->
             MultipartType.of(message) != MultipartType.DESCRIPTION.number()
                 && MultipartType.of(message) != MultipartType.PORTS.number();
@@ -70,5 +70,12 @@ final class RoutineMessages {
     } catch (RuntimeException unreadable) {
       return false;
     }
+  }
+
+  private static boolean isProbe(byte[] frame) {
+    long prober = Frames.CONTROLLER.value();
+    return SwitchDiscovery.isProbe(frame)
+        || EthernetHeader.src(frame) == prober
+        || EthernetHeader.dst(frame) == prober;
   }
 }

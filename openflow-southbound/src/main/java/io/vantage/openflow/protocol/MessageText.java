@@ -1,6 +1,7 @@
 package io.vantage.openflow.protocol;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -11,14 +12,17 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.packet.FrameText;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Group;
+import io.vantage.model.rule.Meter;
 import io.vantage.model.text.ActionText;
 import io.vantage.model.text.RuleText;
+import io.vantage.southbound.SwitchMessage;
 import io.vantage.southbound.SwitchMessage.FlowMod;
 import io.vantage.southbound.SwitchMessage.GroupMod;
 import io.vantage.southbound.SwitchMessage.MeterMod;
 import io.vantage.southbound.SwitchMessage.PacketOut;
-import io.vantage.southbound.SwitchMessage.PortMod;
 import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * Describes OpenFlow messages for people, each in one line. Rules have the syntax of {@code
@@ -49,6 +53,15 @@ public final class MessageText {
   private static final List<String> BUNDLE_STEPS =
       words("open opened close closed commit committed discard discarded");
 
+  private static final List<String> PORT_FLAGS =
+      words("port_down no_stp no_recv no_recv_stp no_flood no_fwd no_packet_in");
+
+  private static final int ALL_GROUPS = 0xffff_fffc;
+  private static final int ALL_METERS = -1;
+  private static final int ANY_GROUP = -1;
+  private static final int COOKIE_MASK_INDEX = 16;
+  private static final int OUT_PORT_INDEX = 36;
+  private static final int OUT_PORT_INDEX_10 = 68;
   private static final int FLOW_COMMAND_INDEX_10 = 57;
   private static final int FLOW_TABLE_INDEX = 24;
   private static final byte ALL_TABLES = -1;
@@ -112,7 +125,7 @@ public final class MessageText {
       case MessageType.PACKET_OUT -> text((PacketOut) Commands.read(message, dpid));
       case MessageType.GROUP_MOD -> text((GroupMod) Commands.read(message, dpid));
       case MessageType.METER_MOD -> text((MeterMod) Commands.read(message, dpid));
-      case MessageType.PORT_MOD -> text((PortMod) Commands.read(message, dpid));
+      case MessageType.PORT_MOD -> portMod(message);
       case MessageType.MULTIPART_REQUEST -> name(MULTIPART_TYPES, MultipartType.of(message));
       case MessageType.MULTIPART_REPLY ->
           name(MULTIPART_TYPES, MultipartType.of(message))
@@ -142,8 +155,26 @@ public final class MessageText {
       addition.setByte(FLOW_TABLE_INDEX, 0);
     }
     FlowRule rule = ((FlowMod) Commands.read(addition.setByte(commandIndex, 0), dpid)).rule();
-    String text = command.startsWith("DELETE") ? withoutActions(rule) : RuleText.text(rule);
+    String text =
+        command.startsWith("DELETE")
+            ? withoutActions(rule) + deletionFilters(message)
+            : RuleText.text(rule);
     return command + " " + (inAllTables ? text.replace("table=0", "table=all") : text);
+  }
+
+  /** Returns what limits a deletion besides its match (OpenFlow 1.3, section 6.4). */
+  private static String deletionFilters(ByteBuf message) {
+    ByteBuf in = message.slice();
+    boolean v10 = MessageType.isVersion10(in);
+    int port =
+        v10
+            ? PortNumbers10.fromWire(in.getUnsignedShort(OUT_PORT_INDEX_10))
+            : in.getInt(OUT_PORT_INDEX);
+    int group = v10 ? ANY_GROUP : in.getInt(OUT_PORT_INDEX + Integer.BYTES);
+    long mask = v10 ? 0 : in.getLong(COOKIE_MASK_INDEX);
+    return (mask == 0 ? "" : ",cookie_mask=0x" + Long.toHexString(mask))
+        + (port == PortNumbers.ANY ? "" : ",out_port=" + PortNumbers.text(port))
+        + (group == ANY_GROUP ? "" : ",out_group=" + Integer.toUnsignedString(group));
   }
 
   private static String withoutActions(FlowRule rule) {
@@ -179,34 +210,55 @@ public final class MessageText {
     return "port %s (%s) is %s"
         .formatted(
             PortNumbers.text(status.port().number()),
-            status.port().name(),
+            CharMatcher.javaIsoControl().replaceFrom(status.port().name(), '?'),
             status.removed() ? "deleted" : state);
   }
 
   private static String text(GroupMod mod) {
-    StringBuilder text =
-        new StringBuilder(
-            mod.command()
-                + " group_id="
-                + Integer.toUnsignedString(mod.group().id())
-                + ",type="
-                + Ascii.toLowerCase(mod.group().type().name()));
-    mod.group()
-        .buckets()
-        .forEach(bucket -> text.append(",bucket=").append(ActionText.text(bucket.actions())));
+    Group group = mod.group();
+    StringJoiner text = new StringJoiner(",", mod.command() + " ", "");
+    text.add("group_id=" + id(group.id(), ALL_GROUPS));
+    if (mod.command() != SwitchMessage.Command.DELETE) {
+      text.add("type=" + Ascii.toLowerCase(group.type().name()));
+    }
+    for (Group.Bucket bucket : group.buckets()) {
+      String condition =
+          switch (group.type()) {
+            case SELECT -> "weight:" + bucket.weight() + ",";
+            case FAST_FAILOVER -> "watch_port:" + PortNumbers.text(bucket.watchPort()) + ",";
+            default -> "";
+          };
+      text.add("bucket=" + condition + ActionText.text(bucket.actions()));
+    }
     return text.toString();
   }
 
   private static String text(MeterMod mod) {
-    return "%s meter=%s,rate=%d %s"
-        .formatted(
-            mod.command(),
-            Integer.toUnsignedString(mod.meter().id()),
-            mod.meter().rate(),
-            Ascii.toLowerCase(mod.meter().unit().name()));
+    Meter meter = mod.meter();
+    String rate = ",rate=" + meter.rate() + " " + Ascii.toLowerCase(meter.unit().name());
+    return mod.command()
+        + " meter="
+        + id(meter.id(), ALL_METERS)
+        + (mod.command() == SwitchMessage.Command.DELETE ? "" : rate);
   }
 
-  private static String text(PortMod mod) {
-    return (mod.enabled() ? "enable" : "disable") + " port " + PortNumbers.text(mod.port());
+  private static String id(int id, int wildcard) {
+    return id == wildcard ? "all" : Integer.toUnsignedString(id);
+  }
+
+  /** Lists the flags that a port-mod changes (OpenFlow 1.3, section A.3.4.3). */
+  private static String portMod(ByteBuf message) {
+    ByteBuf in = MessageType.body(message);
+    boolean v10 = MessageType.isVersion10(message);
+    int port = v10 ? PortNumbers10.fromWire(in.readUnsignedShort()) : in.readInt();
+    int config = in.skipBytes(v10 ? 6 : 12).readInt(); // It follows the MAC address and padding.
+    int mask = in.readInt();
+    StringJoiner text = new StringJoiner(" ").add("port " + PortNumbers.text(port));
+    for (int bit = 0; bit < PORT_FLAGS.size(); bit++) {
+      if ((mask >> bit & 1) == 1) {
+        text.add(PORT_FLAGS.get(bit) + "=" + (config >> bit & 1));
+      }
+    }
+    return text.toString();
   }
 }

@@ -13,6 +13,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CapturesTest {
   private static final DatapathId SWITCH = new DatapathId(1);
@@ -109,5 +111,42 @@ class CapturesTest {
     assertThat(captures.read(QUIET, position).messages())
         .map(CapturedMessage::details)
         .containsExactly("8 bytes, malformed", "8 bytes, malformed");
+  }
+
+  @Test
+  void shouldHideTheProbesForHosts() {
+    Optional<Long> position = start(QUIET);
+    String packetOut = "010d001e00000000ffffffffffff0000";
+
+    send(packetOut + "000000000001" + "02564e544748" + "88b5");
+    send(packetOut + "02564e544748" + "000000000001" + "88b5");
+    send(packetOut + "000000000001" + "000000000002" + "88b5");
+
+    assertThat(captures.read(QUIET, position).messages()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          port 2 no_flood=1 | 010f0020 00000000 0002 000000000001 00000010 00000010 0000000000000000
+          port 2 port_down=0 no_fwd=1 | 04100028 00000000 00000002 00000000 000000000001 0000 \
+              00000020 00000021 0000000000000000
+          DELETE group_id=all | 040f0010 00000000 0002 0000 fffffffc
+          DELETE meter=all | 041d0010 00000000 0002 0000 ffffffff
+          ADD group_id=1,type=select,bucket=weight:30,drop | 040f0020 00000000 0000 0100 00000001 \
+              0010 001e ffffffff ffffffff 00000000
+          DELETE table=all,priority=0,out_port=9 | 040e0038 00000000 0000000000000000 \
+              0000000000000000 ff03 000000000000 ffffffff 00000009 ffffffff 00000000 0001000400000000
+          """)
+  void shouldDescribeTheCommandsOfOtherControllers(String expected, String hex) {
+    Optional<Long> position = start(QUIET);
+
+    send(hex.replace(" ", ""));
+
+    assertThat(captures.read(QUIET, position).messages())
+        .map(CapturedMessage::details)
+        .containsExactly(expected);
   }
 }

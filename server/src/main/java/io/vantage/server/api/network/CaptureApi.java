@@ -46,7 +46,7 @@ public interface CaptureApi {
   @Description("Returns the OpenFlow messages since the previous request")
   CaptureResponse readCapture(
       @Description("Only the messages of this switch.") Optional<DatapathId> dpid,
-      @Description("Whether to include echoes, link probes, and readings of tables and counters.")
+      @Description("Whether to include echoes, probes, and readings of tables and counters.")
           @Default("false")
           boolean all,
       @Description("The value of 'next' in the previous response.") Optional<String> after);

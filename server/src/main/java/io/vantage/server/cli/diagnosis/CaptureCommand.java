@@ -56,7 +56,7 @@ public final class CaptureCommand extends LocalCommand {
 
   @Option(
       names = "--all",
-      description = "Includes echoes, link probes, and readings of tables and counters.")
+      description = "Includes echoes, probes, and readings of tables and counters.")
   private boolean all;
 
   @Option(
