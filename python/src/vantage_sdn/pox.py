@@ -19,9 +19,26 @@ def _find_pox(source: str | None) -> Path:
         if (script := Path(folder).expanduser() / "pox.py").is_file():
             return script
     raise ValueError(
-        f"there is no pox.py in {' or '.join(folders)}. Name your checkout with --pox-source, "
+        f"there is no pox.py in {' or '.join(folders)}. Name your checkout with --pox-source before the components, "
         "or get one: git clone https://github.com/noxrepo/pox"
     )
+
+
+def _is_port(text: str) -> bool:
+    return text.isdecimal() and 0 < int(text) < 2**16
+
+
+def _module_name(file: Path, script: Path) -> str:
+    """Returns the name by which POX imports a file. Refuses a name by which it would find another module."""
+    if not file.is_file():
+        raise ValueError(f"there is no file {file}")
+    if "." in file.stem:
+        raise ValueError(f"rename {file}, because the name of a module cannot contain a dot")
+    folders = [script.parent / "pox", script.parent / "ext", script.parent]
+    rivals = [folder / name for folder in folders for name in (file.name, f"{file.stem}/__init__.py")]
+    if rival := next((each for each in rivals if each.exists() and not each.samefile(file)), None):
+        raise ValueError(f"rename {file}, because POX would run {rival} instead")
+    return file.stem
 
 
 def controller(script: Path, words: list[str]) -> Controller:
@@ -36,14 +53,12 @@ def controller(script: Path, words: list[str]) -> Controller:
         component = component if word.startswith("-") else word
         if component == _LISTENER:
             name, _, value = word.partition("=")
-            if name not in (_LISTENER, "--address") and not (name == "--port" and value.isdigit()):
+            if name not in (_LISTENER, "--address") and not (name == "--port" and _is_port(value)):
                 raise ValueError(f"{_LISTENER} takes only --address=ADDRESS and --port=NUMBER here, got {word}")
             listener[name] = value
         elif word == component and word.endswith(".py"):
-            if not Path(word).is_file():
-                raise ValueError(f"there is no file {word}")
             folders.append(str(Path(word).resolve().parent))
-            arguments.append(Path(word).stem)
+            arguments.append(_module_name(Path(word), script))
         else:
             arguments.append(word)
     private_port = free_port()
@@ -74,11 +89,13 @@ def main() -> None:
         help="A checkout of POX (default: $POX_SOURCE, the current folder, ./pox or ~/pox).",
     )
     add_options(parser)
-    options, words = parser.parse_known_args()
-    if not words:
+    # The options after a component are its own, even if they have the same names as ours.
+    parser.add_argument("components", nargs=argparse.REMAINDER, help=argparse.SUPPRESS)
+    options, options_of_pox = parser.parse_known_args()
+    if not options.components:
         parser.error("name a component, for example forwarding.l2_learning")
     try:
-        child = controller(_find_pox(options.pox_source), words)
+        child = controller(_find_pox(options.pox_source), options_of_pox + options.components)
     except ValueError as error:
         parser.error(str(error))
     Supervisor(child, options.url, options.clear).run()
