@@ -31,7 +31,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "completion",
-    description = "Prints a script that completes commands and names in bash and zsh.",
+    description = {
+      "Prints a script that completes commands and names in bash and zsh.",
+      "Put the example into ~/.bashrc or ~/.zshrc, so that the Tab key works in every terminal."
+    },
     footer = "  source <(vantage completion)")
 final class CompletionCommand extends LocalCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -118,7 +121,6 @@ final class CompletionCommand extends LocalCommand {
     }
     return switch (argument.paramLabel()) {
       case "SWITCH" -> "@switch";
-
       case "HOST", "FROM", "TO" -> "@host";
       case "APP", "OWNER" -> "@app";
       default -> "";

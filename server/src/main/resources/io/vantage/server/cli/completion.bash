@@ -9,7 +9,7 @@ _vantage_words() {
 }
 
 _vantage() {
-  local command=vantage option='' url='' arguments=0 index word words current=${COMP_WORDS[COMP_CWORD]}
+  local command=vantage option='' prefix='' url='' arguments=0 index word words current=${COMP_WORDS[COMP_CWORD]}
   for ((index = 1; index < COMP_CWORD; index++)); do
     word=${COMP_WORDS[index]}
     if [[ $word == : ]]; then # Bash splits words at colons and equals signs.
@@ -23,6 +23,12 @@ _vantage() {
     fi
   done
   [[ $current == '=' ]] && current=''
+  if [[ $current == --*=* ]]; then # Zsh does not split words at equals signs.
+    option=${current%%=*} prefix=${current%%=*}= current=${current#*=}
+  fi
+  if [[ $current == *,* ]]; then
+    prefix+=${current%,*}, current=${current##*,}
+  fi
   [[ $COMP_LINE == *' --url'* ]] && url=${COMP_LINE#* --url?}
 
   if [[ $option != '' ]]; then
@@ -33,10 +39,10 @@ _vantage() {
     words=$(_vantage_words "$command #$arguments" || _vantage_words "$command" | sed 's/ -[^ ]*//g')
   fi
   if [[ $words == ' @'* ]]; then
-    words=$("${COMP_WORDS[0]}" completion --names "${words//[ @]/}" ${url:+"--url=${url%% *}"} 2>/dev/null)
+    words=$("${COMP_WORDS[0]/#\~/$HOME}" completion --names "${words//[ @]/}" ${url:+"--url=${url%% *}"} 2>/dev/null)
   fi
   # shellcheck disable=SC2207 # zsh has no mapfile, and the words have no spaces.
-  COMPREPLY=($(compgen -W "$words" -- "$current"))
+  COMPREPLY=($(compgen -P "$prefix" -W "$words" -- "$current"))
 }
 
 if [ -n "${ZSH_VERSION:-}" ]; then

@@ -496,7 +496,7 @@ class CommandLineTest {
           _vantage && echo "${COMPREPLY[*]}"
         }
         try ry; try leader tr; try switch list --min; try flow list ''; try events --switch ''
-        try trace --json h1 ''; try app stop --url r2 ''
+        try trace --json h1 ''; try app stop --url r2 ''; try run --apps=acl,so
         """;
     Process bash =
         new ProcessBuilder("bash", "-c", Run.execute("completion").out() + attempts)
@@ -511,7 +511,8 @@ class CommandLineTest {
             "some-switch",
             "some-switch",
             "some-host",
-            "some-app--url=r2");
+            "some-app--url=r2",
+            "--apps=acl,some-app");
   }
 
   @Test
