@@ -9,12 +9,7 @@ import subprocess
 from collections.abc import Iterator
 from typing import Any
 
-from harness import (
-    await_discovery,
-    await_paths,
-    eventually,
-    vantage,
-)
+from harness import await_discovery, await_paths, eventually, vantage
 
 # isort: split
 import cluster
