@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +61,7 @@ public final class RuleReconciler implements Recomputation {
   private final AppContext context;
   private final boolean isOnLeader;
   private final HostRules hostRules;
+  private final UpgradeGracePeriod gracePeriod;
   private final CoalescingTask reconcileTask;
   private final CoalescingTask retryTask;
   private final CoalescingTask reconcileAllTask;
@@ -114,6 +116,7 @@ public final class RuleReconciler implements Recomputation {
     this.context = context;
     this.isOnLeader = isOnLeader;
     this.hostRules = hostRules;
+    this.gracePeriod = new UpgradeGracePeriod(context);
 
     this.reconcileTask = CoalescingTask.paced(context, Duration.ZERO, this::reconcile);
     this.reconcileAllTask =
@@ -376,10 +379,14 @@ public final class RuleReconciler implements Recomputation {
       }
       return;
     }
+    UnaryOperator<DesiredRules> desired = stored -> current.rules.apply(sw, stored);
+    if (!switches.containsKey(dpid) && gracePeriod.covers(dpid, desired)) {
+      retry(dpid, Optional.empty());
+      return;
+    }
     SwitchRules state = switches.computeIfAbsent(dpid, this::takeOver);
     if (!busy.contains(dpid)) {
-      RuleChanges changes =
-          state.update(context, sw, stored -> current.rules.apply(sw, stored), hostRules);
+      RuleChanges changes = state.update(context, sw, desired, hostRules);
       if (!changes.isEmpty()) {
         await(
             dpid,

@@ -3,13 +3,17 @@ package io.vantage.northbound;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.kit.Fabric;
+import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.model.rule.Purpose;
 import io.vantage.network.FactStore;
+import io.vantage.network.NetworkCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,11 +43,13 @@ class FactsTest {
                 .setDesired(
                     (sw, topology) ->
                         DesiredRules.of(
-                            lanes.all().stream()
-                                .map(lane -> FlowRule.on(sw.id()).priority(lane.number).build())
-                                .toList()));
+                            lanes.all().stream().map(lane -> ruleFor(sw.id(), lane)).toList()));
           });
   private final Fabric fabric = Fabric.cluster(3, () -> List.of(publisher, reader));
+
+  private static FlowRule ruleFor(DatapathId dpid, Lane lane) {
+    return FlowRule.on(dpid).priority(lane.number).purpose(Purpose.internal("a lane")).build();
+  }
 
   private static App app(String name, Consumer<AppContext> start) {
     return new App() {
@@ -101,5 +107,25 @@ class FactsTest {
     fabric.rest();
 
     assertThat(FactStore.read(fabric.network().view(), Lane.class)).containsOnlyKeys(new Lane(7));
+  }
+
+  @Test
+  void shouldKeepTheRulesOfOldDataUntilAllFactsCanBeThere() {
+    fabric.addSwitch(1, 1);
+    publish(7, 7);
+    DatapathId dpid = new DatapathId(1);
+    List<FlowRule> old =
+        Stream.of(7, 8, 9)
+            .map(lane -> FlowRule.on(dpid).priority(lane).owner("reader").build())
+            .toList();
+    fabric.network().apply(new NetworkCommand.AddFlows(dpid, old));
+
+    fabric.killLeader(); // The next leader finds the rules, as an upgraded replica would.
+    fabric.advance(Duration.ofSeconds(5));
+    assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(7, 8, 9);
+
+    fabric.configure(publisher, new Settings(7, 8));
+    fabric.advance(Duration.ofSeconds(6));
+    assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(7, 8);
   }
 }
