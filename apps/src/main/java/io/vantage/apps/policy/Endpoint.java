@@ -2,6 +2,7 @@ package io.vantage.apps.policy;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
 import io.vantage.model.MacAddress;
@@ -132,7 +133,12 @@ public record Endpoint(Optional<IpPrefix> prefix, Optional<MacAddress> mac, bool
         hosts(namedHosts.topology()).stream()
             .filter(host -> mac.isPresent() || namedHosts.macs(this).contains(host.mac()))
             .toList();
-    Optional<MacAddress> gateway = namedHosts.gatewayMac();
+    // A denied receiver must be protected before a gateway is known, because the rules of a new
+    // router may arrive first. A sender still has its own MAC address at the first switch.
+    Optional<MacAddress> gateway =
+        strict || eth == Field.ETH_SRC
+            ? namedHosts.gatewayMac()
+            : Optional.of(VirtualAddress.SHARED_MAC);
     if (!hosts.isEmpty() && gateway.isPresent()) {
       // In another subnet, the router's MAC address stands in for that of the host.
       otherAddresses(hosts, v4)

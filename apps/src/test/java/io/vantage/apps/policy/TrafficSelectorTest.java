@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.vantage.apps.facts.VirtualAddress;
 import io.vantage.apps.support.SettingLine;
 import io.vantage.kit.Fabric;
 import io.vantage.model.Host;
@@ -64,7 +65,8 @@ class TrafficSelectorTest {
               text ->
                   text.replace("eth_type=0x0800", "v4")
                       .replace("eth_type=0x86dd", "v6")
-                      .replace("00:00:00:00:00:01", "M"))
+                      .replace("00:00:00:00:00:01", "M")
+                      .replace(VirtualAddress.SHARED_MAC.toString(), "R"))
           .toList();
     }
   }
@@ -79,10 +81,10 @@ class TrafficSelectorTest {
         "proto=icmpv6           | v6 ip_proto=58",
         "src=::/0               | v6",
         "src=10.0.0.1           | v4 ip_src=10.0.0.1; eth_src=M v4; eth_src=M v6",
-        "dst=fd00::1            | eth_dst=M v4; v6 ipv6_dst=fd00::1; eth_dst=M v6",
+        "dst=fd00::1            | eth_dst=R v4 ip_dst=10.0.0.1; eth_dst=R v4 ip_dst=10.0.0.11; eth_dst=M v4; v6 ipv6_dst=fd00::1; eth_dst=M v6",
         "dst=10.0.0.1/32        | v4 ip_dst=10.0.0.1",
         "ip=10.0.0.1            | v4 ip_src=10.0.0.1; v4 ip_dst=10.0.0.1",
-        "host=00:00:00:00:00:01 | eth_src=M v4; eth_src=M v6; eth_dst=M v4; eth_dst=M v6"
+        "host=00:00:00:00:00:01 | eth_src=M v4; eth_src=M v6; eth_dst=R v4 ip_dst=10.0.0.1; eth_dst=R v4 ip_dst=10.0.0.11; eth_dst=M v4; eth_dst=R v6 ipv6_dst=fd00::1; eth_dst=M v6"
       })
   void shouldMatchAllAddressesOfAHostUnlessAPrefixIsGiven(String line, String expected) {
     assertThat(String.join("; ", matches(line, false))).isEqualTo(expected);
