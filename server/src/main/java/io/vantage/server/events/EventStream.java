@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the HTTP response for one subscriber. Writes never block, because the stream writes only
  * when Jetty signals that it can accept more data. A stream therefore needs no thread of its own,
- * and at most one chunk is buffered for a subscriber that does not read. The connection's idle
- * timeout of 30 s ends a stalled write.
+ * and at most one chunk is buffered for a subscriber that does not read. A stalled write ends after
+ * {@link Subscribers.Limits#stall}.
  *
  * <p>{@link #advance} runs on the single thread that serves all streams. The callbacks run on
  * Jetty's threads. The other methods are thread-safe.

@@ -51,10 +51,16 @@ public final class Subscribers implements AutoCloseable {
    *     less than {@link RecentEvents#MAX_EVENTS_PER_PARTITION}, so that the subscriber can
    *     reconnect without a gap.
    * @param heartbeat the maximum time between two writes
+   * @param stall the time after which a subscriber that accepts no data at all is disconnected. It
+   *     gets no overrun event, because nothing can be written to it. It must exceed the heartbeat.
    */
-  public record Limits(int subscribers, int behind, Duration heartbeat) {
+  public record Limits(int subscribers, int behind, Duration heartbeat, Duration stall) {
     public static final Limits DEFAULTS =
-        new Limits(64, RecentEvents.MAX_EVENTS_PER_PARTITION * 4 / 5, Duration.ofSeconds(15));
+        new Limits(
+            64,
+            RecentEvents.MAX_EVENTS_PER_PARTITION * 4 / 5,
+            Duration.ofSeconds(15),
+            Duration.ofSeconds(30));
   }
 
   private final RecentEvents recent;
@@ -157,6 +163,7 @@ public final class Subscribers implements AutoCloseable {
           streams.remove(stream);
         });
     HttpServer.beginEventStream(context);
+    HttpServer.setIdleTimeout(context, limits.stall());
     out.setWriteListener(stream);
     return stream.end;
   }

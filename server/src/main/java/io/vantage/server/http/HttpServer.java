@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,6 +217,11 @@ public final class HttpServer implements AutoCloseable {
     context.contentType(Route.EVENT_STREAM);
     context.header("Cache-Control", "no-store");
     context.header("X-Accel-Buffering", "no");
+  }
+
+  /** Sets the time after which the connection of a request is closed if no data passes. */
+  public static void setIdleTimeout(Context context, Duration timeout) {
+    DirectConnector.clientOf(context).setIdleTimeout(timeout.toMillis());
   }
 
   /** Responds to a failed request with a problem document. */

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static io.vantage.Timeouts.TIMEOUT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -37,8 +38,7 @@ class EventLimitsTest {
 
   private static final int PART = 50;
 
-  private final TestApi api =
-      new TestApi(KEPT, new Subscribers.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200)));
+  private final TestApi api = apiWithStallLimit(TIMEOUT);
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach
@@ -71,21 +71,12 @@ class EventLimitsTest {
   void shouldSendAwayWhoDoesNotReadAndKeepTheOthersGoing() throws IOException {
     EventTap reader = EventTap.open(api.url(), "?partition=p1", "");
     taps.add(reader);
-    try (Socket lazy = new Socket()) {
-      lazy.setReceiveBufferSize(4_096);
-      lazy.setSoTimeout(TIMEOUT_MILLIS);
-      URI url = URI.create(api.url());
-      lazy.connect(new InetSocketAddress(url.getHost(), url.getPort()));
-      String request =
-          "GET /api/v1/events?partition=p1 HTTP/1.0\r\nAuthorization: "
-              + api.authorization()
-              + "\r\n\r\n";
-      lazy.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    try (Socket lazy = subscribeWithoutReading(api)) {
       await().until(() -> api.subscribers() == 2);
 
       int told = 0;
       for (int round = 0; round < ROUNDS; round++) {
-        desire(round);
+        desire(api, round);
         told += ROUND;
         reader.await(told);
       }
@@ -107,8 +98,42 @@ class EventLimitsTest {
     await().until(() -> api.subscribers() == 2);
   }
 
+  @Test
+  @Tag("slow")
+  void shouldFreeThePlaceOfASubscriberThatNeverReadsAgain() throws IOException {
+    try (TestApi impatient = apiWithStallLimit(Duration.ofSeconds(1));
+        Socket lazy = subscribeWithoutReading(impatient)) {
+      assertThat(lazy.getInputStream().readNBytes(12))
+          .asString(StandardCharsets.US_ASCII)
+          .isEqualTo("HTTP/1.1 200");
+
+      IntStream.range(0, ROUNDS).forEach(round -> desire(impatient, round));
+
+      await().until(() -> impatient.subscribers() == 0);
+    }
+  }
+
+  private static TestApi apiWithStallLimit(Duration stall) {
+    return new TestApi(
+        KEPT, new Subscribers.Limits(SUBSCRIBERS, KEPT * 4 / 5, Duration.ofMillis(200), stall));
+  }
+
+  private static Socket subscribeWithoutReading(TestApi api) throws IOException {
+    Socket socket = new Socket();
+    socket.setReceiveBufferSize(4_096);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    URI url = URI.create(api.url());
+    socket.connect(new InetSocketAddress(url.getHost(), url.getPort()));
+    String request =
+        "GET /api/v1/events?partition=p1 HTTP/1.0\r\nAuthorization: "
+            + api.authorization()
+            + "\r\n\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
   /** Adds rules with more event data than a socket buffers. */
-  private void desire(int round) {
+  private static void desire(TestApi api, int round) {
     List<Action> actions =
         IntStream.rangeClosed(1, 150).<Action>mapToObj(port -> new Action.Output(port)).toList();
     List<FlowRule> rules =

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,7 @@ class EventsApiTest {
   private static final int KEPT = 2_000;
 
   private final TestApi api =
-      new TestApi(KEPT, new Subscribers.Limits(1_000, KEPT, Duration.ofMillis(200)));
+      new TestApi(KEPT, new Subscribers.Limits(1_000, KEPT, Duration.ofMillis(200), TIMEOUT));
   private final List<EventTap> taps = new ArrayList<>();
 
   @AfterEach
@@ -101,7 +102,9 @@ class EventsApiTest {
 
   @Test
   void shouldTellAnEventAtOnceThoughItsHeartbeatIsSlow() {
-    try (TestApi slow = new TestApi(KEPT, new Subscribers.Limits(1, KEPT, Duration.ofHours(1)));
+    try (TestApi slow =
+            new TestApi(
+                KEPT, new Subscribers.Limits(1, KEPT, Duration.ofHours(1), Duration.ofHours(2)));
         EventTap tap = EventTap.open(slow.url(), "?types=flow-changed", "")) {
       for (int count = 1; count <= 20; count++) {
         FlowRule rule = FlowRule.on(TestApi.S1).priority(count).build();
