@@ -87,7 +87,7 @@ final class OutgoingTransfers {
             .getOrDefault(partition, current)
             .leader()
             .filter(sick::contains)
-            .map(former -> former + " was sick, so another replica took over")
+            .map(Move::takeoverReason)
             .orElse(knowsAllTransfers ? BY_OTHERS : UNKNOWN);
     if (recordLeader(current, transfer, reason) && transfer.isEmpty()) {
       placement.moved(partition, current.leader().get(), Seer.nowMillis(), Double.NaN);

@@ -20,7 +20,13 @@ public sealed interface Decision {
    */
   record Move(
       PartitionId partition, ReplicaId from, ReplicaId to, double expectedGainMillis, String reason)
-      implements Decision {}
+      implements Decision {
+
+    /** Returns the reason of a takeover from a sick leader, for which no gain is predicted. */
+    public static String takeoverReason(ReplicaId sick) {
+      return sick + " was sick, so another replica took over";
+    }
+  }
 
   /** Transfers leadership for a short time, to measure how well a replica performs as leader. */
   record Explore(PartitionId partition, ReplicaId from, ReplicaId to, String reason)

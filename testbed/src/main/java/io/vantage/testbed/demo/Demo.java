@@ -10,6 +10,7 @@ import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
+import io.vantage.seer.placement.Decision;
 import io.vantage.server.api.apps.AppApi;
 import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.api.cluster.SeerApi;
@@ -242,10 +243,11 @@ final class Demo {
     transcript.say("The response time rose to %.0f ms.", delayed);
 
     transcript.step("SEER reacts by itself");
-    String reason = awaitSeersReason(from, start);
+    DecisionResponse decision = awaitMove(from, start);
+    String explanation = explain(decision);
     int to = leader();
     transcript.say("After %.1f s, SEER moved the leader to %s.", reaction / 1e3, name(to));
-    transcript.say("Its reason, with the times that it predicts: \"%s\".", reason);
+    transcript.say("%s", explanation);
     double moved = timer.measure(MEASUREMENT);
     checkState(moved < delayed, "the response time did not fall, but is %s ms", Math.round(moved));
     long failed = rules.retries() - failedBefore;
@@ -259,7 +261,7 @@ final class Demo {
         region.partition,
         id(from),
         id(to),
-        reason,
+        decision.reason(),
         reaction,
         normal,
         delayed,
@@ -308,8 +310,8 @@ final class Demo {
     return Quantiles.median().compute(samples);
   }
 
-  /** Returns why SEER moved the leader, and fails if an election has replaced it instead. */
-  private String awaitSeersReason(int from, long sinceNanos) {
+  /** Waits until SEER has recorded that a replica lost the leadership. */
+  private DecisionResponse awaitMove(int from, long sinceNanos) {
     List<DecisionResponse> found = new ArrayList<>();
     ClusterProcesses.await(
         "SEER to report the move",
@@ -326,9 +328,23 @@ final class Demo {
               .forEach(found::add);
           return !found.isEmpty();
         });
-    String reason = found.get(0).reason();
-    checkState(found.get(0).expectedGainMs().isPresent(), "the leader was moved %s", reason);
-    return reason;
+    return found.get(0);
+  }
+
+  /**
+   * Says why SEER moved the leader, and fails if something else has replaced it. On a busy machine,
+   * SEER may find the delayed leader sick, and take over before it has predicted a gain.
+   */
+  static String explain(DecisionResponse move) {
+    if (move.expectedGainMs().isPresent()) {
+      return "Its reason, with the times that it predicts: \"%s\".".formatted(move.reason());
+    }
+    checkState(
+        move.reason().equals(Decision.Move.takeoverReason(move.from().orElseThrow())),
+        "the leader changed before SEER could move it. The recorded reason is \"%s\"%s",
+        move.reason(),
+        ClusterProcesses.overload());
+    return "Its reason: \"%s\". A sick replica is one that answers late.".formatted(move.reason());
   }
 
   private ExplanationResponse explanation() {

@@ -1,8 +1,12 @@
 package io.vantage.testbed.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.server.api.cluster.SeerApi.DecisionKind;
+import io.vantage.server.api.cluster.SeerApi.DecisionResponse;
 import io.vantage.server.cli.Main;
 import io.vantage.server.local.LocalReplica;
 import java.io.IOException;
@@ -11,6 +15,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +79,23 @@ class DemoTest {
           .contains("failed in step 1 (Start 3 replicas)", "The logs are in")
           .contains(String.valueOf(taken.getLocalPort()));
     }
+  }
+
+  @Test
+  void shouldCountATakeoverAsSeersWorkButNotAnElection() {
+    assertThat(Demo.explain(moveWithoutGain("r2 was sick, so another replica took over")))
+        .startsWith("Its reason: \"r2 was sick");
+    assertThatThrownBy(() -> Demo.explain(moveWithoutGain("not by SEER: an election")))
+        .hasMessageContainingAll("changed before SEER could move it", "an election");
+  }
+
+  private static DecisionResponse moveWithoutGain(String reason) {
+    return new DecisionResponse(
+        DecisionKind.MOVE,
+        Optional.of(new ReplicaId("r2")),
+        Optional.of(new ReplicaId("r1")),
+        Optional.empty(),
+        reason);
   }
 
   @ParameterizedTest
