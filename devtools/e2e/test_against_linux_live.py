@@ -9,6 +9,7 @@ import contextlib
 import itertools
 import select
 import socket
+import struct
 import subprocess
 from collections import Counter
 from collections.abc import Iterator
@@ -35,6 +36,7 @@ pytestmark = [
 ROUTER_MAC = "02:56:4e:52:54:52"
 ALL_PROTOCOLS = 3
 ROUTED_TTL = 63
+ECHO_REQUESTS = ((socket.IPPROTO_ICMP, 8), (socket.IPPROTO_ICMPV6, 128))
 SECONDS = 10
 """Only a lost packet takes this long."""
 
@@ -112,9 +114,16 @@ def describe(host: int, frame: bytes) -> str | None:
         ttl, protocol, offset = packet.ttl, packet.proto, packet.frag
     else:
         ttl, protocol, offset = packet.hlim, last_header.nh, last_header.fields.get("offset", 0)
-    ports_or_type = bytes(last_header.payload)[: 4 if protocol in (socket.IPPROTO_TCP, socket.IPPROTO_UDP) else 2]
-    text = f"at h{host}: {packet.src} > {packet.dst}, protocol {protocol}, {ports_or_type.hex(' ', 2)}"
-    return text if ttl == ROUTED_TTL and offset == 0 else None
+    if ttl != ROUTED_TTL or offset != 0:
+        return None
+    header = bytes(last_header.payload)
+    if protocol in (socket.IPPROTO_TCP, socket.IPPROTO_UDP):
+        details = "from port {} to port {}".format(*struct.unpack_from("!HH", header))
+    elif (protocol, header[0]) in ECHO_REQUESTS:
+        details = "echo request {}".format(*struct.unpack_from("!4xH", header))
+    else:
+        details = f"type {header[0]}, code {header[1]}"
+    return f"at h{host}: {packet.src} > {packet.dst}, protocol {protocol}, {details}"
 
 
 def frames_of(site: Site, probe: Probe, number: int) -> list[bytes]:
@@ -175,6 +184,7 @@ def trace_agrees(site: Site, probe: Probe, arrives: bool) -> bool:
 
 def differences(site: Site, net: Any) -> list[str]:
     found = []
+    probes = dict(enumerate(site.probes, 50_000))
     with contextlib.ExitStack() as cleanup:
         ours, linux = Side(net, "h", cleanup), Side(net, "l", cleanup)
         set_up(site, net["r"], [ours, linux])
@@ -186,18 +196,21 @@ def differences(site: Site, net: Any) -> list[str]:
             arrived.update(ours.receive(0.01))
             return expected <= arrived
 
-        for number, probe in enumerate(site.probes, 50_000):
-            frames, before = frames_of(site, probe, number), expected.total()
+        for number, probe in probes.items():
+            frames = frames_of(site, probe, number)
             linux.send(probe.sender, frames)
             ours.send(probe.sender, frames)
             with contextlib.suppress(AssertionError):
                 eventually(has_caught_up, "the packets arrive", SECONDS)
-            if not trace_agrees(site, probe, arrives=expected.total() > before):
-                found.append(f"the trace disagrees about {probe}")
             found += [f"missing {packet}, for {probe}" for packet in expected - arrived]
             arrived |= expected
         await_convergence()
         has_caught_up()
+    # Linux may deliver a packet after the call that sends it has returned. So a probe is recognised by its number.
+    for number, probe in probes.items():
+        arrives = any(str(number) in packet.split() for packet in expected)
+        if not trace_agrees(site, probe, arrives):
+            found.append(f"the trace disagrees about {probe}, which Linux {'delivers' if arrives else 'drops'}")
     print(f"{len(site.probes)} probes, and {expected.total()} packets arrived")
     return found + [f"unexpected {packet}" for packet in arrived - expected]
 
