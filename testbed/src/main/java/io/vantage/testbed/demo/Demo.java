@@ -249,7 +249,13 @@ final class Demo {
     transcript.say("After %.1f s, SEER moved the leader to %s.", reaction / 1e3, name(to));
     transcript.say("%s", explanation);
     double moved = timer.measure(MEASUREMENT);
-    checkState(moved < delayed, "the response time did not fall, but is %s ms", Math.round(moved));
+    checkState(
+        moved < delayed,
+        "the response time did not fall, but went from %s to %s ms. Without the delay, it was %s ms."
+            + " A lack of CPU time can hide the gain, so end other programs and try again",
+        Math.round(delayed),
+        Math.round(moved),
+        Math.round(normal));
     long failed = rules.retries() - failedBefore;
     checkState(
         failed == 0,
