@@ -56,6 +56,16 @@ def test_should_show_the_messages_of_the_wire(tmp_path: Path, request: pytest.Fi
     assert not tshark(ours, "_ws.malformed || tcp.analysis.flags", "frame.number", "_ws.expert.message")
 
 
+def test_should_warn_while_the_switch_is_not_connected(request: pytest.FixtureRequest) -> None:
+    capture = start(request, f"{LAUNCHER} capture s1")
+    capture.expect("is not connected")
+
+    with network(topology("single,1"), 3):
+        assert "HELLO" in capture.line()
+        assert vantage("capture?dpid=1")["warnings"] == []
+        assert "0000000000000009 is not connected" in vantage("capture?dpid=9")["warnings"][0]
+
+
 def test_should_follow_a_switch_through_a_relay_and_a_crash(tmp_path: Path, request: pytest.FixtureRequest) -> None:
     text = tmp_path / "text"
     with network(topology("linear,2"), 3) as net:

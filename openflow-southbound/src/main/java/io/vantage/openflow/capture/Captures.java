@@ -72,6 +72,11 @@ public final class Captures {
     decoders.remove(decoder);
   }
 
+  /** Returns whether a switch has a connection to this replica, and has sent its datapath ID. */
+  public synchronized boolean isConnected(DatapathId dpid) {
+    return decoders.stream().anyMatch(decoder -> dpid.equals(decoder.channel().attr(DPID).get()));
+  }
+
   /**
    * Returns the next messages, and starts or prolongs the capture.
    *

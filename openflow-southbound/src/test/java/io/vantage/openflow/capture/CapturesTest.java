@@ -87,6 +87,16 @@ class CapturesTest {
   }
 
   @Test
+  void shouldKnowWhichSwitchesAreConnected() {
+    assertThat(captures.isConnected(SWITCH)).isTrue();
+    assertThat(captures.isConnected(new DatapathId(9))).isFalse();
+
+    channel.finishAndReleaseAll();
+
+    assertThat(captures.isConnected(SWITCH)).isFalse();
+  }
+
+  @Test
   void shouldCountWhatASlowReaderMisses() {
     Optional<Long> position = start(QUIET);
     send(HELLO.repeat(100_000));
