@@ -52,7 +52,7 @@ final class CommandCatalog {
       "Vantage is a distributed SDN controller that moves its leaders to the best-placed replicas.";
 
   /** Other spellings that help does not show: plurals, older names, and the terms of ONOS. */
-  private static final Map<String, String> ALIASES =
+  static final Map<String, String> ALIASES =
       Map.ofEntries(
           Map.entry("alarms", "alarm list"),
           Map.entry("apps", "app list"),
@@ -99,6 +99,10 @@ final class CommandCatalog {
           "--slow --release --coverage --reverse",
           "package",
           "");
+
+  /** The commands that help only names at its end, so that it fits on one screen. */
+  static final List<String> RARELY_USED =
+      List.of("gateway", "locations", "completion", "docs", "sbom");
 
   private static final String RYU_HELP =
       "  ryu, pox     Runs apps of Ryu or components of POX unchanged.\n";
@@ -205,8 +209,9 @@ final class CommandCatalog {
     }
     return text
         + """
-        Also: gateway, locations, completion, docs, sbom, --version. In a checkout: build, test, package.
+        Also: %s, --version. In a checkout: build, test, package.
         Exit codes: 1 failed, 2 wrong usage, 3 not found, 4 unreachable, 5 timeout, 6 not allowed.
-        """;
+        """
+            .formatted(String.join(", ", RARELY_USED));
   }
 }

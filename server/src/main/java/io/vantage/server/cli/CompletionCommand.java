@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -41,12 +42,18 @@ final class CompletionCommand extends LocalCommand {
 
   private enum Subject {
     SWITCH,
+    PORT,
     HOST,
+    TABLE,
     APP
   }
 
-  @Option(names = "--names", hidden = true, description = "Prints the names of this kind instead.")
-  private Optional<Subject> subject = Optional.empty();
+  @Option(
+      names = "--names",
+      split = ",",
+      hidden = true,
+      description = "Prints the names of these kinds instead.")
+  private List<Subject> subjects = List.of();
 
   @Option(
       names = "--url",
@@ -56,13 +63,16 @@ final class CompletionCommand extends LocalCommand {
 
   @Override
   public Integer call() throws IOException {
-    if (subject.isPresent()) {
+    if (!subjects.isEmpty()) {
       // A switch chooses its own name, and the shell must not run what it says.
-      names(subject.get()).filter(Names::isName).forEach(out()::println);
+      subjects.stream().flatMap(this::names).filter(Names::isName).forEach(out()::println);
       return ExitCode.OK;
     }
     Multimap<String, String> table = LinkedHashMultimap.create();
     addCommand("vantage", Main.commandLine().getCommandSpec(), table);
+    // An alias is not offered, but what follows it is completed.
+    new TreeMap<>(CommandCatalog.ALIASES)
+        .forEach((alias, words) -> table.put("alias " + alias, words));
     table.putAll("vantage", CommandCatalog.OF_LAUNCHER.keySet());
     CommandCatalog.OF_LAUNCHER.forEach(
         (name, options) -> table.put("vantage " + name, options + " --help"));
@@ -95,7 +105,8 @@ final class CompletionCommand extends LocalCommand {
         .subcommands()
         .forEach(
             (name, child) -> {
-              if (!child.getCommandSpec().usageMessage().hidden()) {
+              if (!child.getCommandSpec().usageMessage().hidden()
+                  || CommandCatalog.RARELY_USED.contains(name)) {
                 table.put(path, child.getCommandName());
                 addCommand(path + " " + name, child.getCommandSpec(), table);
               }
@@ -113,7 +124,7 @@ final class CompletionCommand extends LocalCommand {
 
   /**
    * Returns the possible values, or a placeholder such as {@code @host} for names that the script
-   * must ask for.
+   * must ask for. With {@code @previous}, the previous argument says which kind of names.
    */
   private static String valuesOf(ArgSpec argument) {
     if (argument.completionCandidates() != null) {
@@ -121,7 +132,10 @@ final class CompletionCommand extends LocalCommand {
     }
     return switch (argument.paramLabel()) {
       case "SWITCH" -> "@switch";
-      case "HOST", "FROM", "TO" -> "@host";
+      case "HOST" -> "@host";
+      case "FROM", "TO" -> "@host,switch";
+      case "TABLE" -> "@table";
+      case "TARGET" -> "@previous";
       case "APP", "OWNER" -> "@app";
       default -> "";
     };

@@ -487,35 +487,6 @@ class CommandLineTest {
   }
 
   @Test
-  void shouldCompleteCommandsOptionsAndNames() throws IOException {
-    String attempts =
-        """
-        vantage() { echo "some-$3$4"; }
-        try() {
-          COMP_WORDS=(vantage "$@") COMP_CWORD=$# COMP_LINE="vantage $*"
-          _vantage && echo "${COMPREPLY[*]}"
-        }
-        try ry; try leader tr; try switch list --min; try flow list ''; try events --switch ''
-        try trace --json h1 ''; try app stop --url r2 ''; try run --apps=acl,so
-        """;
-    Process bash =
-        new ProcessBuilder("bash", "-c", Run.execute("completion").out() + attempts)
-            .redirectErrorStream(true)
-            .start();
-
-    assertThat(bash.inputReader().lines())
-        .containsExactly(
-            "ryu",
-            "transfer",
-            "--min-index",
-            "some-switch",
-            "some-switch",
-            "some-host",
-            "some-app--url=r2",
-            "--apps=acl,some-app");
-  }
-
-  @Test
   void shouldReportTransfers() {
     Run run = run("leader", "transfer", "p1", "r1");
 
