@@ -20,7 +20,7 @@ class CompletionTest {
       vantage() { for kind in ${3//,/ }; do echo "some-$kind$4"; done; }
       complete_words() {
         COMP_WORDS=(vantage "$@") COMP_CWORD=$# COMP_LINE="vantage $*"
-        _vantage && echo "${COMPREPLY[*]}"
+        _vantage; echo "${COMPREPLY[*]}"
       }
       source "$0"
       """;
@@ -44,6 +44,7 @@ class CompletionTest {
           loc                        | locations
           leader tr                  | transfer
           help leader tr             | transfer
+          help capture ""            | ''
           device li                  | list
           switch list --min          | --min-index
           flow list ""               | some-switch

@@ -42,6 +42,7 @@ _vantage() {
   elif [[ $current == -* ]]; then
     words=$(_vantage_words "$command")
   else
+    [[ ${COMP_WORDS[1]} == help ]] && arguments=none # Only the names of commands follow 'help'.
     words=$(_vantage_words "$command #$arguments" || _vantage_words "$command" | sed 's/ -[^ ]*//g')
   fi
   if [[ $words == ' @'* ]]; then
