@@ -13,60 +13,68 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Collects the OpenFlow messages of all replicas, so that a capture follows a switch from one
  * master to the next. Thread-safe.
  */
 public final class ClusterCapture implements CaptureApi {
-  private static final Rpc<CaptureQuery, CaptureResult> READ =
-      Rpc.of("capture", CaptureQuery.class, CaptureResult.class);
+  private static final Rpc<CaptureQuery, Captures.Batch> READ =
+      Rpc.of("capture", CaptureQuery.class, Captures.Batch.class);
+  private static final Rpc<DatapathId, Boolean> HAS_SWITCH =
+      Rpc.of("capture-has-switch", DatapathId.class, Boolean.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private record CaptureQuery(Captures.Filter filter, Map<String, Long> positions) {}
-
-  private record CaptureResult(Captures.Batch batch, boolean hasSwitch) {}
 
   private final Cluster cluster;
 
   ClusterCapture(Cluster cluster, Captures local) {
     this.cluster = cluster;
 
-    READ.serve(cluster.messaging(), (from, query) -> completedFuture(readLocally(local, query)));
-  }
-
-  private CaptureResult readLocally(Captures local, CaptureQuery query) {
-    Optional<Long> position = Optional.ofNullable(query.positions.get(cluster.local().name()));
-    return new CaptureResult(
-        local.read(query.filter, position),
-        query.filter.dpid().filter(local::isConnected).isPresent());
+    HAS_SWITCH.serve(cluster.messaging(), (from, dpid) -> completedFuture(local.isConnected(dpid)));
+    READ.serve(
+        cluster.messaging(),
+        (from, query) ->
+            completedFuture(
+                local.read(
+                    query.filter,
+                    Optional.ofNullable(query.positions.get(cluster.local().name())))));
   }
 
   @Override
   public CaptureResponse readCapture(
       Optional<DatapathId> dpid, boolean all, Optional<String> after) {
     Map<String, Long> positions = ReplicaPositions.parse(after.orElse(""));
-    Map<ReplicaId, CaptureResult> results =
+    Optional<CompletableFuture<SortedMap<ReplicaId, Boolean>>> connections =
+        dpid.map(id -> HAS_SWITCH.callAll(cluster, id, TIMEOUT));
+    Map<ReplicaId, Captures.Batch> batches =
         READ.callAll(cluster, new CaptureQuery(new Captures.Filter(dpid, all), positions), TIMEOUT)
             .join();
     List<MessageResponse> messages = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
     cluster.ids().stream()
-        .filter(id -> !results.containsKey(id))
+        .filter(id -> !batches.containsKey(id))
         .forEach(id -> warnings.add(id + " does not answer, so its messages are missing"));
-    if (dpid.isPresent() && results.values().stream().noneMatch(CaptureResult::hasSwitch)) {
+    Map<ReplicaId, Boolean> hasSwitch =
+        connections.map(CompletableFuture::join).orElse(Collections.emptySortedMap());
+    // A replica that has answered only the other call may have the connection.
+    if (dpid.isPresent()
+        && batches.keySet().stream().noneMatch(id -> hasSwitch.getOrDefault(id, true))) {
       warnings.add(
           "switch %s is not connected to any replica that answers. The capture waits for it"
               .formatted(dpid.get()));
     }
-    results.forEach(
-        (replica, result) -> {
-          Captures.Batch batch = result.batch;
+    batches.forEach(
+        (replica, batch) -> {
           positions.put(replica.name(), batch.next());
           batch.gap().ifPresent(gap -> warnings.add(replica + " " + gap));
           batch.messages().forEach(message -> messages.add(toResponse(replica, message)));
