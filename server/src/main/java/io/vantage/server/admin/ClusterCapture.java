@@ -2,6 +2,7 @@ package io.vantage.server.admin;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
@@ -13,13 +14,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -54,8 +54,8 @@ public final class ClusterCapture implements CaptureApi {
   public CaptureResponse readCapture(
       Optional<DatapathId> dpid, boolean all, Optional<String> after) {
     Map<String, Long> positions = ReplicaPositions.parse(after.orElse(""));
-    Optional<CompletableFuture<SortedMap<ReplicaId, Boolean>>> connections =
-        dpid.map(id -> HAS_SWITCH.callAll(cluster, id, TIMEOUT));
+    CompletableFuture<Set<ReplicaId>> withoutSwitch =
+        dpid.map(this::replicasWithout).orElse(completedFuture(Set.of()));
     Map<ReplicaId, Captures.Batch> batches =
         READ.callAll(cluster, new CaptureQuery(new Captures.Filter(dpid, all), positions), TIMEOUT)
             .join();
@@ -64,11 +64,7 @@ public final class ClusterCapture implements CaptureApi {
     cluster.ids().stream()
         .filter(id -> !batches.containsKey(id))
         .forEach(id -> warnings.add(id + " does not answer, so its messages are missing"));
-    Map<ReplicaId, Boolean> hasSwitch =
-        connections.map(CompletableFuture::join).orElse(Collections.emptySortedMap());
-    // A replica that has answered only the other call may have the connection.
-    if (dpid.isPresent()
-        && batches.keySet().stream().noneMatch(id -> hasSwitch.getOrDefault(id, true))) {
+    if (dpid.isPresent() && withoutSwitch.join().containsAll(batches.keySet())) {
       warnings.add(
           "switch %s is not connected to any replica that answers. The capture waits for it"
               .formatted(dpid.get()));
@@ -81,6 +77,16 @@ public final class ClusterCapture implements CaptureApi {
         });
     messages.sort(Comparator.comparing(MessageResponse::time));
     return new CaptureResponse(messages, ReplicaPositions.text(positions), warnings);
+  }
+
+  /**
+   * Returns the replicas which answer that a switch is not connected to them. A replica that does
+   * not answer is left out, because it may have the connection.
+   */
+  private CompletableFuture<Set<ReplicaId>> replicasWithout(DatapathId dpid) {
+    return HAS_SWITCH
+        .callAll(cluster, dpid, TIMEOUT)
+        .thenApply(answers -> Maps.filterValues(answers, hasSwitch -> !hasSwitch).keySet());
   }
 
   private static MessageResponse toResponse(ReplicaId replica, CapturedMessage message) {
