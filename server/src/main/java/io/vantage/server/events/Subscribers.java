@@ -51,7 +51,7 @@ public final class Subscribers implements AutoCloseable {
    *     less than {@link RecentEvents#MAX_EVENTS_PER_PARTITION}, so that the subscriber can
    *     reconnect without a gap.
    * @param heartbeat the maximum time between two writes
-   * @param stall the time after which a subscriber that accepts no data at all is disconnected. It
+   * @param stall the least time after which a subscriber that accepts no data is disconnected. It
    *     gets no overrun event, because nothing can be written to it. It must exceed the heartbeat.
    */
   public record Limits(int subscribers, int behind, Duration heartbeat, Duration stall) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
@@ -157,6 +158,19 @@ final class DirectConnector extends ServerConnector {
     boolean isLoopback() {
       return getRemoteSocketAddress() instanceof InetSocketAddress remote
           && remote.getAddress().isLoopbackAddress();
+    }
+
+    /**
+     * Tries a pending write once more before the connection times out. Linux reports a socket as
+     * writable only when a third of its send buffer is free. That can be megabytes, so a client
+     * that reads slowly would otherwise look like one that does not read.
+     */
+    @Override
+    protected void onIdleExpired(TimeoutException timeout) {
+      getWriteFlusher().completeWrite();
+      if (getIdleFor() >= getIdleTimeout()) {
+        super.onIdleExpired(timeout);
+      }
     }
 
     @Override
