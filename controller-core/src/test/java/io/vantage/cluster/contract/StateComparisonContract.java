@@ -47,6 +47,32 @@ public abstract class StateComparisonContract extends Contract {
     }
   }
 
+  @Test
+  void shouldWaitForTheHashOfAReplicaThatIsTooSlowForRaft() {
+    try (TestCluster cluster = three()) {
+      ReplicaId leader = cluster.leader(P1);
+      network.delay(cluster.follower(P1), leader, Duration.ofSeconds(2));
+
+      StateHashes found = cluster.log(leader, P1).compareStates().join();
+
+      assertThat(found.byReplica()).containsOnlyKeys(cluster.ids());
+    }
+  }
+
+  @Test
+  void shouldLeaveOutAReplicaThatIsCutOff() {
+    try (TestCluster cluster = three()) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId unreachable = cluster.follower(P1);
+      network.isolate(unreachable, cluster.ids());
+
+      assertThat(cluster.log(leader, P1).compareStates())
+          .succeedsWithin(Duration.ofSeconds(10))
+          .satisfies(
+              found -> assertThat(found.byReplica()).hasSize(2).doesNotContainKey(unreachable));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void shouldReplaceAStateThatDiffersWithoutBeingAsked(boolean ofLeader) {

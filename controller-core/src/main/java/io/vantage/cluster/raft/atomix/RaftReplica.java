@@ -188,10 +188,15 @@ public final class RaftReplica extends RaftContext {
 
   /** Sends a request to the same partition on another replica. It fails after the peer timeout. */
   <Q, R> CompletableFuture<R> call(ReplicaId other, Rpc<Q, R> rpc, Q request) {
+    return call(other, rpc, request, settings.timing().peer());
+  }
+
+  /** Sends such a request with a timeout of its own, which grows if the other disk is slow. */
+  <Q, R> CompletableFuture<R> call(ReplicaId other, Rpc<Q, R> rpc, Q request, Duration timeout) {
     return messaging.slowDisks.request(
         other,
-        settings.timing().peer(),
-        timeout -> rpc.in(partition).call(messaging.raft, other, request, timeout));
+        timeout,
+        extended -> rpc.in(partition).call(messaging.raft, other, request, extended));
   }
 
   /** Registers a handler of requests, which runs on the Raft thread. */

@@ -51,6 +51,12 @@ public final class StateComparison {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration MIN_BACKOFF = Duration.ofMillis(20);
 
+  /**
+   * A replica that does not respond within this time is left out of the comparison. Raft's own
+   * timeout would be too short, because a healthy replica misses it when its machine is busy.
+   */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
+
   /** With back-off, this many requests for a hash take about 20 seconds. */
   private static final int MAX_POLLS = 10;
 
@@ -192,7 +198,7 @@ public final class StateComparison {
    */
   private CompletableFuture<String> pollHash(ReplicaId other, long index, Backoff backoff) {
     return Async.after(backoff.next())
-        .thenCompose(later -> replica.call(other, HASH_AT_INDEX, index))
+        .thenCompose(later -> replica.call(other, HASH_AT_INDEX, index, RESPONSE_TIMEOUT))
         .thenCompose(
             hash ->
                 !hash.isEmpty() || backoff.failures() == MAX_POLLS
