@@ -185,7 +185,9 @@ def test_should_enforce_a_firewall_when_its_command_returns(net: Any) -> None:
     lines = [f"deny proto=tcp dport={port}" for port in range(1, 900)] + ["deny src=web"]
     run("app", "settings", "acl", f"rules={json.dumps(lines)}")
     try:
-        assert vantage("convergence")["pendingWork"] == []
+        # Convergence would be the wrong question here, because the app's next audit also counts as pending work.
+        rules = vantage("flows?owner=acl")["flows"]
+        assert len(rules) > 2 * len(lines) and {rule["state"] for rule in rules} == {"ADDED"}
         assert " 0 received" in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
         assert "put 'allow reply' first" in verdict()
         assert re.search(r"ip_src=192\.168\.7\.20 +drop .* acl +line 900 of the firewall", run("flow", "list", "s2"))

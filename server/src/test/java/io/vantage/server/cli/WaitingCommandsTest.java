@@ -41,7 +41,9 @@ class WaitingCommandsTest {
 
   @Test
   @Tag("slow")
-  void shouldWarnIfTheSwitchesDoNotCatchUp() {
+  void shouldGiveALargeChangeMoreThanFiveSecondsAndThenWarn() {
+    // The command asks at most ten times a second, so the first part lasts for over six seconds.
+    api.pendingWork.addAll(Collections.nCopies(60, "r1: app acl is changing its rules"));
     api.pendingWork.addAll(Collections.nCopies(1_000, "r1: the spanning tree is changing"));
 
     Run started = run("app start acl");

@@ -41,8 +41,11 @@ public class ApiOptions {
   /** After this time without a result, a command says what it is waiting for. */
   private static final Duration PROGRESS_DELAY = Duration.ofSeconds(2);
 
-  /** The time within which a change reaches the switches of a healthy network. */
-  private static final int CONVERGENCE_SECONDS = 5;
+  /**
+   * How long a command waits for the switches. A small change reaches them within five seconds, but
+   * a firewall with 1,000 lines takes several times as long on a busy machine.
+   */
+  private static final int CONVERGENCE_SECONDS = 30;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
