@@ -13,6 +13,10 @@
   <artifactId>apps</artifactId>
   <name>Vantage: apps</name>
 
+  <properties>
+    <test.processes>2</test.processes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>
