@@ -26,6 +26,7 @@ from programs import (
     CHECKOUT,
     BenchmarkError,
     Etcd,
+    LocalCluster,
     NotStarted,
     OsKen,
     Program,
@@ -58,6 +59,7 @@ BENCHMARKS = {
     for each in (
         Benchmark(emulated.idle, functools.partial(Vantage, replicas=1)),
         Benchmark(emulated.writes, peers=[Etcd()]),
+        Benchmark(emulated.cluster_size, LocalCluster, [Etcd()], [(3, 3), (3, 12), (5, 5), (7, 7)]),
         Benchmark(
             emulated.packet_ins, functools.partial(Vantage, replicas=1, apps="learning-switch"), [TestController()]
         ),
@@ -128,7 +130,8 @@ def run(benchmark: Benchmark, builds: dict[str, Path], seconds: float, samples: 
     """Adds the figures of one run to the samples. Returns whether this checkout has finished it."""
     finished = True
     for variant in benchmark.variants:
-        for program in [benchmark.vantage(*build) for build in builds.items()] + benchmark.peers:
+        for each in [benchmark.vantage(*build) for build in builds.items()] + benchmark.peers:
+            program = each.for_variant(*variant)
             try:
                 with program:
                     for figure, value in benchmark.measure(program, seconds, *variant):

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+import re
 import statistics
 import subprocess
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from clients import write
 from programs import CHECKOUT, Etcd, Program, Switches, Vantage, until
@@ -15,6 +16,7 @@ Figures = Iterator[tuple[str, float]]
 READY_SECONDS = 180
 HOSTS_AT_ONCE = 5_000
 OVERLOAD_CLIENTS = 900
+STEADY_WRITES_PER_SECOND = 30
 
 
 def await_ring(vantage: Vantage, switches: int, pause: float = 0.5) -> float:
@@ -52,6 +54,32 @@ def writes(store: Vantage | Etcd, seconds: float) -> Figures:
     yield "median write of one client, ms", statistics.median(write(store, 1, seconds / 2).millis)
     time.sleep(2 * seconds)
     yield "three idle replicas after these writes, % of a core", store.cpu_percent(seconds)
+
+
+def _costs(store: Vantage | Etcd) -> dict[str, float]:
+    """Returns what the replicas have used so far. Only the packets with data between them count."""
+    sockets = subprocess.check_output(["ss", "-Htin", f"sport = :{store.peer_port}"], text=True)
+    packets = sum(map(int, re.findall(r"data_segs_(?:in|out):(\d+)", sockets)))
+    return {"ms of CPU time": 1000 * store.cpu_seconds(), "packets": packets, "wake-ups of threads": store.wake_ups()}
+
+
+def _costs_per_second(store: Vantage | Etcd, activity: Callable[[], object]) -> dict[str, float]:
+    before, began = _costs(store), time.monotonic()
+    activity()
+    after, seconds = _costs(store), time.monotonic() - began
+    return {kind: (after[kind] - before[kind]) / seconds for kind in after}
+
+
+def cluster_size(store: Vantage | Etcd, seconds: float, replicas: int, partitions: int) -> Figures:
+    """3 to 7 replicas: the cost of idling and of a write, beside etcd"""
+    size = f"{replicas} replicas, {partitions} partitions"
+    time.sleep(4 * seconds)
+    resting = _costs_per_second(store, lambda: time.sleep(seconds))
+    yield from ((f"{size}: {kind} in an idle second", cost) for kind, cost in resting.items())
+    write(store, replicas, 2 * seconds)
+    writing = _costs_per_second(store, lambda: write(store, replicas, seconds, STEADY_WRITES_PER_SECOND))
+    for kind, cost in writing.items():
+        yield f"{size}: {kind} for a write", (cost - resting[kind]) / STEADY_WRITES_PER_SECOND
 
 
 def overload(vantage: Vantage, seconds: float) -> Figures:

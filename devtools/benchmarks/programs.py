@@ -20,7 +20,7 @@ from typing import Any, Self
 
 HERE = Path(__file__).resolve().parent
 CHECKOUT = HERE.parent.parent
-HOSTS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"]
+HOSTS = [f"127.0.0.{number}" for number in range(1, 8)]
 OPENFLOW_PORT = 6653
 _NO_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -79,6 +79,10 @@ class Program:
         until("the ports to be free", lambda: not any(listens(host, port) for host in HOSTS for port in self.ports))
         self._scratch.cleanup()
 
+    def for_variant(self, *_: Any) -> Program:
+        """Returns the program to start for a variant of a benchmark."""
+        return self
+
     def start(self) -> None:
         """Starts the processes, and returns when they are ready."""
         raise NotImplementedError
@@ -89,20 +93,34 @@ class Program:
             self._processes.append(subprocess.Popen([*map(str, command)], start_new_session=True, text=True, **options))
         return self._processes[-1]
 
-    def _statistics(self) -> list[list[str]]:
-        """Returns /proc/PID/stat of all processes and their children, from the third field on."""
-        found, sessions = [], {str(process.pid) for process in self._processes}
+    def sessions(self) -> set[str]:
+        """Returns the IDs of the Unix sessions in which the processes run."""
+        return {str(process.pid) for process in self._processes}
+
+    def _statistics(self) -> dict[Path, list[str]]:
+        """Returns /proc/PID/stat of all processes and their children, from the third field on, by /proc/PID."""
+        found, sessions = {}, self.sessions()
         for file in Path("/proc").glob("[0-9]*/stat"):
             with contextlib.suppress(OSError):
-                found.append(file.read_text().rpartition(")")[2].split())
-        return [fields for fields in found if fields[3] in sessions]
+                found[file.parent] = file.read_text().rpartition(")")[2].split()
+        return {process: fields for process, fields in found.items() if fields[3] in sessions}
 
     def cpu_seconds(self) -> float:
-        return sum(int(fields[11]) + int(fields[12]) for fields in self._statistics()) / os.sysconf("SC_CLK_TCK")
+        ticks = sum(int(fields[11]) + int(fields[12]) for fields in self._statistics().values())
+        return ticks / os.sysconf("SC_CLK_TCK")
+
+    def wake_ups(self) -> int:
+        """Returns how often the threads that still run have gone to sleep, and so have had to be woken."""
+        count = 0
+        for process in self._statistics():
+            for file in process.glob("task/*/status"):
+                with contextlib.suppress(OSError):
+                    count += int(file.read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0])
+        return count
 
     def megabytes(self) -> float:
         """Returns the resident memory."""
-        return sum(int(fields[21]) for fields in self._statistics()) * os.sysconf("SC_PAGE_SIZE") / 1e6
+        return sum(int(fields[21]) for fields in self._statistics().values()) * os.sysconf("SC_PAGE_SIZE") / 1e6
 
     def cpu_percent(self, seconds: float) -> float:
         """Waits, and returns the share of one core that the program has used meanwhile."""
@@ -114,7 +132,8 @@ class Program:
 class Vantage(Program):
     """Replicas of a checkout, with the default settings and the JVM options of an installation."""
 
-    ports = [OPENFLOW_PORT, 8181, 5679]
+    peer_port = 5679
+    ports = [OPENFLOW_PORT, 8181, peer_port]
 
     def __init__(self, name: str, checkout: Path, replicas: int = 3, apps: str = "forwarding") -> None:
         self.name, self.checkout, self.hosts, self.apps = name, checkout, HOSTS[:replicas], apps
@@ -168,22 +187,50 @@ class Vantage(Program):
         return 8181, _http(head, {"value": value})
 
 
-class VantageOverWan(Vantage):
-    """Three replicas in cities of Abilene, behind the emulated wide-area network."""
+class LocalCluster(Vantage):
+    """Replicas that `vantage cluster start` has started, with its JVM options."""
 
-    def __init__(self, name: str, checkout: Path, strategy: str = "vantage", apps: str = "reactive") -> None:
-        super().__init__(name, checkout, apps=apps)
-        self.strategy = strategy
+    def __init__(self, name: str, checkout: Path, replicas: int = 3, partitions: int = 3) -> None:
+        super().__init__(name, checkout, replicas)
+        self.partitions = partitions
+
+    def for_variant(self, replicas: int, partitions: int) -> Program:
+        return LocalCluster(self.name, self.checkout, replicas, partitions)
+
+    def start(self) -> None:
+        self.start_cluster("--replicas", len(self.hosts), "--partitions", self.partitions, "--timeout", 110)
+
+    def start_cluster(self, *options: object) -> None:
+        self.command("cluster", "start", "--dir", self.directory / "cluster", *options)
+        self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
 
     def command(self, *arguments: object) -> None:
         subprocess.run([self.checkout / "vantage", *map(str, arguments)], check=True, capture_output=True, timeout=120)
 
+    def sessions(self) -> set[str]:
+        return super().sessions() | {file.read_text().split()[0] for file in self.directory.glob("cluster/**/*pid")}
+
+    def kill(self) -> None:
+        with contextlib.suppress(subprocess.SubprocessError):
+            self.command("cluster", "stop", "--dir", self.directory / "cluster")
+        super().kill()
+
+
+class VantageOverWan(LocalCluster):
+    """Three replicas in cities of Abilene, behind the emulated wide-area network."""
+
+    def __init__(self, name: str, checkout: Path, strategy: str = "vantage", apps: str = "reactive") -> None:
+        super().__init__(name, checkout)
+        self.strategy, self.apps = strategy, apps
+
+    def for_variant(self, *_: Any) -> Program:
+        return self
+
     def start(self) -> None:
         self.spawn(self.checkout / "vantage", "wan", "run", "--topology", "abilene", "--at", "Denver,Chicago,Atlanta")
         until("the wide-area network", lambda: "\nready" in "\n" + (self.directory / "output.txt").read_text())
-        self.command("cluster", "start", "--over-wan", "--apps", self.apps, "--dir", self.directory / "cluster")
+        self.start_cluster("--over-wan", "--apps", self.apps)
         self.command("seer", "strategy", "off")
-        self.token = (Path.home() / ".vantage/credentials/admin.token").read_text().strip()
 
     def start_strategy(self) -> None:
         """Puts each leader at the replica that is nearest to its switches, and lets the strategy go on from there."""
@@ -193,27 +240,29 @@ class VantageOverWan(Vantage):
             self.call(f"/api/v1/configuration/seer.manual.p{number}", "PUT", b'{"value": ""}')
         self.command("seer", "strategy", self.strategy)
 
-    def kill(self) -> None:
-        with contextlib.suppress(subprocess.SubprocessError):
-            self.command("cluster", "stop", "--dir", self.directory / "cluster")
-        super().kill()
-
 
 class Etcd(Program):
-    """Three members of etcd. Like Vantage, they flush each write to disk and talk to each other over TLS."""
+    """A cluster of etcd. Like Vantage, its members flush each write to disk and talk to each other over TLS."""
 
-    name, ports, hosts = "etcd", [12379, 12380], HOSTS
+    name, peer_port = "etcd", 12380
+    ports = [12379, peer_port]
+
+    def __init__(self, members: int = 3) -> None:
+        self.hosts = HOSTS[:members]
+
+    def for_variant(self, members: int = 3, *_: Any) -> Program:
+        return Etcd(members)
 
     def start(self) -> None:
-        members = ",".join(f"e{i}=https://{host}:12380" for i, host in enumerate(HOSTS))
-        for i, host in enumerate(HOSTS):
+        members = ",".join(f"e{i}=https://{host}:12380" for i, host in enumerate(self.hosts))
+        for i, host in enumerate(self.hosts):
             clients, peers = f"http://{host}:12379", f"https://{host}:12380"
             self.spawn(
                 *("etcd", "--name", f"e{i}", "--data-dir", self.directory / f"e{i}", "--initial-cluster", members),
                 *("--listen-client-urls", clients, "--advertise-client-urls", clients, "--peer-auto-tls"),
                 *("--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers),
             )
-        for host in HOSTS:
+        for host in self.hosts:
             until(f"etcd at {host}", lambda h=host: _NO_PROXY.open(f"http://{h}:12379/health", timeout=5))
 
     def write(self, key: str, value: str) -> tuple[int, bytes]:
