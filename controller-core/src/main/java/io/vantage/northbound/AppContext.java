@@ -128,6 +128,12 @@ public interface AppContext {
   void onMastered(Consumer<DatapathId> listener);
 
   /**
+   * Registers a listener that runs on the app's thread when the system partition has a new leader,
+   * so that {@link #leadsCluster} may have changed.
+   */
+  void onClusterLeader(Runnable listener);
+
+  /**
    * Registers a listener for the rules that expire or are deleted on the switches that this replica
    * leads, with their final counters. It gets the stored rules of all owners, and the ephemeral
    * rules of apps that have such a listener. An ephemeral rule has neither an owner nor actions. A

@@ -3,9 +3,11 @@ package io.vantage.runtime;
 import com.google.common.annotations.VisibleForTesting;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
 import io.vantage.concurrent.DelayHistogram;
+import io.vantage.concurrent.Repeater;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.concurrent.WarningLimiter;
 import io.vantage.model.ConnectPoint;
@@ -75,8 +77,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-  private static final long TICK_MILLIS = 100;
-  private static final int TICKS_PER_SECOND = 10;
+  private static final Duration TICK = Duration.ofMillis(100);
 
   /**
    * A larger network gets its spanning tree updated less often, because each update visits all
@@ -108,8 +109,10 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final Apps apps;
   private final Convergence convergence;
   private final ScheduledExecutorService timer;
+  private final Repeater ticker;
   private final DelayHistogram packetInDelays = new DelayHistogram();
   private long ticks;
+  private boolean isTreeChanging;
   private final MemoryGuard memory = MemoryGuard.ofHeap();
   private final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
@@ -130,6 +133,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.view = network.view();
     this.nanoTime = time.nanoTime();
     this.timer = time.threads().apply(task -> Async.daemon("dispatch", task));
+    this.ticker = new Repeater(timer, TICK, this::tick);
     this.sharedPorts = new SharedPorts(network);
     this.edges =
         new Edges(
@@ -141,7 +145,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     this.switches = new MasteredSwitches(new Masters(cluster, view));
 
     ConflictDetection conflicts = new ConflictDetection(nanoTime);
-    this.router = new PacketRouter(cluster, switches, edges, conflicts, nanoTime);
+    this.router = new PacketRouter(cluster, switches, edges, conflicts, nanoTime, ticker::wake);
     this.confirmations = new Confirmations(view);
     this.probes =
         new HostProbes(
@@ -203,32 +207,36 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
       }
     }
     view.subscribe((partition, index, event) -> onEvent(event));
+    cluster.partition(PartitionId.SYSTEM).onLeadership(leader -> switches.notifyClusterLeader());
     router.start();
     loads.start();
     probes.start();
     replyProbes.start();
     convergence.start();
-
-    timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    timer.scheduleWithFixedDelay(this::everySecond, 1, 1, TimeUnit.SECONDS);
   }
 
-  /**
-   * Runs all periodic tasks. They share one timer, because waking the thread costs more than they
-   * do.
-   */
-  private void tick() {
-    if (ticks % Math.min(MAX_TICKS_PER_TREE, 1 + view.assignments().size() / SWITCHES_PER_TICK)
-        == 0) {
-      attempt("follow the spanning tree", edges.floodTree()::openPorts);
+  /** Does the work that cannot wait for a second, and returns whether any is left. */
+  private boolean tick() {
+    long ticksPerTree =
+        Math.min(MAX_TICKS_PER_TREE, 1 + view.assignments().size() / SWITCHES_PER_TICK);
+    if (++ticks % ticksPerTree == 0) {
+      attempt("follow the spanning tree", () -> isTreeChanging = edges.floodTree().isChanging());
     }
     attempt("deliver waiting packets", router::retry);
     attempt("check the memory", this::checkMemory);
     attempt("release the packets of late apps", apps::releaseLatePackets);
-    if (++ticks % TICKS_PER_SECOND == 0) {
-      attempt("record unmanaged switches", () -> sharedPorts.check(edges.discovery()::medium));
-      attempt("report loops", loops::check);
-      attempt("age out hosts", aging::tick);
-      attempt("limit the number of hosts per port", hosts::enforceHostLimit);
+    return ticks % ticksPerTree != 0 || isTreeChanging || router.hasWaiting() || apps.hasIsolated();
+  }
+
+  /** These tasks share one timer, because waking the thread costs more than they do. */
+  private void everySecond() {
+    attempt("record unmanaged switches", () -> sharedPorts.check(edges.discovery()::medium));
+    attempt("report loops", loops::check);
+    attempt("age out hosts", aging::tick);
+    attempt("limit the number of hosts per port", hosts::enforceHostLimit);
+    if (tick()) {
+      ticker.wake();
     }
   }
 
@@ -238,6 +246,9 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   }
 
   private void onEvent(NetworkEvent event) {
+    if (!(event instanceof NetworkEvent.FlowChanged || event instanceof NetworkEvent.HostChanged)) {
+      ticker.wake(); // The spanning tree may have changed.
+    }
     if (event instanceof NetworkEvent.PortChanged port && cluster.isOperational()) {
       Async.tryExecute(timer, () -> aging.portChanged(port));
     }

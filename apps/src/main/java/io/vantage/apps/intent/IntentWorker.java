@@ -18,8 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 final class IntentWorker {
 
   /** How often this replica checks whether it has become the leader of the system partition. */
-  private static final Duration LEADERSHIP_CHECK_INTERVAL = Duration.ofMillis(50);
-
   private static final Duration TIMEOUT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   /** The delay after an exception, so that a bug cannot keep the processor busy. */
@@ -66,13 +64,7 @@ final class IntentWorker {
                     || context.rules().changedBy(event).isPresent())
                 && context.leadsCluster());
     context.every(TIMEOUT_CHECK_INTERVAL, this::plan);
-    context.every(
-        LEADERSHIP_CHECK_INTERVAL,
-        () -> {
-          if (context.leadsCluster() != planner.isPresent()) {
-            plan();
-          }
-        });
+    context.onClusterLeader(this::plan);
   }
 
   private void plan() {

@@ -5,6 +5,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Repeater;
 import io.vantage.model.DatapathId;
 import io.vantage.network.CommandRejectedException;
 import io.vantage.network.NetworkCommand;
@@ -78,7 +79,7 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final PartitionLog system;
   private final NetworkView.Subscription subscription;
-  private final ScheduledFuture<?> periodicCheck;
+  private final Repeater retries;
   private final AtomicLong attempts = new AtomicLong();
   private final Set<DatapathId> switchesWithRunningPhase = ConcurrentHashMap.newKeySet();
   private final Map<Long, Long> startNanosByMove = new ConcurrentHashMap<>();
@@ -98,10 +99,9 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
     this.timers = timers;
     this.nanoTime = nanoTime;
     this.system = cluster.partition(PartitionId.SYSTEM);
+    this.retries = new Repeater(timers, INTERVAL, this::resumeMoves);
     this.subscription = view.subscribe(this::onEvent);
-    this.periodicCheck =
-        timers.scheduleWithFixedDelay(
-            this::resumeMoves, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    system.onLeadership(leadership -> retries.wake());
   }
 
   /** Stops this coordinator. The next leader resumes the moves in progress. */
@@ -109,24 +109,27 @@ public final class SwitchMoveCoordinator implements AutoCloseable {
   public void close() {
     closed = true;
     subscription.close();
-    periodicCheck.cancel(false);
   }
 
   private void onEvent(PartitionId partition, long index, NetworkEvent event) {
-    if (event instanceof NetworkEvent.MoveChanged) {
+    if (event instanceof NetworkEvent.MoveChanged
+        || event instanceof NetworkEvent.PartitionRestored) {
       resumeMoves();
+      retries.wake();
     }
   }
 
-  private void resumeMoves() {
+  /** Starts the phases that are not running, and returns whether this replica has any moves. */
+  private boolean resumeMoves() {
     if (closed || !system.isUpToDateLeader()) {
-      return;
+      return false;
     }
     for (SwitchMove move : view.moves().values()) {
       if (switchesWithRunningPhase.add(move.dpid())) {
         runPhase(move);
       }
     }
+    return !view.moves().isEmpty();
   }
 
   private void runPhase(SwitchMove move) {

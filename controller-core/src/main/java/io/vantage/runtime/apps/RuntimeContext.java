@@ -193,6 +193,13 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public void onClusterLeader(Runnable listener) {
+    registrations.track(
+        switches.onClusterLeader(
+            () -> app.thread.execute(() -> app.callSafely("an event", listener))));
+  }
+
+  @Override
   public void onFlowRemoved(Consumer<FlowRemoved> listener) {
     reports.removalListeners.add(listener);
   }

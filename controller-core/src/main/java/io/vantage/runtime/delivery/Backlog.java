@@ -20,12 +20,14 @@ public final class Backlog {
   private static final int CAPACITY = 4096;
 
   private final LongSupplier nanoTime;
+  private final Runnable onAdded;
   private final PortConcurrencyLimiter capacity = new PortConcurrencyLimiter(CAPACITY);
 
   /** The packets in the order of their arrival, by {@link Waiting#key}. */
   private final Map<Object, Waiting> queue = new LinkedHashMap<>();
 
-  Backlog(LongSupplier nanoTime) {
+  Backlog(LongSupplier nanoTime, Runnable onAdded) {
+    this.onAdded = onAdded;
     this.nanoTime = nanoTime;
   }
 
@@ -80,7 +82,12 @@ public final class Backlog {
         && !queue.containsKey(key)
         && capacity.tryAcquire(waiting.forwarded().port())) {
       queue.put(key, waiting);
+      onAdded.run();
     }
+  }
+
+  synchronized boolean isEmpty() {
+    return queue.isEmpty();
   }
 
   /**

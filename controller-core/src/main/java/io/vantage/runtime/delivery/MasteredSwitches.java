@@ -18,6 +18,7 @@ public final class MasteredSwitches {
   public final Map<DatapathId, SwitchHandle> handles = new ConcurrentHashMap<>();
 
   private final List<Consumer<DatapathId>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> clusterListeners = new CopyOnWriteArrayList<>();
   public final Masters masters;
 
   public MasteredSwitches(Masters masters) {
@@ -37,6 +38,16 @@ public final class MasteredSwitches {
   public NetworkView.Subscription onMastered(Consumer<DatapathId> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
+  }
+
+  /** Registers a listener for new leaders of the system partition. */
+  public NetworkView.Subscription onClusterLeader(Runnable listener) {
+    clusterListeners.add(listener);
+    return () -> clusterListeners.remove(listener);
+  }
+
+  public void notifyClusterLeader() {
+    clusterListeners.forEach(Runnable::run);
   }
 
   public void notifyMastered(DatapathId dpid) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Delivers packets to the replica that leads their switch's partition. If that is this replica, a
@@ -88,12 +89,18 @@ public final class PacketRouter {
 
   private final ExpiringSet<InetAddress> searches;
 
+  /**
+   * Creates the router.
+   *
+   * @param onWaiting called on any thread when a packet has to wait for {@link #retry}
+   */
   public PacketRouter(
       Cluster cluster,
       MasteredSwitches switches,
       Edges edges,
       ConflictDetection conflicts,
-      LongSupplier nanoTime) {
+      LongSupplier nanoTime,
+      Runnable onWaiting) {
     this.cluster = cluster;
     this.switches = switches;
     this.edges = edges;
@@ -101,11 +108,11 @@ public final class PacketRouter {
     this.conflicts = conflicts;
     this.nanoTime = nanoTime;
     this.searches = new ExpiringSet<>(MAX_SEARCHES, SEARCH_LIFETIME, nanoTime);
-    this.packets = new Backlog(nanoTime);
-    this.broadcasts = new Backlog(nanoTime);
-    this.undecidedArrivals = new Backlog(nanoTime);
-    this.undecidedBroadcasts = new Backlog(nanoTime);
-    this.undecidedFloods = new Backlog(nanoTime);
+    this.packets = new Backlog(nanoTime, onWaiting);
+    this.broadcasts = new Backlog(nanoTime, onWaiting);
+    this.undecidedArrivals = new Backlog(nanoTime, onWaiting);
+    this.undecidedBroadcasts = new Backlog(nanoTime, onWaiting);
+    this.undecidedFloods = new Backlog(nanoTime, onWaiting);
   }
 
   public void start() {
@@ -157,6 +164,12 @@ public final class PacketRouter {
         && (edges.paths().isEdge(port) || !edges.floodTree().hasChangedSince(floodedAt))) {
       route(waiting.forwarded(), OtherLeaderAction.DROP);
     }
+  }
+
+  /** Returns whether any packet waits for {@link #retry}. */
+  public boolean hasWaiting() {
+    return !Stream.of(packets, broadcasts, undecidedArrivals, undecidedBroadcasts, undecidedFloods)
+        .allMatch(Backlog::isEmpty);
   }
 
   /** Tries again to deliver the waiting packets, and drops those that have waited too long. */
