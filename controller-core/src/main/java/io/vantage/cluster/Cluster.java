@@ -105,6 +105,25 @@ public interface Cluster extends AutoCloseable {
    */
   Connectivity connectivity();
 
+  /** Registers a listener for changes of {@link #connectivity}. It must not block. */
+  void onConnectivity(Runnable listener);
+
+  /** Returns whether another replica has echoed a heartbeat of the last second or two. */
+  boolean reaches(ReplicaId other);
+
+  /**
+   * Returns the round trips to the other replicas that heartbeats have measured since the last
+   * call. Only those of the last few seconds are kept.
+   */
+  Map<ReplicaId, RoundTrips> takeRoundTrips();
+
+  /**
+   * Returns the delay that is nearest to the given one and ends shortly before a heartbeat. A
+   * periodic task that waits this long can {@linkplain Rpc#piggyback attach} its results while they
+   * are fresh.
+   */
+  Duration alignWithHeartbeat(Duration delay);
+
   /**
    * Returns how long this replica's disk has lately needed to flush a log. A short stall does not
    * count, and the time keeps growing while the disk hangs.

@@ -20,6 +20,14 @@ public interface ClusterMessaging {
   CompletableFuture<byte[]> request(ReplicaId to, String subject, byte[] payload, Duration timeout);
 
   /**
+   * Sends a small message with the next heartbeat, as {@link Rpc#piggyback} says. An implementation
+   * without heartbeats sends it at once.
+   */
+  default void piggyback(ReplicaId to, String subject, byte[] payload) {
+    var unused = request(to, subject, payload, Duration.ofSeconds(1));
+  }
+
+  /**
    * Registers the handler of a subject, replacing any earlier one. It runs on a messaging thread
    * and must not block.
    */

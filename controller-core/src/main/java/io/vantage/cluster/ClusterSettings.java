@@ -68,10 +68,9 @@ public record ClusterSettings(
    *
    * @param election the election timeout. A follower starts an election if it has not heard from
    *     its leader for between one and two election timeouts
-   * @param heartbeat interval between a leader's heartbeats
+   * @param heartbeat the interval between a replica's heartbeats to each other replica
    * @param peer the timeout of a Raft request between replicas. It must be longer than a round
-   *     trip. It is shorter than {@code election}, so that one lost heartbeat does not cause an
-   *     election
+   *     trip. It is shorter than {@code election}, so that a lost request is soon repeated
    * @param command the time after which an unanswered batch of updates is resent. It doubles with
    *     each attempt, up to {@link #maxResponseWait}
    * @param proposal the timeout of {@link PartitionLog#propose}

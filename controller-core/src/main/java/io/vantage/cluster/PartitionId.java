@@ -39,6 +39,17 @@ public record PartitionId(String name) implements Comparable<PartitionId> {
     return byLength != 0 ? byLength : name.compareTo(other.name);
   }
 
+  /** Written out, because the generated method is slow until the optimising compiler has run. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PartitionId id && name.equals(id.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
   @Override
   public String toString() {
     return name;

@@ -11,6 +11,17 @@ public record ReplicaId(String name) implements Comparable<ReplicaId> {
     return name.compareTo(other.name);
   }
 
+  /** Written out, because the generated method is slow until the optimising compiler has run. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof ReplicaId id && name.equals(id.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return name.hashCode();
+  }
+
   @Override
   public String toString() {
     return name;

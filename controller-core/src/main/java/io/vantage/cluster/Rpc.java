@@ -3,6 +3,7 @@ package io.vantage.cluster;
 import io.vantage.cluster.codec.WireFormat;
 import io.vantage.concurrent.Async;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +91,20 @@ public record Rpc<Q, R>(String subject, WireFormat<Q> requestFormat, WireFormat<
     return messaging
         .request(to, subject, requestFormat.encode(request), timeout)
         .thenApplyAsync(responseFormat::decode, decoder);
+  }
+
+  /**
+   * Sends a request with the next heartbeat, so that it costs no packet of its own. Use this for
+   * everything that is sent periodically. The request may be lost, and its response is discarded.
+   * This replica itself gets it at once.
+   *
+   * <p>The handler runs on the thread that carries Raft's messages. So keep it short.
+   *
+   * @throws IllegalArgumentException if the request takes more than 32 kB
+   */
+  public void piggyback(ClusterMessaging messaging, Collection<ReplicaId> to, Q request) {
+    byte[] payload = requestFormat.encode(request);
+    to.forEach(id -> messaging.piggyback(id, subject, payload));
   }
 
   /**

@@ -77,6 +77,9 @@ public sealed interface NetworkEvent {
   /** A configuration value was set, or removed if {@code value} is empty. */
   record ConfigurationChanged(String key, Optional<String> value) implements NetworkEvent {}
 
+  /** The {@link DrainState} has changed. */
+  record DrainChanged() implements NetworkEvent {}
+
   /** An entry of an app's state was put or removed. */
   record StateChanged(Change change, StateEntry entry) implements NetworkEvent {}
 

@@ -60,6 +60,24 @@ public interface FixedCluster extends Cluster {
   }
 
   @Override
+  default void onConnectivity(Runnable listener) {}
+
+  @Override
+  default boolean reaches(ReplicaId other) {
+    return true;
+  }
+
+  @Override
+  default Map<ReplicaId, RoundTrips> takeRoundTrips() {
+    return Map.of();
+  }
+
+  @Override
+  default Duration alignWithHeartbeat(Duration delay) {
+    return delay;
+  }
+
+  @Override
   default Duration flushTime() {
     return Duration.ZERO;
   }

@@ -31,6 +31,7 @@ import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
+import io.vantage.cluster.codec.WireFormat;
 import io.vantage.openflow.capture.CapturedMessage;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
@@ -242,7 +243,7 @@ class ArchitectureTest {
   static final ArchRule SHOULD_TYPE_EVERY_CALL_BETWEEN_REPLICAS =
       noClasses()
           .that()
-          .doNotBelongToAnyOf(Rpc.class)
+          .doNotBelongToAnyOf(Rpc.class, ClusterMessaging.class)
           .should()
           .callMethodWhere(
               target(name("request").or(name("handle")))
@@ -281,6 +282,9 @@ class ArchitectureTest {
                         describe(rpc.requestFormat().type(), layouts),
                         describe(rpc.responseFormat().type(), layouts)));
           }
+        } else if (field.getRawType().isEquivalentTo(WireFormat.class)
+            && field.getModifiers().contains(JavaModifier.STATIC)) {
+          describe(((WireFormat<?>) read(each.reflect(), field.getName(), null)).type(), layouts);
         }
       }
     }

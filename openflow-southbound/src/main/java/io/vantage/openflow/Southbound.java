@@ -159,6 +159,7 @@ public final class Southbound implements SwitchListener, AutoCloseable {
     timers.every(Pacer.STEP, pacer::step);
     pacer.every(() -> ConnectionKeeper.INTERVAL, 0, timers, connections::sweep);
     pacer.every(() -> pacer.stretch(CHECK_INTERVAL), 0, timers, this::check);
+    pacer.every(() -> ConnectionKeeper.INTERVAL, 0, timers, reachability::checkReplicas);
     pacer.every(() -> Reachability.INTERVAL, 0, timers, reachability::refresh);
   }
 

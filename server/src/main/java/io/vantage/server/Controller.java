@@ -122,7 +122,6 @@ public final class Controller implements AutoCloseable {
   private final SwitchMoveCoordinator moves;
   private final Drain drain;
   private final SwitchLoop upgradeTimer = new SwitchLoop(timers, "the upgrade");
-  private final SwitchLoop drainTimer = new SwitchLoop(timers, "the drain");
 
   /**
    * Creates the parts of the replica, but does not start them.
@@ -224,7 +223,7 @@ public final class Controller implements AutoCloseable {
     dispatcher.start(
         BuiltInApps.running(settings.apps()).stream().map(BuiltInApps::create).toList());
     apps.start(joined);
-    drainTimer.every(Drain.INTERVAL, () -> drain.reconcile(joined.isDone()));
+    drain.start(timers, joined);
     upgradeTimer.every(Upgrade.INTERVAL, new Upgrade(cluster, externalNetwork.view())::check);
     return joined;
   }
@@ -293,7 +292,6 @@ public final class Controller implements AutoCloseable {
     closeAndLogFailure("SEER", seer::close);
     closeAndLogFailure("switch moves", moves::close);
     closeAndLogFailure("the upgrade", upgradeTimer::end);
-    closeAndLogFailure("the drain", drainTimer::end);
     closeAndLogFailure("the southbound", southbound::close);
     closeAndLogFailure("app control", apps::close);
     closeAndLogFailure("the apps", dispatcher::close);

@@ -1,6 +1,8 @@
 package io.vantage.cluster.codec;
 
 import com.google.common.base.Suppliers;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,6 +20,31 @@ public record WireFormat<T>(
     Supplier<RecordCodec> codec = Suppliers.memoize(() -> RecordCodec.forMessage(type));
     return new WireFormat<>(
         type, message -> codec.get().encode(message), bytes -> codec.get().decode(bytes, type));
+  }
+
+  /**
+   * Returns this format for a message that is repeated more often than it changes. It remembers the
+   * last message and its bytes, so neither may be modified afterwards.
+   */
+  public WireFormat<T> caching() {
+    record Known<T>(T message, byte[] bytes) {}
+    AtomicReference<Known<T>> last = new AtomicReference<>();
+    return new WireFormat<>(
+        type,
+        message ->
+            last.updateAndGet(
+                    known ->
+                        known != null && known.message.equals(message)
+                            ? known
+                            : new Known<>(message, encode(message)))
+                .bytes,
+        bytes ->
+            last.updateAndGet(
+                    known ->
+                        known != null && Arrays.equals(known.bytes, bytes)
+                            ? known
+                            : new Known<>(decode(bytes), bytes))
+                .message);
   }
 
   public byte[] encode(T message) {

@@ -16,6 +16,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.RoundTrips;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.raft.atomix.RaftReplica;
 import io.vantage.cluster.raft.atomix.ReplicaMessaging;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class AtomixCluster implements Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixCluster.class);
   private static final long CLOSE_SECONDS = 5;
-  private static final long DISK_CHECK_MILLIS = 100;
+  private static final long DISK_CHECK_MILLIS = 500;
 
   private final ClusterSettings settings;
   private final Transport transport;
@@ -56,8 +57,7 @@ public final class AtomixCluster implements Cluster {
   final SortedMap<PartitionId, AtomixPartition> partitions;
   private final FeatureLevelUpdater levels;
   private final ScheduledExecutorService diskWatch = Async.thread("disk-watch");
-  private final ScheduledExecutorService probeTimer = Async.thread("connectivity");
-  private final ConnectivityMonitor connectivity;
+  private final Heartbeats heartbeats;
   private volatile boolean startCompleted;
   private final MemberRequests memberRequests;
   private boolean closed;
@@ -101,11 +101,8 @@ public final class AtomixCluster implements Cluster {
     directory = ReplicaDirectory.reserve(settings);
     messaging = new ReplicaMessaging(settings);
     levels = new FeatureLevelUpdater(this);
-    connectivity = new ConnectivityMonitor(this, messaging);
+    heartbeats = new Heartbeats(this, settings.timing(), directory.incarnation());
     disk = new DiskGuard(diskFailed);
-    var unused =
-        diskWatch.scheduleWithFixedDelay(
-            disk::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     ReplicaResources shared = new ReplicaResources(settings, messaging, disk);
     openPartitions =
         new OpenPartitions(
@@ -122,6 +119,14 @@ public final class AtomixCluster implements Cluster {
     }
     AtomixPartition system = engine(PartitionId.SYSTEM);
     memberRequests = new MemberRequests(system.replica, system.reconfiguration);
+    var unused =
+        diskWatch.scheduleWithFixedDelay(
+            this::checkFiles, DISK_CHECK_MILLIS, DISK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void checkFiles() {
+    disk.checkFiles();
+    partitions.values().forEach(partition -> partition.replica.checkFiles());
   }
 
   @Override
@@ -210,7 +215,27 @@ public final class AtomixCluster implements Cluster {
 
   @Override
   public Connectivity connectivity() {
-    return connectivity.current;
+    return heartbeats.connectivity.current;
+  }
+
+  @Override
+  public void onConnectivity(Runnable listener) {
+    heartbeats.connectivity.onChange(listener);
+  }
+
+  @Override
+  public boolean reaches(ReplicaId other) {
+    return heartbeats.reaches(other);
+  }
+
+  @Override
+  public Map<ReplicaId, RoundTrips> takeRoundTrips() {
+    return heartbeats.takeRoundTrips();
+  }
+
+  @Override
+  public Duration alignWithHeartbeat(Duration delay) {
+    return heartbeats.align(delay);
   }
 
   @Override
@@ -223,20 +248,12 @@ public final class AtomixCluster implements Cluster {
     // Start the partitions first, because the engine cannot handle requests before it has its
     // configuration.
     partitions.values().forEach(AtomixPartition::start);
-    messaging.open(transport);
-    levels.check();
-    long round = ConnectivityMonitor.ROUND.toMillis();
-    var unused =
-        probeTimer.scheduleWithFixedDelay(this::probe, round, round, TimeUnit.MILLISECONDS);
+    heartbeats.start(messaging.open(transport));
+    levels.start();
     return openPartitions
         .follow(diskWatch)
         .thenCompose(ready -> levels.awaitInitialization())
         .thenRun(() -> startCompleted = true);
-  }
-
-  private void probe() {
-    connectivity.runRound();
-    partitions.values().forEach(each -> each.replica.addRunningTime(ConnectivityMonitor.ROUND));
   }
 
   /** Runs an action on every partition, and completes when all have finished. */
@@ -270,7 +287,6 @@ public final class AtomixCluster implements Cluster {
     closed = true;
     openPartitions.stop();
     diskWatch.shutdownNow();
-    probeTimer.shutdownNow();
     messaging.close();
     try {
       forAllPartitions(AtomixPartition::close).get(CLOSE_SECONDS, TimeUnit.SECONDS);

@@ -61,6 +61,10 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
       new Notification(new Leadership(PartitionId.SYSTEM, 0, Optional.empty()), false);
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile RuntimeException stopped;
+  private volatile Runnable levelListener = () -> {};
+
+  /** Confined to the apply thread. */
+  private FeatureLevel notifiedLevel;
 
   /**
    * Opens the partition's files.
@@ -182,6 +186,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return replica.service.level;
   }
 
+  /** Sets the listener for changes of the level, which runs on the partition thread. */
+  void onLevel(Runnable listener) {
+    levelListener = listener;
+  }
+
   @Override
   public CompletableFuture<Void> awaitApplied(long index, Duration timeout) {
     if (replica.visibleIndex() >= index) {
@@ -208,7 +217,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return stopped()
         .map(cause -> "it has stopped here: " + cause.getMessage())
         .or(replica.recovery::fault)
-        .or(() -> replica.hangs() ? Optional.of(HUNG) : Optional.empty());
+        .or(() -> replica.heartbeats.hangs() ? Optional.of(HUNG) : Optional.empty());
   }
 
   @Override
@@ -284,6 +293,10 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   public void applied(long index) {
     if (!ready.isDone() && replica.isCaughtUp()) {
       thread.execute(this::completeIfReady);
+    }
+    if (!level().equals(notifiedLevel)) {
+      notifiedLevel = level();
+      thread.execute(levelListener);
     }
     waiters.onEntryApplied();
   }

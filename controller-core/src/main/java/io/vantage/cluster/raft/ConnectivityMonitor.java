@@ -1,38 +1,33 @@
 package io.vantage.cluster.raft;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Connectivity;
 import io.vantage.cluster.Connectivity.Cut;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Rpc;
-import io.vantage.cluster.raft.atomix.ReplicaMessaging;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the {@link Connectivity} of the cluster. In each round, this replica probes all others.
- * Probes and responses say whom the sender reaches, and whom its neighbours have said that they
- * reach. That is far enough, because any two leaders have a common follower.
+ * Finds the {@link Connectivity} of the cluster. Each heartbeat says whom its sender reaches, and
+ * whom its neighbours have said that they reach. That is far enough, because any two leaders have a
+ * common follower.
  *
  * <p>Thread-safe.
  */
 final class ConnectivityMonitor {
-  /** The time between two calls of {@link #runRound}. */
-  static final Duration ROUND = Duration.ofMillis(400);
-
   private static final Logger LOG = LoggerFactory.getLogger(ConnectivityMonitor.class);
-  private static final Rpc<Report, Report> PROBE =
-      Rpc.of("connectivity", Report.class, Report.class);
 
-  /** How long a report counts, or a response from the time of its probe. */
-  private static final Duration VALIDITY = Duration.ofMillis(1500);
+  /** The reports are evaluated about this often. */
+  private static final Duration ROUND = Duration.ofMillis(400);
+
+  private static final Duration MIN_VALIDITY = Duration.ofMillis(1500);
 
   /**
    * A cut must be seen in this many rounds. The replicas notice a crash or a return at different
@@ -46,79 +41,73 @@ final class ConnectivityMonitor {
   private static final int WARM_UP_ROUNDS = 10;
 
   /**
-   * A probe, or the response to one.
+   * The part of a heartbeat that this class reads.
    *
-   * @param byReplica for the sender and each of its neighbours, the replicas that respond to it
-   * @param flushMillis how long the sender's flushes take. Probes carry it, because they never wait
-   *     for a disk
+   * @param byReplica for the sender and each of its neighbours, the replicas that echo its
+   *     heartbeats
    */
-  private record Report(Map<ReplicaId, List<ReplicaId>> byReplica, long flushMillis) {}
+  record Report(Map<ReplicaId, List<ReplicaId>> byReplica) {}
 
   private record Received(Report report, long nanos) {}
 
+  /** How long a report counts, or an echo from the time of its heartbeat. */
+  final Duration validity;
+
   private final Cluster cluster;
-  private final ReplicaMessaging messaging;
-  private final Map<ReplicaId, Long> answeredProbeNanos = new TreeMap<>();
+  private final long heartbeatsPerRound;
   private final Map<ReplicaId, Received> received = new TreeMap<>();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private Map<Cut, Integer> roundsSeen = Map.of();
-  private long round;
+  private long heartbeats;
+
+  /** What this replica tells the others. */
+  volatile Report report = new Report(Map.of());
+
   volatile Connectivity current = Connectivity.COMPLETE;
 
-  ConnectivityMonitor(Cluster cluster, ReplicaMessaging messaging) {
+  ConnectivityMonitor(Cluster cluster, Duration heartbeat) {
     this.cluster = cluster;
-    this.messaging = messaging;
-    PROBE.serve(
-        messaging.raft,
-        (from, probe) -> {
-          receive(from, probe, OptionalLong.empty());
-          return CompletableFuture.completedFuture(report());
-        });
+    this.heartbeatsPerRound = Math.max(1, ROUND.dividedBy(heartbeat));
+    this.validity = Comparators.max(MIN_VALIDITY, heartbeat.multipliedBy(6));
   }
 
-  void runRound() {
-    evaluate();
-    Report probe = report();
-    messaging.slowDisks.record(cluster.local(), Duration.ofMillis(probe.flushMillis));
-    OptionalLong sent = OptionalLong.of(System.nanoTime());
-    for (ReplicaId other : cluster.others()) {
-      var unused =
-          PROBE
-              .call(messaging.raft, other, probe, VALIDITY)
-              .thenAccept(response -> receive(other, response, sent));
+  void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  synchronized void receive(ReplicaId from, Report theirs) {
+    if (theirs.byReplica.containsKey(from)) {
+      received.put(from, new Received(theirs, System.nanoTime()));
     }
   }
 
-  private synchronized void receive(ReplicaId from, Report report, OptionalLong probeNanos) {
-    messaging.slowDisks.record(from, Duration.ofMillis(report.flushMillis));
-    if (report.byReplica.containsKey(from)) {
-      received.put(from, new Received(report, System.nanoTime()));
-      probeNanos.ifPresent(nanos -> answeredProbeNanos.put(from, nanos));
+  /** Must be called once per heartbeat interval. */
+  synchronized void tick() {
+    heartbeats++;
+    if (heartbeats % heartbeatsPerRound == 0 && heartbeats / heartbeatsPerRound >= WARM_UP_ROUNDS) {
+      Connectivity before = current;
+      Report latest = new Report(firstHand());
+      report = latest.equals(report) ? report : latest; // The same instance is not encoded again.
+      evaluate();
+      if (!current.equals(before)) {
+        listeners.forEach(Runnable::run);
+      }
     }
-  }
-
-  private synchronized Report report() {
-    return new Report(
-        round < WARM_UP_ROUNDS ? Map.of() : firstHand(), cluster.flushTime().toMillis());
   }
 
   /** Only this is passed on, so that no outdated report can circle. */
   private Map<ReplicaId, List<ReplicaId>> firstHand() {
-    long oldest = System.nanoTime() - VALIDITY.toNanos();
-    answeredProbeNanos.values().removeIf(nanos -> nanos - oldest < 0);
+    long oldest = System.nanoTime() - validity.toNanos();
     received.values().removeIf(latest -> latest.nanos - oldest < 0);
     Map<ReplicaId, List<ReplicaId>> reached = new TreeMap<>();
-    reached.put(cluster.local(), List.copyOf(answeredProbeNanos.keySet()));
+    // A replica that is still warming up counts as down, because it does not say whom it reaches.
+    reached.put(cluster.local(), received.keySet().stream().filter(cluster::reaches).toList());
     received.forEach((id, latest) -> reached.put(id, latest.report.byReplica.get(id)));
     return reached;
   }
 
-  private synchronized void evaluate() {
-    round++;
-
-    if (round < WARM_UP_ROUNDS) {
-      return;
-    }
-    Map<ReplicaId, List<ReplicaId>> reached = firstHand();
+  private void evaluate() {
+    Map<ReplicaId, List<ReplicaId>> reached = new TreeMap<>(report.byReplica);
     received.values().forEach(latest -> latest.report.byReplica.forEach(reached::putIfAbsent));
     List<ReplicaId> running =
         cluster.ids().stream()

@@ -21,7 +21,6 @@ import java.util.function.Supplier;
 final class FeatureLevelUpdater {
   private static final Rpc<Rpc.Empty, FeatureLevel> SUPPORTED_LEVEL =
       Rpc.of("level", Rpc.Empty.class, FeatureLevel.class);
-  private static final Duration STARTUP_INTERVAL = Duration.ofMillis(20);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final AtomixCluster cluster;
@@ -34,11 +33,14 @@ final class FeatureLevelUpdater {
         (from, empty) -> CompletableFuture.completedFuture(FeatureLevel.SUPPORTED));
   }
 
-  /**
-   * Raises the level of the partitions that this replica leads, if their level is too low. Then
-   * schedules the next check.
-   */
-  void check() {
+  /** Checks the levels whenever a leader or the level of the system partition changes. */
+  void start() {
+    cluster.onLeadership(leadership -> check());
+    cluster.engine(PartitionId.SYSTEM).onLevel(this::check);
+  }
+
+  /** Raises the level of the partitions that this replica leads, if their level is too low. */
+  private void check() {
     AtomixPartition system = cluster.engine(PartitionId.SYSTEM);
     if (system.replica.rejoin.founded && system.level().isBelow(FeatureLevel.SUPPORTED)) {
       raise(system, () -> supported().thenApply(all -> Collections.min(all.values())));
@@ -48,7 +50,6 @@ final class FeatureLevelUpdater {
         raise(log, () -> CompletableFuture.completedFuture(system.level()));
       }
     }
-    system.thread.schedule(cluster.isOperational() ? INTERVAL : STARTUP_INTERVAL, this::check);
   }
 
   /**
@@ -76,7 +77,14 @@ final class FeatureLevelUpdater {
           target
               .get()
               .thenCompose(log::raiseLevel)
-              .whenComplete((done, e) -> beingRaised.remove(log.id()));
+              .whenComplete(
+                  (done, error) -> {
+                    beingRaised.remove(log.id());
+                    // It may have failed, or the system partition may have gone on meanwhile.
+                    if (log.level().isBelow(FeatureLevel.SUPPORTED)) {
+                      log.thread.schedule(INTERVAL, this::check);
+                    }
+                  });
     }
   }
 

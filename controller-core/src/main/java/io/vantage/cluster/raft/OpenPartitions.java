@@ -189,8 +189,8 @@ final class OpenPartitions {
 
   private void add(PartitionId id) {
     AtomixPartition partition = opener.apply(id);
-    all.put(id, partition);
     partition.start();
+    all.put(id, partition); // Heartbeats reach it from now on.
     var unused = partition.ready();
     LOG.info("partition {} was added", id);
   }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
  * <pre>{@code
  * length 4 | 'H' | magic 4 | version 1 | from | to     Hello
  * length 4 | 'R' | ID 8 | subject | payload            Request
+ * length 4 | 'M' | subject | payload                   Message
  * length 4 | 'A' | ID 8 | payload                      Response
  * length 4 | 'F' | ID 8 | reason                       Failure
  * }</pre>
@@ -27,7 +28,7 @@ sealed interface PeerFrame {
   int MAGIC = 0x56414E54;
 
   /** The version of these frames and of all messages in them. */
-  byte VERSION = 16;
+  byte VERSION = 17;
 
   int MAX_NAME_BYTES = 255;
 
@@ -35,6 +36,9 @@ sealed interface PeerFrame {
   record Hello(String from, String to) implements PeerFrame {}
 
   record Request(long id, String subject, byte[] payload) implements PeerFrame {}
+
+  /** Like a request, but without a response. */
+  record Message(String subject, byte[] payload) implements PeerFrame {}
 
   record Response(long id, byte[] payload) implements PeerFrame {}
 
@@ -52,6 +56,10 @@ sealed interface PeerFrame {
       out.writeByte('R').writeLong(request.id());
       writeName(out, request.subject());
       out.writeBytes(request.payload());
+    } else if (frame instanceof Message message) {
+      out.writeByte('M');
+      writeName(out, message.subject());
+      out.writeBytes(message.payload());
     } else if (frame instanceof Response response) {
       out.writeByte('A').writeLong(response.id()).writeBytes(response.payload());
     } else if (frame instanceof Failure failure) {
@@ -78,6 +86,7 @@ sealed interface PeerFrame {
       return switch (kind) {
         case 'H' -> readHello(in);
         case 'R' -> new Request(in.readLong(), readName(in), getBytes(in));
+        case 'M' -> new Message(readName(in), getBytes(in));
         case 'A' -> new Response(in.readLong(), getBytes(in));
         case 'F' -> new Failure(in.readLong(), new String(getBytes(in), StandardCharsets.UTF_8));
         default -> throw new CorruptedFrameException("frame of kind " + kind);

@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -109,7 +111,8 @@ final class PeerServer extends ChannelInitializer<Channel> {
     private SharedLimit.Usage connectionPermit;
     private ReplicaId from;
 
-    private long unansweredBytes;
+    /** Any thread may lower this, so that handling a message need not wake the event loop again. */
+    private final AtomicLong unansweredBytes = new AtomicLong();
 
     Inbound(Channel channel) {
       super(PeerFrame.MAX_BYTES, 0, Integer.BYTES, 0, Integer.BYTES);
@@ -200,16 +203,9 @@ final class PeerServer extends ChannelInitializer<Channel> {
       if (from == null && frame instanceof PeerFrame.Hello hello) {
         onHello(hello);
       } else if (from != null && frame instanceof PeerFrame.Request request) {
-
-        connectionPermit.recordProgress();
-        incompleteFrameMemory.recordProgress();
-        long id = request.id();
-        int cost = request.payload().length + REQUEST_OVERHEAD;
-        unansweredBytes += cost;
-        receiver
-            .receive(from, request.subject(), request.payload())
-            .whenComplete((response, error) -> respond(id, cost, response, error));
-        applyBackpressure();
+        receive(request.subject(), request.payload(), OptionalLong.of(request.id()));
+      } else if (from != null && frame instanceof PeerFrame.Message message) {
+        receive(message.subject(), message.payload(), OptionalLong.empty());
       } else {
         throw new CorruptedFrameException("unexpected " + frame.getClass().getSimpleName());
       }
@@ -226,22 +222,46 @@ final class PeerServer extends ChannelInitializer<Channel> {
       setUsageOrEvict(connectionPermit, 1);
     }
 
-    /** Sends the response to a request, or its failure. Any thread may call this. */
-    private void respond(long id, int cost, byte[] response, Throwable error) {
-      PeerFrame frame =
-          error == null
-              ? new PeerFrame.Response(id, response)
-              : new PeerFrame.Failure(id, String.valueOf(Async.unwrap(error).getMessage()));
+    /**
+     * Passes a request or a message to its handler. Both count as unanswered until it is done.
+     *
+     * @param id the ID of a request, or empty if no response is wanted
+     */
+    private void receive(String subject, byte[] payload, OptionalLong id) {
+      connectionPermit.recordProgress();
+      incompleteFrameMemory.recordProgress();
+      int cost = payload.length + REQUEST_OVERHEAD;
+      unansweredBytes.addAndGet(cost);
+      receiver
+          .receive(from, subject, payload)
+          .whenComplete(
+              (response, error) -> {
+                boolean wasFull = unansweredBytes.getAndAdd(-cost) >= MAX_UNANSWERED_BYTES;
+                if (id.isPresent()) {
+                  onEventLoop(() -> respond(id.getAsLong(), response, error));
+                } else if (wasFull) {
+                  onEventLoop(this::applyBackpressure);
+                }
+              });
+      applyBackpressure();
+    }
+
+    /** Runs a task unless the connection is closed. Any thread may call this. */
+    private void onEventLoop(Runnable task) {
       if (channel.eventLoop().inEventLoop()) {
-        send(frame, cost);
+        task.run();
       } else if (channel.isOpen()) {
-        channel.eventLoop().execute(() -> send(frame, cost));
+        channel.eventLoop().execute(task);
       }
     }
 
-    private void send(PeerFrame frame, int cost) {
+    /** Sends the response to a request, or its failure. */
+    private void respond(long id, byte[] response, Throwable error) {
       if (channel.isOpen()) {
-        unansweredBytes -= cost;
+        PeerFrame frame =
+            error == null
+                ? new PeerFrame.Response(id, response)
+                : new PeerFrame.Failure(id, String.valueOf(Async.unwrap(error).getMessage()));
         channel.writeAndFlush(PeerFrame.encode(frame, channel.alloc()), channel.voidPromise());
         applyBackpressure();
       }
@@ -256,7 +276,7 @@ final class PeerServer extends ChannelInitializer<Channel> {
       if (channel.isOpen()) {
         channel
             .config()
-            .setAutoRead(channel.isWritable() && unansweredBytes < MAX_UNANSWERED_BYTES);
+            .setAutoRead(channel.isWritable() && unansweredBytes.get() < MAX_UNANSWERED_BYTES);
         setUsageOrEvict(
             unreadResponseMemory,
             channel.isWritable()

@@ -20,6 +20,7 @@ import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.cluster.tls.Tls;
+import io.vantage.concurrent.Async;
 import io.vantage.concurrent.Backoff;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +92,9 @@ final class TcpPeer {
 
   private final Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
   private long nextConnectNanos = System.nanoTime();
-  private long lastReadNanos = System.nanoTime();
+
+  /** When the first request after the latest response was written, if there is such a request. */
+  private OptionalLong unansweredSinceNanos = OptionalLong.empty();
 
   /**
    * Creates a peer that is not connected yet.
@@ -128,14 +132,28 @@ final class TcpPeer {
     }
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     try {
-      loop.execute(() -> send(subject, payload, deadlineNanos, response));
+      loop.execute(() -> startRequest(subject, payload, deadlineNanos, response));
     } catch (RejectedExecutionException e) {
       response.completeExceptionally(new ConnectException("the network is closed"));
     }
     return response;
   }
 
-  private void send(
+  /** Sends a small message that needs no response, or drops it. Thread-safe. */
+  void send(String subject, byte[] payload) {
+    Async.tryExecute(
+        loop,
+        () -> {
+          if (channel == null) {
+            // As a request, it waits for the connection, and its response shows that this works.
+            var unused = request(subject, payload, Duration.ofMillis(CONNECT_MILLIS));
+          } else if (channel.isWritable()) {
+            write(new PeerFrame.Message(subject, payload));
+          }
+        });
+  }
+
+  private void startRequest(
       String subject, byte[] payload, long deadlineNanos, CompletableFuture<byte[]> response) {
     long now = System.nanoTime();
     if (closed) {
@@ -164,7 +182,8 @@ final class TcpPeer {
     if (expired == null) {
       return;
     }
-    if (channel != null && System.nanoTime() - lastReadNanos > MAX_SILENCE_NANOS) {
+    long now = System.nanoTime();
+    if (channel != null && now - unansweredSinceNanos.orElse(now) > MAX_SILENCE_NANOS) {
       // The connection is half-open: the other side has vanished without closing it.
       channel.close();
     }
@@ -173,6 +192,9 @@ final class TcpPeer {
   }
 
   private void write(PeerFrame frame) {
+    if (frame instanceof PeerFrame.Request && unansweredSinceNanos.isEmpty()) {
+      unansweredSinceNanos = OptionalLong.of(System.nanoTime());
+    }
     channel.writeAndFlush(PeerFrame.encode(frame, channel.alloc()), channel.voidPromise());
   }
 
@@ -244,7 +266,7 @@ final class TcpPeer {
     }
     connectionLost = false;
     channel = newChannel;
-    lastReadNanos = System.nanoTime();
+    unansweredSinceNanos = OptionalLong.empty();
     write(new PeerFrame.Hello(local.name(), remote.id().name()));
     requests.values().forEach(pending -> write(pending.frame));
   }
@@ -324,7 +346,7 @@ final class TcpPeer {
         lastTlsError = "";
       }
 
-      lastReadNanos = System.nanoTime();
+      unansweredSinceNanos = OptionalLong.empty();
       backoff.reset();
       PeerFrame frame = PeerFrame.decode(bytes);
       if (frame instanceof PeerFrame.Response response) {

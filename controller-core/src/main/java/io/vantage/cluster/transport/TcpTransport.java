@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -39,8 +40,9 @@ import java.util.concurrent.TimeUnit;
 public final class TcpTransport implements Transport {
 
   private static final long CLOSE_SECONDS = 2;
-  private static final String PING = "ping";
-  private static final Duration PING_INTERVAL = Duration.ofSeconds(3);
+
+  /** Listening takes milliseconds, but an overloaded machine may hold it up for many seconds. */
+  private static final long LISTEN_SECONDS = 60;
 
   private final PeerTls tls;
 
@@ -112,22 +114,6 @@ public final class TcpTransport implements Transport {
       this.raftLoop = loops.next();
       this.userLoop = loops.next();
       update(members);
-      long millis = PING_INTERVAL.toMillis();
-      var unused =
-          raftLoop.scheduleWithFixedDelay(this::ping, millis, millis, TimeUnit.MILLISECONDS);
-    }
-
-    /**
-     * Keeps Raft's connections open and tested. Two followers do not talk until their leader fails,
-     * and must not lose time then.
-     */
-    private void ping() {
-      peers.forEach(
-          (id, peer) -> {
-            if (!id.equals(local)) {
-              var unused = peer.raft.request(PING, new byte[0], PING_INTERVAL);
-            }
-          });
     }
 
     @Override
@@ -169,9 +155,6 @@ public final class TcpTransport implements Transport {
      * unanswered ones.
      */
     private CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
-      if (subject.equals(PING)) {
-        return CompletableFuture.completedFuture(payload);
-      }
       return subject.startsWith(USER_PREFIX)
           ? CompletableFuture.completedFuture(payload)
               .thenComposeAsync(same -> receiver.receive(from, subject, same), userLoop)
@@ -203,7 +186,7 @@ public final class TcpTransport implements Transport {
                 "replica %s cannot listen: unknown host %s".formatted(local, self.host())));
       }
       var bound = server.bind(reachable(own));
-      if (!bound.awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS) || !bound.isSuccess()) {
+      if (!bound.awaitUninterruptibly(LISTEN_SECONDS, TimeUnit.SECONDS) || !bound.isSuccess()) {
         String reason =
             bound.cause() == null ? "no answer from the system" : bound.cause().getMessage();
         throw new UncheckedIOException(
@@ -225,6 +208,16 @@ public final class TcpTransport implements Transport {
       }
       return (subject.startsWith(USER_PREFIX) ? peer.user : peer.raft)
           .request(subject, payload, timeout);
+    }
+
+    @Override
+    public void send(ReplicaId to, String subject, byte[] payload) {
+      Optional.ofNullable(peers.get(to)).ifPresent(peer -> peer.raft.send(subject, payload));
+    }
+
+    @Override
+    public ScheduledExecutorService thread() {
+      return raftLoop;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.vantage.cluster.ReplicaId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Carries requests between replicas. Real replicas use TCP, and simulations use an in-memory
@@ -31,6 +32,18 @@ public interface Transport {
     CompletableFuture<byte[]> request(
         ReplicaId to, String subject, byte[] payload, Duration timeout);
 
+    /**
+     * Sends a message of Raft that needs no response, without blocking. It keeps its place among
+     * Raft's requests to that replica. It is dropped if the replica is unreachable or overloaded.
+     */
+    void send(ReplicaId to, String subject, byte[] payload);
+
+    /**
+     * Returns the thread that sends and receives Raft's messages. Its tasks must not block, and end
+     * when this endpoint is closed.
+     */
+    ScheduledExecutorService thread();
+
     /** Sets the replicas that requests can be sent to. Never blocks. */
     default void update(List<Replica> members) {}
 
@@ -42,7 +55,10 @@ public interface Transport {
   /** Handles requests from other replicas. It runs on a network thread and must not block. */
   @FunctionalInterface
   interface Receiver {
-    /** Returns the response, or a failed future if there is no handler. */
+    /**
+     * Returns the response, or a failed future if there is no handler. The response to a message
+     * that was {@linkplain Endpoint#send sent one way} is discarded.
+     */
     CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload);
 
     /**

@@ -6,11 +6,13 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome;
+import io.vantage.concurrent.Repeater;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.DrainReplica;
 import io.vantage.network.NetworkCommand.ForgetFormerLeader;
 import io.vantage.network.NetworkCommand.UndrainReplica;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
 import java.time.Duration;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class Drain {
   private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
 
-  /** Time between two calls of {@link #reconcile}. */
-  public static final Duration INTERVAL = Duration.ofMillis(100);
+  /** The time between two checks while there is something to do. */
+  private static final Duration INTERVAL = Duration.ofMillis(100);
 
   /**
    * The number of attempts to take a partition back. A replica that has just started may have to
@@ -91,21 +95,39 @@ public final class Drain {
   }
 
   /**
-   * Starts the leadership transfers that are due. Call it periodically, from one thread.
+   * Starts to follow the drains and the connectivity, until the thread is shut down.
    *
-   * @param isViewCurrent whether this replica's view is up to date. An old view may still show this
+   * @param joined completes when this replica's view is up to date. An old view may still show this
    *     replica as drained.
    */
-  public void reconcile(boolean isViewCurrent) {
+  public void start(ScheduledExecutorService thread, CompletableFuture<Void> joined) {
+    Repeater checks = new Repeater(thread, INTERVAL, () -> reconcile(joined.isDone()));
+    cluster.onLeadership(leadership -> checks.wake());
+    cluster.onConnectivity(checks::wake);
+    network
+        .view()
+        .subscribe(
+            (partition, index, event) -> {
+              if (event instanceof NetworkEvent.DrainChanged) {
+                checks.wake();
+              }
+            });
+    // No event says that the state has become stale, or that the members have changed.
+    var unused = thread.scheduleWithFixedDelay(checks::wake, 0, 1, TimeUnit.SECONDS);
+  }
+
+  /** Starts the leadership transfers that are due, and returns whether any may follow. */
+  private boolean reconcile(boolean isViewCurrent) {
     transferSystemIfStale();
     if (!isViewCurrent && cluster.connectivity().cuts().isEmpty()) {
-      return;
+      return true;
     }
     if (mayLead(cluster, network.view()).contains(cluster.local())) {
       takeBackPartitions();
-    } else {
-      cluster.partitions().values().forEach(this::transferAway);
+      return staleChecks > 0 || takeBackChecks > 0;
     }
+    cluster.partitions().values().forEach(this::transferAway);
+    return cluster.partitions().values().stream().anyMatch(PartitionLog::isUpToDateLeader);
   }
 
   /**

@@ -156,13 +156,10 @@ final class PartitionState {
     register(15, NetworkCommand.DecideMove.class, system::decide);
     register(16, NetworkCommand.EndMove.class, system::end);
     register(17, NetworkCommand.ReplaceConfiguration.class, system::replace);
-    register(18, DrainReplica.class, c -> system.setDrainState(system.drainState().drain(c)));
+    register(18, DrainReplica.class, c -> system.changeDrainState(old -> old.drain(c)));
     register(
-        19,
-        UndrainReplica.class,
-        c -> system.setDrainState(system.drainState().undrain(c.replica())));
-    register(
-        49, ForgetFormerLeader.class, c -> system.setDrainState(system.drainState().forget(c)));
+        19, UndrainReplica.class, c -> system.changeDrainState(old -> old.undrain(c.replica())));
+    register(49, ForgetFormerLeader.class, c -> system.changeDrainState(old -> old.forget(c)));
     register(75, NetworkCommand.LogBarrier.class, c -> {});
   }
 

@@ -13,6 +13,7 @@ import io.vantage.network.SwitchMove.Phase;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.pcollections.TreePMap;
 
 /**
@@ -52,6 +53,11 @@ final class SystemStore {
 
   void setDrainState(DrainState state) {
     drainState = state;
+  }
+
+  void changeDrainState(UnaryOperator<DrainState> change) {
+    drainState = change.apply(drainState);
+    events.accept(new NetworkEvent.DrainChanged());
   }
 
   long newestMove() {

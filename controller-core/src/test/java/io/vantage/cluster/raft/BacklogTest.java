@@ -4,7 +4,6 @@ import static io.vantage.cluster.raft.LocalCluster.onRaftThread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.atomix.protocols.raft.impl.RaftContext;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.TransferOutcome.Aborted;
@@ -122,7 +121,7 @@ class BacklogTest {
       cluster.stop(late);
       RaftReplica replica = relaunchStuck(cluster, late, free);
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(6));
-      assertThat(replica.getState()).isNotEqualTo(RaftContext.State.READY);
+      assertThat(replica.isCaughtUp()).isFalse();
 
       free.countDown();
       long start = System.nanoTime();

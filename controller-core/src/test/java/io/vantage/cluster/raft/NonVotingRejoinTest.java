@@ -65,9 +65,7 @@ class NonVotingRejoinTest extends RejoinContract {
             if (answer && from.equals(behind) && subject.equals("raft/p1-append")) {
               answers.incrementAndGet();
             }
-            // A leader whose back-off is reset tries the snapshot again, instead of an append.
-            boolean resets = subject.equals("log-status/p1") && answers.get() == 0;
-            return !resets && !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
+            return !subject.equals("raft/p1-install") && !subject.equals("raft/p1-poll");
           });
       network.heal();
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> answers.get() > 0);

@@ -93,25 +93,6 @@ class WorkaroundTest {
     }
   }
 
-  /** The engine alone sends two where an answer takes less than a millisecond. */
-  @Test
-  void shouldSendAnIdleFollowerOneHeartbeatAtATime() throws InterruptedException {
-    AtomicInteger sent = new AtomicInteger();
-    try (LocalCluster cluster = cluster().start()) {
-      ReplicaId follower = cluster.follower(P1);
-      TimeUnit.SECONDS.sleep(2);
-      network.filter(
-          (from, to, subject, answer, payload) -> {
-            if (subject.equals("raft/p1-append") && !answer && to.equals(follower)) {
-              sent.incrementAndGet();
-            }
-            return true;
-          });
-      TimeUnit.MILLISECONDS.sleep(80 * 50);
-    }
-    assertThat(sent.get()).isBetween(45, 55);
-  }
-
   @Test
   void shouldNotLeadOnInACutBecauseItsClockWasSetBack() throws InterruptedException {
     try (LocalCluster cluster = cluster().start()) {

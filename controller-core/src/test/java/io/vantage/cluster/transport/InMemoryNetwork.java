@@ -2,10 +2,12 @@ package io.vantage.cluster.transport;
 
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.concurrent.Async;
 import io.vantage.simulator.network.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Connects the replicas of a test through a {@link SimulatedNetwork}. Thread-safe. */
 public final class InMemoryNetwork extends SimulatedNetwork<ReplicaId> implements Transport {
@@ -16,6 +18,7 @@ public final class InMemoryNetwork extends SimulatedNetwork<ReplicaId> implement
   @Override
   public Endpoint open(ReplicaId local, List<Replica> members, Receiver receiver) {
     Node node = attach(local, receiver::receive);
+    ScheduledExecutorService thread = Async.thread("replica-net-" + local);
     return new Endpoint() {
       @Override
       public CompletableFuture<byte[]> request(
@@ -24,7 +27,18 @@ public final class InMemoryNetwork extends SimulatedNetwork<ReplicaId> implement
       }
 
       @Override
+      public void send(ReplicaId to, String subject, byte[] payload) {
+        node.send(to, subject, payload);
+      }
+
+      @Override
+      public ScheduledExecutorService thread() {
+        return thread;
+      }
+
+      @Override
       public void close() {
+        thread.shutdownNow();
         node.close();
       }
     };

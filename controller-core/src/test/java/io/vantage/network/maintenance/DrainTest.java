@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,9 +175,7 @@ class DrainTest {
   }
 
   private void start(CompletableFuture<Void> joined) {
-    long pause = Drain.INTERVAL.toMillis();
-    timer.scheduleWithFixedDelay(
-        () -> drain.reconcile(joined.isDone()), pause, pause, TimeUnit.MILLISECONDS);
+    drain.start(timer, joined);
   }
 
   private void drain() {

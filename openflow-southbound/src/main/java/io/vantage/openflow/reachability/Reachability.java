@@ -34,9 +34,10 @@ import java.util.function.Consumer;
  * Thread-safe, and never blocks.
  *
  * <p>Every replica reports the changes of its connections to the others, but at most once per
- * {@link #MIN_REPORT_INTERVAL}. It also reports every {@link #INTERVAL}, to show that it is alive.
- * Reports are numbered. A replica that has missed one, for example because it has just started,
- * answers with a request for all connections. The last report of a dead replica is kept.
+ * {@link #MIN_REPORT_INTERVAL}. Reports are numbered. A replica that has missed one, for example
+ * because it has just started, answers with a request for all connections. The last report of a
+ * dead replica is kept. New round-trip times travel with the heartbeats, which also show who is
+ * alive.
  */
 public final class Reachability {
   /** The time between two calls of {@link #refresh}. */
@@ -49,10 +50,10 @@ public final class Reachability {
   private static final Rpc<Report, Boolean> REPORT =
       Rpc.of("reachability", Report.class, Boolean.class);
 
-  /**
-   * Each periodic report repeats this many connections, so that their round-trip times stay
-   * current.
-   */
+  private static final Rpc<SwitchRtts, Rpc.Empty> SWITCH_RTTS =
+      Rpc.of("switch-rtts", SwitchRtts.class);
+
+  /** Each refresh sends the round-trip times of this many connections. */
   private static final int REFRESHED_PER_REPORT = 250;
 
   /** The maximum number of connections in one report. */
@@ -96,6 +97,9 @@ public final class Reachability {
       boolean needsAll,
       Map<DatapathId, ConnectionInfo> changed,
       List<DatapathId> gone) {}
+
+  /** The latest round-trip times of some connections, in nanoseconds. */
+  private record SwitchRtts(Map<DatapathId, Long> nanos) {}
 
   /** What this replica still has to report to another one. */
   private static final class Recipient {
@@ -145,6 +149,7 @@ public final class Reachability {
           timers.run(() -> response.complete(received(from, report)));
           return response;
         });
+    SWITCH_RTTS.serve(cluster.messaging(), this::receivedRtts);
   }
 
   /**
@@ -252,14 +257,14 @@ public final class Reachability {
         connection -> Duration.ofNanos(connection.nanos()));
   }
 
-  /** Returns whether a replica did not answer the last report. */
+  /** Returns whether a replica has stopped echoing heartbeats, or has not answered a report. */
   public boolean isSilent(ReplicaId replica) {
     return unresponsive.contains(replica);
   }
 
   /**
-   * Sends the periodic report to the other replicas. Call it every {@link #INTERVAL}, on the thread
-   * of the timers.
+   * Sends some round-trip times to the other replicas. Call it every {@link #INTERVAL}, on the
+   * thread of the timers.
    */
   public void refresh() {
     for (ReplicaId id : List.copyOf(connectionsByReplica.keySet())) {
@@ -273,9 +278,45 @@ public final class Reachability {
     if (!nextToRefresh.hasNext()) {
       nextToRefresh = List.copyOf(localConnections.keySet()).iterator();
     }
-    report(
-        cluster.others(),
-        ImmutableList.copyOf(Iterators.limit(nextToRefresh, REFRESHED_PER_REPORT)));
+    Map<DatapathId, Long> rtts = new HashMap<>();
+    for (DatapathId dpid :
+        ImmutableList.copyOf(Iterators.limit(nextToRefresh, REFRESHED_PER_REPORT))) {
+      Optional.ofNullable(localConnections.get(dpid))
+          .filter(ConnectionInfo::isMeasured)
+          .ifPresent(connection -> rtts.put(dpid, connection.nanos));
+    }
+    if (!rtts.isEmpty()) {
+      SWITCH_RTTS.piggyback(cluster.messaging(), cluster.others(), new SwitchRtts(rtts));
+    }
+  }
+
+  /** Only reports add connections or change their state, because this message has no number. */
+  private CompletableFuture<Rpc.Empty> receivedRtts(ReplicaId from, SwitchRtts rtts) {
+    Map<DatapathId, ConnectionInfo> known = connectionsByReplica.get(from);
+    if (known != null) {
+      rtts.nanos.forEach(
+          (dpid, nanos) ->
+              known.computeIfPresent(
+                  dpid,
+                  (id, old) -> old.isMeasured() ? new ConnectionInfo(nanos, old.relayed) : old));
+    }
+    return Rpc.acknowledge();
+  }
+
+  /**
+   * Notices replicas that have fallen silent, and sends all connections to those that lack them.
+   * Call it about twice a second, on the thread of the timers.
+   */
+  public void checkReplicas() {
+    for (ReplicaId id : cluster.others()) {
+      Recipient recipient = recipients.computeIfAbsent(id, added -> new Recipient());
+      if (!cluster.reaches(id)) {
+        setAlive(id, false);
+        recipient.needsAll = true;
+      } else if (recipient.needsAll) {
+        send(id, recipient);
+      }
+    }
   }
 
   private void report(Iterable<ReplicaId> to, List<DatapathId> changed) {

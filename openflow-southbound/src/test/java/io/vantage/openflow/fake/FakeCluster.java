@@ -133,6 +133,11 @@ public final class FakeCluster {
     }
 
     @Override
+    public boolean reaches(ReplicaId other) {
+      return reachable && members.get(other).reachable;
+    }
+
+    @Override
     public ReplicaId local() {
       return id;
     }

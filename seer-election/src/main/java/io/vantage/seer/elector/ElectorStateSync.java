@@ -7,7 +7,6 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.seer.placement.Placement;
 import io.vantage.seer.placement.TrackRecord;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
 final class ElectorStateSync {
   static final Rpc<ElectorState, Rpc.Empty> SYNC = Rpc.of("seer/record", ElectorState.class);
   private static final double PERIOD_MILLIS = 2_000;
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Received NOTHING =
-      new Received(new ElectorState(-1, null, Map.of()), Double.NaN);
+      new Received(new ElectorState(-1, null, Map.of(), Double.NaN), Double.NaN);
 
   private final Cluster cluster;
   private final Placement placement;
+  private final ResponseTimeHistory history;
   private volatile Received newest = NOTHING;
 
   /** Latest term in which this replica was the elector. Elector thread only. */
@@ -45,13 +44,18 @@ final class ElectorStateSync {
    *
    * @param term the elector's term
    * @param successors the preferred next leaders of each partition, best first
+   * @param measuredMillis the latest response time in the elector's {@link ResponseTimeHistory}
    */
   record ElectorState(
-      long term, TrackRecord record, Map<PartitionId, List<ReplicaId>> successors) {}
+      long term,
+      TrackRecord record,
+      Map<PartitionId, List<ReplicaId>> successors,
+      double measuredMillis) {}
 
   private record Received(ElectorState state, double atMillis) {}
 
-  ElectorStateSync(Cluster cluster, Placement placement) {
+  ElectorStateSync(Cluster cluster, Placement placement, ResponseTimeHistory history) {
+    this.history = history;
     this.cluster = cluster;
     this.placement = placement;
   }
@@ -61,6 +65,7 @@ final class ElectorStateSync {
     if (latest.term >= newest.state.term) {
       newest = new Received(latest, Seer.nowMillis());
       setPreferredSuccessors(latest.successors());
+      history.copy(latest.measuredMillis, Seer.nowMillis());
     }
     return Rpc.acknowledge();
   }
@@ -100,8 +105,8 @@ final class ElectorStateSync {
       if (replica.id().equals(cluster.local())) {
         setPreferredSuccessors(successors);
       } else {
-        ElectorState state = new ElectorState(term, record, successors);
-        SYNC.call(cluster.messaging(), replica.id(), state, TIMEOUT);
+        ElectorState state = new ElectorState(term, record, successors, history.latestMeasured());
+        SYNC.piggyback(cluster.messaging(), List.of(replica.id()), state);
       }
     }
   }

@@ -12,11 +12,13 @@ import java.util.List;
 /**
  * Keeps the cluster's response times of the last ten minutes in memory, for charts.
  *
- * <p>Every replica records the measurements, so they survive a change of the elector. Only the
- * elector has predictions. This class is thread-safe.
+ * <p>The other replicas copy the elector's measurements, so they survive a change of the elector.
+ * Only the elector has predictions. This class is thread-safe.
  */
 public final class ResponseTimeHistory {
-  private static final double PERIOD_MILLIS = 2_000;
+  /** The elector's measurement counts for this long, which covers the time until its next one. */
+  private static final double COPY_MILLIS = 3_000;
+
   private static final double SPAN_MILLIS = 600_000;
 
   /**
@@ -32,6 +34,8 @@ public final class ResponseTimeHistory {
 
   private final Deque<Sample> samples = new ArrayDeque<>();
   private StatsAccumulator measured = new StatsAccumulator();
+  private double copiedMillis;
+  private double copiedAtMillis = Double.NEGATIVE_INFINITY;
 
   synchronized void add(List<CommitReport> reports) {
     reports.stream()
@@ -39,8 +43,15 @@ public final class ResponseTimeHistory {
         .forEach(each -> measured.add(each.delayMillis()));
   }
 
-  synchronized boolean isPeriodOver(double nowMillis) {
-    return samples.isEmpty() || nowMillis - samples.getLast().atMillis >= PERIOD_MILLIS;
+  /** Takes the elector's measurement for the next sample, in place of the local reports. */
+  synchronized void copy(double measuredMillis, double nowMillis) {
+    copiedMillis = measuredMillis;
+    copiedAtMillis = nowMillis;
+  }
+
+  /** Returns the measurement of the last sample, or NaN. */
+  synchronized double latestMeasured() {
+    return samples.isEmpty() ? Double.NaN : samples.getLast().measuredMillis;
   }
 
   /** Stores a sample with the reports since the previous one, and these partitions' scores. */
@@ -54,7 +65,9 @@ public final class ResponseTimeHistory {
         baseline.add(Candidate.scoreOf(partition.candidates(), partition.baselineLeader()));
       }
     }
-    samples.addLast(new Sample(nowMillis, mean(measured), mean(predicted), mean(baseline)));
+    double measuredMillis =
+        nowMillis - copiedAtMillis < COPY_MILLIS ? copiedMillis : mean(measured);
+    samples.addLast(new Sample(nowMillis, measuredMillis, mean(predicted), mean(baseline)));
     measured = new StatsAccumulator();
     while (nowMillis - samples.getFirst().atMillis >= SPAN_MILLIS) {
       samples.removeFirst();

@@ -10,11 +10,13 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
+import io.vantage.network.NetworkEvent;
 import io.vantage.network.NetworkView;
 import io.vantage.network.maintenance.Drain;
 import io.vantage.seer.elector.SeerStatus.Counters;
 import io.vantage.seer.measurement.Agent;
 import io.vantage.seer.measurement.RequestCounters;
+import io.vantage.seer.measurement.SicknessDetector;
 import io.vantage.seer.measurement.Telemetry;
 import io.vantage.seer.measurement.TelemetryInbox;
 import io.vantage.seer.measurement.TelemetryInbox.TelemetryMessage;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,9 +54,9 @@ import org.slf4j.LoggerFactory;
  * Raft term, so that the requests of a former elector are refused. SEER moves the leader of the
  * system partition only if it is sick (see {@link TakeoverDecider}).
  *
- * <p>Every replica receives all telemetry, so that it can become the elector. Until then, it
- * processes the telemetry only if the strategy {@linkplain Strategy#learns learns} from a long
- * history.
+ * <p>Only the elector receives the telemetry of the others, unless the strategy {@linkplain
+ * Strategy#learns learns} from a long history. It decides when new telemetry has arrived, so it has
+ * no fast timer of its own.
  *
  * <p>Failures inside SEER are caught, counted and logged, because the partitions work without it.
  * The class is thread-safe and never blocks. All decisions are made on its own thread.
@@ -65,6 +68,9 @@ public final class Seer implements AutoCloseable {
    * A new elector waits this long before it decides, so that it has telemetry from all replicas.
    */
   private static final double WARM_UP_MILLIS = 1_000;
+
+  /** The history gets a sample this often. The same timer makes up for any missed event. */
+  private static final long SAMPLE_MILLIS = 2_000;
 
   /**
    * Takes the measurements. It is public, so that callers can report the round-trip times between
@@ -90,12 +96,14 @@ public final class Seer implements AutoCloseable {
   private final ElectorStateSync electorStateSync;
   private final ManualTransfers manualTransfers = new ManualTransfers();
   private final ResponseTimeHistory history = new ResponseTimeHistory();
+  private final AtomicBoolean willTick = new AtomicBoolean();
 
   private OptionalLong latestTerm = OptionalLong.empty();
   private double warmUpStartMillis;
   private String refusedStrategy = "";
   private List<ReplicaId> replicas = List.of();
   private volatile String strategy = SeerSettings.OFF;
+  private volatile Agent.Audience audience = Agent.Audience.NOBODY;
 
   /**
    * Creates SEER. Nothing happens until {@link #start} is called.
@@ -122,7 +130,8 @@ public final class Seer implements AutoCloseable {
                 ? remote.restart(cluster.ids())
                 : strategies.apply(name);
     this.transferHandler = new TransferRequestHandler(cluster);
-    this.takeovers = new TakeoverDecider(cluster, view);
+    SicknessDetector detector = new SicknessDetector();
+    this.takeovers = new TakeoverDecider(cluster, view, detector);
     this.inbox = new TelemetryInbox(Set.copyOf(cluster.ids()), cluster.partitions().keySet());
     this.thread = Async.thread("seer-elector-" + cluster.local());
     this.placement = new Placement(situation -> List.of(), settings.limits());
@@ -133,14 +142,19 @@ public final class Seer implements AutoCloseable {
             settings,
             placement,
             task -> execute("completing a transfer", task));
-    this.electorStateSync = new ElectorStateSync(cluster, placement);
-
-    this.agent = new Agent(cluster, traffic, load, this::isOff);
+    this.electorStateSync = new ElectorStateSync(cluster, placement, history);
+    this.agent = new Agent(cluster, traffic, load, detector, () -> audience);
   }
 
   /** Starts to measure and, as elector, to decide. Must be called only once. */
   public void start() {
     Agent.TELEMETRY.serve(cluster.messaging(), this::received);
+    Agent.VITALS.serve(
+        cluster.messaging(),
+        (from, vitals) -> {
+          takeovers.received(from, vitals, this::allowsTakeover);
+          return Rpc.acknowledge();
+        });
     TransferRequestHandler.TRANSFER.serve(cluster.messaging(), transferHandler::handle);
     ElectorStateSync.SYNC.serve(
         cluster.messaging(), (from, state) -> electorStateSync.received(state));
@@ -148,9 +162,15 @@ public final class Seer implements AutoCloseable {
         leadership -> execute("recording a new leader", () -> leadershipChanged(leadership)));
     cluster.onLeadership(takeovers::leadershipChanged);
     switchMover.start();
-    long period = settings.period().toMillis();
+    view.subscribe(
+        (partition, index, event) -> {
+          if (event instanceof NetworkEvent.ConfigurationChanged changed
+              && changed.key().startsWith("seer.")) {
+            tickSoon();
+          }
+        });
     thread.scheduleWithFixedDelay(
-        failures.guarded("deciding", this::tick), 0, period, TimeUnit.MILLISECONDS);
+        failures.guarded("taking a sample", this::sample), 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     agent.start(settings.period(), task -> failures.guarded("measuring", task));
   }
 
@@ -161,6 +181,7 @@ public final class Seer implements AutoCloseable {
         leadership,
         knowsAllTransfers,
         allowsTakeover(leadership.partition()) ? takeovers.sick() : Set.of());
+    tickSoon();
   }
 
   private boolean isOff() {
@@ -187,9 +208,13 @@ public final class Seer implements AutoCloseable {
   /** Queues a telemetry message from any replica, including this one. Thread-safe. */
   private CompletableFuture<Rpc.Empty> received(ReplicaId from, Telemetry telemetry) {
     boolean deciding = cluster.partition(PartitionId.SYSTEM).leadership().isLedBy(cluster.local());
-    inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
+    int unread = inbox.add(new TelemetryMessage(from, telemetry, nowMillis()), deciding);
     history.add(telemetry.reports());
-    takeovers.received(from, telemetry, this::allowsTakeover);
+    // Decide once for all replicas, at the pace of this one or of any that reports faster.
+    if ((deciding || audience == Agent.Audience.ALL_REPLICAS)
+        && (from.equals(cluster.local()) || unread > 1)) {
+      tickSoon();
+    }
     return Rpc.acknowledge();
   }
 
@@ -212,7 +237,25 @@ public final class Seer implements AutoCloseable {
 
   // ---- decisions
 
-  private void tick() {
+  /** Thread-safe. */
+  private void tickSoon() {
+    if (willTick.compareAndSet(false, true)) {
+      execute(
+          "deciding",
+          () -> {
+            willTick.set(false);
+            tick();
+          });
+    }
+  }
+
+  private void sample() {
+    refresh();
+    history.endPeriod(nowMillis(), latestTerm.isPresent() ? explainUsedPartitions() : List.of());
+  }
+
+  /** Follows the configuration, and notices whether this replica is the elector. */
+  private void refresh() {
     applyConfiguration();
     // Call isOperational() before view.configuration(). Only in this order does "true" prove that
     // the configuration read below has all manual transfers from before this replica started.
@@ -223,9 +266,11 @@ public final class Seer implements AutoCloseable {
       latestTerm = term;
       warmUpStartMillis = nowMillis();
     }
-    if (history.isPeriodOver(nowMillis())) {
-      history.endPeriod(nowMillis(), term.isPresent() ? explainUsedPartitions() : List.of());
-    }
+  }
+
+  private void tick() {
+    refresh();
+    OptionalLong term = latestTerm;
     boolean needsTelemetry = term.isPresent() || placement.learns();
     if (isOff() || !needsTelemetry || !readTelemetry()) {
       return;
@@ -277,6 +322,10 @@ public final class Seer implements AutoCloseable {
       }
       refusedStrategy = "";
       strategy = configured;
+      audience =
+          isOff()
+              ? Agent.Audience.NOBODY
+              : placement.learns() ? Agent.Audience.ALL_REPLICAS : Agent.Audience.ELECTOR;
       LOG.info("SEER: strategy {}", configured);
     } catch (IllegalArgumentException e) {
       refusedStrategy = configured;
@@ -334,7 +383,10 @@ public final class Seer implements AutoCloseable {
     return history.samples();
   }
 
-  /** Returns this replica's view of SEER. Only the leader of the system partition has decisions. */
+  /**
+   * Returns this replica's view of SEER. Only the elector has decisions, and the measurements of
+   * others.
+   */
   public CompletableFuture<SeerStatus> status() {
     try {
       return CompletableFuture.supplyAsync(this::describe, thread)
@@ -362,14 +414,17 @@ public final class Seer implements AutoCloseable {
     }
     electorStateSync.adoptTrackRecord();
     boolean deciding = !isOff() && term.isPresent();
+    List<ReplicaId> reporting = deciding ? cluster.ids() : List.of(cluster.local());
     return new SeerStatus(
         cluster.local(),
         strategy,
         deciding,
         term.orElse(0),
         now,
-        isOff() ? List.of() : placement.observations(),
-        cluster.ids().stream().filter(id -> placement.isSilent(id, now)).toList(),
+        placement.observations().stream()
+            .filter(each -> !isOff() && reporting.contains(each.replica()))
+            .toList(),
+        reporting.stream().filter(id -> placement.isSilent(id, now)).toList(),
         takeovers.sick(),
         deciding ? placement.explain(outgoingTransfers::latest) : new TreeMap<>(),
         Optional.of(placement.trackRecord(now)).filter(record -> !isOff() || record.moves() > 0),

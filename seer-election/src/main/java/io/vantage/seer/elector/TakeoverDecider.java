@@ -8,7 +8,7 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.network.NetworkView;
 import io.vantage.network.maintenance.Drain;
 import io.vantage.seer.measurement.SicknessDetector;
-import io.vantage.seer.measurement.Telemetry;
+import io.vantage.seer.measurement.Vitals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -78,11 +78,12 @@ final class TakeoverDecider {
 
   private final Cluster cluster;
   private final NetworkView view;
-  private final SicknessDetector detector = new SicknessDetector();
+  private final SicknessDetector detector;
   private final Map<PartitionId, History> histories = new HashMap<>();
 
-  TakeoverDecider(Cluster cluster, NetworkView view) {
+  TakeoverDecider(Cluster cluster, NetworkView view, SicknessDetector detector) {
     this.cluster = cluster;
+    this.detector = detector;
     this.view = view;
   }
 
@@ -102,13 +103,13 @@ final class TakeoverDecider {
   }
 
   /**
-   * Reads a telemetry message, and starts the takeovers that are due.
+   * Reads the vitals of any replica, and starts the takeovers that are due.
    *
    * @param isAllowed selects the partitions that the current strategy lets this replica take over
    */
-  synchronized void received(
-      ReplicaId from, Telemetry telemetry, Predicate<PartitionId> isAllowed) {
-    if (detector.add(from, telemetry, Seer.nowMillis())) {
+  synchronized void received(ReplicaId from, Vitals vitals, Predicate<PartitionId> isAllowed) {
+    detector.add(from, vitals, Seer.nowMillis());
+    if (!vitals.accused().isEmpty()) {
       Set<ReplicaId> sick = sick();
       histories.forEach(
           (partition, history) -> {

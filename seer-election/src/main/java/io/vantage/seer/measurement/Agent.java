@@ -1,5 +1,6 @@
 package io.vantage.seer.measurement;
 
+import com.google.common.collect.ImmutableSet;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
@@ -8,47 +9,53 @@ import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Async;
 import io.vantage.model.DatapathId;
 import io.vantage.seer.placement.Load;
-import io.vantage.seer.placement.Observation;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Measures this replica, and sends the measurements to all replicas as telemetry (the component
- * "MC" in the SEER paper). The responses to these messages give the round-trip times between the
- * replicas. The agent runs on its own thread. Its memory and message size are limited, whatever the
- * load.
+ * Measures this replica (the component "MC" in the SEER paper). The round trips to other replicas
+ * come from the heartbeats, and the results travel with them (ADR 66). The {@link Telemetry} goes
+ * only to the replicas that read it, and the much smaller {@link Vitals} go to all.
+ *
+ * <p>The agent looks at its measurements once per period while there are requests. But it reports
+ * only twice a second, unless there is {@linkplain Measurements#hasNews news}, or the strategy
+ * learns from every sample. It runs on its own thread. Its memory and message size are limited,
+ * whatever the load.
  */
 public final class Agent {
-  /** Receivers answer at once, because the response measures the round-trip time. */
   public static final Rpc<Telemetry, Rpc.Empty> TELEMETRY =
       Rpc.of("seer/telemetry", Telemetry.class);
+  public static final Rpc<Vitals, Rpc.Empty> VITALS = Rpc.of("seer/vitals", Vitals.class);
 
-  /** The interval of telemetry while there are no requests, and all replicas answer in time. */
+  /** The interval of reports without news, and of measurements without requests. */
   private static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
 
-  private static final Duration DEADLINE = Duration.ofSeconds(2);
+  /** After news, reports stay frequent for this long, so that the elector can see it last. */
+  private static final Duration FOLLOW_UP = Duration.ofMillis(600);
 
-  /**
-   * The maximum number of telemetry messages in flight to one replica. Further ones are skipped.
-   */
-  private static final int MAX_IN_FLIGHT = 20;
+  /** Who reads the telemetry. */
+  public enum Audience {
+    /** SEER is off, so the agent measures nothing. */
+    NOBODY,
+    ELECTOR,
+
+    /** The strategy {@linkplain io.vantage.seer.placement.Strategy#learns learns} everywhere. */
+    ALL_REPLICAS
+  }
 
   private final Cluster cluster;
   private final RequestCounters traffic;
   private final Load.Probe load;
-
-  private final BooleanSupplier isOff;
+  private final SicknessDetector detector;
+  private final Supplier<Audience> audience;
   private final Measurements measurements;
   private final ScheduledExecutorService thread;
 
@@ -58,30 +65,28 @@ public final class Agent {
    */
   private final Queue<Runnable> samples = new ConcurrentLinkedQueue<>();
 
-  private final Map<ReplicaId, Peer> peers = new HashMap<>();
   private Optional<Leadership> elector = Optional.empty();
-  private long sentNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
-
-  private long activeNanos = sentNanos;
-
-  private static final class Peer {
-    /** Send times of the unanswered telemetry messages, oldest first. */
-    private final Deque<Long> unanswered = new ArrayDeque<>();
-
-    private int inFlight;
-  }
+  private Set<ReplicaId> accused = Set.of();
+  private long activeNanos = System.nanoTime() - IDLE_INTERVAL.toNanos();
+  private long newsNanos = System.nanoTime() - FOLLOW_UP.toNanos();
+  private long reportedNanos = activeNanos;
 
   /**
    * Creates the agent.
    *
-   * @param isOff returns whether SEER is turned off
+   * @param detector decides whom this replica accuses
    */
-  public Agent(Cluster cluster, RequestCounters traffic, Load.Probe load, BooleanSupplier isOff) {
+  public Agent(
+      Cluster cluster,
+      RequestCounters traffic,
+      Load.Probe load,
+      SicknessDetector detector,
+      Supplier<Audience> audience) {
     this.cluster = cluster;
     this.traffic = traffic;
     this.load = load;
-
-    this.isOff = isOff;
+    this.detector = detector;
+    this.audience = audience;
     this.measurements =
         new Measurements(
             traffic, id -> cluster.partition(id).leadership().isLedBy(cluster.local()));
@@ -94,13 +99,19 @@ public final class Agent {
    * @param guard wraps the periodic task, so that an exception does not stop the timer
    */
   public void start(Duration period, UnaryOperator<Runnable> guard) {
-    // Use a fixed delay and not a fixed rate, so that the ticks missed while the process was paused
-    // do not all run at once.
-    thread.scheduleWithFixedDelay(
-        guard.apply(() -> tick(period)),
-        period.toMillis(),
-        period.toMillis(),
-        TimeUnit.MILLISECONDS);
+    repeat(guard.apply(() -> tick(period)), period);
+  }
+
+  private void repeat(Runnable tick, Duration period) {
+    // Slow down only after a while, because the commits also end when their leader falls sick.
+    boolean isActive = System.nanoTime() - activeNanos < IDLE_INTERVAL.toNanos();
+    long delayNanos = cluster.alignWithHeartbeat(isActive ? period : IDLE_INTERVAL).toNanos();
+    Async.tryExecute(
+        task -> thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS),
+        () -> {
+          tick.run();
+          repeat(tick, period);
+        });
   }
 
   /** Records the round-trip time of an echo to a switch. Thread-safe. */
@@ -119,92 +130,65 @@ public final class Agent {
       sample.run();
     }
     long now = System.nanoTime();
-    if (isOff.getAsBoolean() || !cluster.isOperational()) {
+    if (audience.get() == Audience.NOBODY || !cluster.isOperational()) {
       traffic.takeReports();
       elector = Optional.empty();
       return;
     }
-    recordWaiting(now);
-    if (!traffic.isQuiet() || measurements.isAnyReplicaFaltering()) {
+    measurements.load(now / 1e6, load.sample());
+    measurements.roundTrips(now / 1e6, cluster.takeRoundTrips());
+    measurements.flushTime(cluster.flushTime().toNanos() / 1e6);
+    if (hasNewElector() || measurements.hasNews() || detector.hasNews() || accusesALeader()) {
+      newsNanos = now;
+    }
+    boolean hasRequests = !traffic.isQuiet();
+    boolean isUrgent = now - newsNanos < FOLLOW_UP.toNanos();
+    if (hasRequests || isUrgent) {
       activeNanos = now;
     }
-    // Slow down only after a while, because the commits also end when their leader falls sick.
-    Duration interval = now - activeNanos < IDLE_INTERVAL.toNanos() ? Duration.ZERO : IDLE_INTERVAL;
-    // Round the interval down to whole ticks, because the other replicas would conclude from a
-    // longer interval that this replica has failed.
-    long ticks = Math.max(1, interval.dividedBy(period));
-    if (now - sentNanos < (ticks - 0.5) * period.toNanos()) {
-      return;
+    // Allow for the jitter of the timer, which would otherwise add a whole period.
+    boolean isDue = now - reportedNanos > IDLE_INTERVAL.toNanos() - period.toNanos() / 2;
+    if (isUrgent || isDue || (hasRequests && audience.get() == Audience.ALL_REPLICAS)) {
+      reportedNanos = now;
+      report(now / 1e6);
     }
-    sentNanos = now;
-    measurements.load(now / 1e6, load.sample());
-    List<ReplicaId> others = cluster.others();
-    others.forEach(id -> peers.computeIfAbsent(id, added -> new Peer()));
-    peers.keySet().retainAll(others);
-    measurements.retain(others);
-    measurements.flushTime(cluster.flushTime().toNanos() / 1e6);
-    resendSwitchesToNewElector();
-    Telemetry telemetry = measurements.take(now / 1e6);
-    TELEMETRY.call(cluster.messaging(), cluster.local(), telemetry, DEADLINE);
-    peers.forEach(
-        (id, peer) -> {
-          if (peer.inFlight < MAX_IN_FLIGHT) {
-            send(id, peer, telemetry);
-          }
-        });
   }
 
-  /** Records how long the unanswered messages to each replica have been waiting. */
-  private void recordWaiting(long nowNanos) {
-    // Cap the values for a dead replica, because larger ones would be dropped as invalid.
-    peers.forEach(
-        (id, peer) ->
-            measurements.replicaWaiting(
-                id,
-                nowNanos / 1e6,
-                peer.unanswered.stream()
-                    .map(sent -> Math.min(Observation.MAX_MILLIS, (nowNanos - sent) / 1e6))
-                    .toList()));
+  /** A takeover needs fresh accusations until it has succeeded. */
+  private boolean accusesALeader() {
+    return !accused.isEmpty()
+        && cluster.partitions().values().stream()
+            .anyMatch(log -> log.leadership().leader().filter(accused::contains).isPresent());
   }
 
-  private void send(ReplicaId id, Peer peer, Telemetry telemetry) {
-    long sentAtNanos = System.nanoTime();
-    if (peer.unanswered.size() < MAX_IN_FLIGHT) {
-      peer.unanswered.addLast(sentAtNanos);
-    }
-    peer.inFlight++;
-    TELEMETRY
-        .call(cluster.messaging(), id, telemetry, DEADLINE)
-        .whenComplete(
-            (answer, failure) -> {
-              long end = System.nanoTime();
-              samples.add(() -> onRequestEnded(id, peer, sentAtNanos, end, failure == null));
-            });
+  private void report(double nowMillis) {
+    Telemetry telemetry = measurements.take(nowMillis);
+    Vitals vitals = detector.assess(cluster.local(), telemetry, nowMillis);
+    accused = vitals.accused();
+    VITALS.piggyback(cluster.messaging(), cluster.ids(), vitals);
+    TELEMETRY.piggyback(cluster.messaging(), readers(), telemetry);
+  }
+
+  /** This replica is always among the readers, so that its own status shows what it measures. */
+  private Collection<ReplicaId> readers() {
+    return audience.get() == Audience.ALL_REPLICAS
+        ? cluster.ids()
+        : ImmutableSet.of(
+            cluster.local(), elector.flatMap(Leadership::leader).orElse(cluster.local()));
   }
 
   /**
-   * Records the end of a request. A failed request stays unanswered, so that an unreachable replica
-   * counts as a distant one.
+   * Returns whether another replica has become the elector (the replica that chooses the leaders).
+   * It does not know the switches, so all are reported again.
    */
-  private void onRequestEnded(
-      ReplicaId id, Peer peer, long sentAtNanos, long end, boolean answered) {
-    peer.inFlight--;
-    if (answered) {
-      peer.unanswered.removeIf(sent -> sent - sentAtNanos <= 0);
-      measurements.replicaRtt(id, end / 1e6, (end - sentAtNanos) / 1e6);
+  private boolean hasNewElector() {
+    Optional<Leadership> before = elector;
+    elector = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
+    if (elector.equals(before)) {
+      return false;
     }
-  }
-
-  /**
-   * Reports all switches again if another replica has become the elector (the replica that chooses
-   * the leaders), because the new elector may not know them.
-   */
-  private void resendSwitchesToNewElector() {
-    Optional<Leadership> now = Optional.of(cluster.partition(PartitionId.SYSTEM).leadership());
-    if (!now.equals(elector)) {
-      elector = now;
-      measurements.switches.reportAllAgain();
-    }
+    measurements.switches.reportAllAgain();
+    return true;
   }
 
   public void close() {

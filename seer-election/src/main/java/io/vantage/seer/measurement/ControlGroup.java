@@ -1,7 +1,11 @@
 package io.vantage.seer.measurement;
 
 import com.google.common.primitives.Doubles;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -167,9 +171,16 @@ record ControlGroup(Path proc, Path groups) {
   static String text(Path file) {
     try {
       // Many files exist only in one version of control groups, and an exception is slow.
-      return file.toFile().exists() ? Files.readString(file).strip() : "";
+      return file.toFile().exists() ? read(file.toFile()) : "";
     } catch (IOException e) {
       return "";
+    }
+  }
+
+  /** This is cheaper than {@link Files#readString}, which matters at ten samples a second. */
+  private static String read(File file) throws IOException {
+    try (InputStream in = new FileInputStream(file)) {
+      return new String(in.readNBytes(Integer.MAX_VALUE), StandardCharsets.UTF_8).strip();
     }
   }
 

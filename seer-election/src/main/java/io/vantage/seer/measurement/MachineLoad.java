@@ -178,7 +178,7 @@ public final class MachineLoad implements Load.Probe {
       if (!line.startsWith("cpu") || line.charAt(3) == ' ') {
         continue;
       }
-      String[] words = line.split(" +");
+      String[] words = line.split(" ");
       int core = Integer.parseInt(words[0].substring(3));
       Ticks current = Ticks.parse(words);
       Ticks before = lastTicksByCore.put(core, current);

@@ -50,6 +50,11 @@ final class PathRtt {
 
   private static final int JITTER_SAMPLES = 30;
 
+  /** A change of the estimate is noise if it is below this time, or below this share. */
+  private static final double NOISE_MILLIS = 3;
+
+  private static final double NOISE = 0.1;
+
   private static final double EXPIRY_MILLIS = 60_000;
 
   /** A sample, with the level after it. */
@@ -64,6 +69,7 @@ final class PathRtt {
   private List<Double> unansweredMillis = List.of();
   private double overdueMillis;
   private double updatedAt;
+  private double reportedMillis;
 
   PathRtt(double nowMillis) {
     this.updatedAt = nowMillis;
@@ -81,17 +87,19 @@ final class PathRtt {
       overdueMillis = 0;
     }
     samplesAtLevel = isStep(rttMillis) ? 2 : Math.min(LEVEL_SAMPLES, samplesAtLevel + 1);
-    level =
-        samples.stream()
-            .limit(samplesAtLevel - 1L)
-            .mapToDouble(Sample::rttMillis)
-            .reduce(rttMillis, Math::min);
-    samples.addFirst(new Sample(nowMillis, rttMillis, level, isStarved ? 0 : rttMillis - level));
+    level = rttMillis;
+    for (Sample earlier : Iterables.limit(samples, samplesAtLevel - 1)) {
+      level = Math.min(level, earlier.rttMillis);
+    }
+    Sample latest = new Sample(nowMillis, rttMillis, level, isStarved ? 0 : rttMillis - level);
+    samples.addFirst(latest);
     while (samples.size() > LEVEL_SAMPLES
         && nowMillis - samples.getLast().atMillis > WINDOW_MILLIS) {
       samples.removeLast();
     }
-    meanSpike = sumOfRecurringSpikes() / samples.size();
+    if (meanSpike > 0 || latest.spike > MIN_SPIKE_MILLIS) {
+      meanSpike = sumOfRecurringSpikes() / samples.size();
+    }
   }
 
   /** Leaves out the two worst stalls, because so few are not likely to come again. */
@@ -128,9 +136,9 @@ final class PathRtt {
     return excesses[LATE_SAMPLES / 2];
   }
 
-  /** Returns whether the latest response is late, but not for so long that the peer seems dead. */
-  boolean isFaltering() {
-    return overdueMillis == 0 && latestExcesses()[0] > Waits.NORMAL_MILLIS;
+  /** Returns whether this replica should be judged: it is late, but does not seem dead yet. */
+  boolean isLate() {
+    return overdueMillis == 0 && lateMillis() > Waits.NORMAL_MILLIS;
   }
 
   /** Those of missing responses come first. A rise of the level excuses earlier samples. */
@@ -158,8 +166,20 @@ final class PathRtt {
   }
 
   /** Returns the estimate, or NaN until there is a sample or a response is overdue. */
-  double millis() {
+  private double millis() {
     return overdueMillis > 0 ? overdueMillis : level + meanSpike;
+  }
+
+  /** Returns the estimate, and remembers it for {@link #hasChanged}. */
+  double report() {
+    reportedMillis = millis();
+    return reportedMillis;
+  }
+
+  /** Returns whether the estimate clearly differs from the one that was last reported. */
+  boolean hasChanged() {
+    return overdueMillis == 0
+        && Math.abs(millis() - reportedMillis) > Math.max(NOISE_MILLIS, NOISE * reportedMillis);
   }
 
   boolean isExpired(double nowMillis) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The message that a replica sends to all others every period. It has the replica's load, waits,
+ * The message that a replica sends to the elector every period. It has the replica's load, waits,
  * round-trip times, request rates, and a sample of commit delays. It contains ages instead of
  * times, because clocks differ. Any message may be lost.
  *

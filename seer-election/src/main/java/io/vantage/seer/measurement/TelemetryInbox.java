@@ -60,14 +60,16 @@ public final class TelemetryInbox {
    * Adds a message.
    *
    * @param keepEarlier whether to keep the earlier messages of the same replica
+   * @return the number of unread messages of that replica
    */
-  public synchronized void add(TelemetryMessage message, boolean keepEarlier) {
+  public synchronized int add(TelemetryMessage message, boolean keepEarlier) {
     List<TelemetryMessage> kept = bySender.get(message.from);
     kept.add(message);
     while (kept.size() > (keepEarlier ? MAX_UNREAD : 1)) {
       kept.remove(0);
       lost += keepEarlier ? 1 : 0;
     }
+    return kept.size();
   }
 
   /** Removes and returns all messages, oldest first. */

@@ -28,6 +28,9 @@ final class Advantage {
   /** If all replicas become overloaded at once, their reports show it within this time. */
   private static final double REPORTING_MILLIS = 250;
 
+  /** A change of the gain has happened at most this long before it is reported. */
+  private static final double NEWS_MILLIS = 100;
+
   /** Two noises are alike if the smaller one exceeds this share of the larger one. */
   private static final double ALIKE_SHARE = 1 / 3.0;
 
@@ -57,6 +60,9 @@ final class Advantage {
   private double misleadingAgeMillis;
 
   private double loss;
+
+  /** The gain that was last added to the loss. */
+  private double lastCounted;
 
   /** Starts with the first gain of the other replica, which stands for the unknown past. */
   Advantage(ReplicaId leader, double gainMillis, double nowMillis) {
@@ -89,7 +95,12 @@ final class Advantage {
         isSurprising() ? LASTING_MILLIS : Math.min(MEMORY_MILLIS, meanSpanMillis + stepMillis);
     meanMillis += (remembered - meanMillis) * stepMillis / meanSpanMillis;
     timeShare += (1 - timeShare) * stepMillis / MEMORY_MILLIS;
-    loss = Math.max(0, loss + Math.max(gainMillis, -remembered) * stepMillis / 1_000);
+    // Replicas report a change at once, so the earlier gain has held for most of a long step.
+    double newMillis = Math.min(stepMillis, NEWS_MILLIS);
+    double counted = Math.max(gainMillis, -remembered);
+    loss =
+        Math.max(0, loss + (counted * newMillis + lastCounted * (stepMillis - newMillis)) / 1_000);
+    lastCounted = counted;
   }
 
   private void passTo(ReplicaId replica) {
@@ -117,6 +128,7 @@ final class Advantage {
       transferredAt = updatedAt;
     }
     loss = 0;
+    lastCounted = 0;
   }
 
   /**

@@ -26,11 +26,20 @@ class ResponseTimeHistoryTest {
   }
 
   @Test
+  void shouldPreferTheMeasurementOfTheElectorWhileItIsFresh() {
+    history.copy(50, 1_000);
+    for (int now = 2_000; now <= 4_000; now += 2_000) {
+      history.add(List.of(report(10)));
+      history.endPeriod(now, List.of());
+    }
+
+    assertThat(history.samples()).map(Sample::measuredMillis).containsExactly(50.0, 10.0);
+  }
+
+  @Test
   void shouldKeepOnlyTenMinutes() {
-    for (int now = 0; now <= 3_600_000; now += 100) {
-      if (history.isPeriodOver(now)) {
-        history.endPeriod(now, List.of());
-      }
+    for (int now = 0; now <= 3_600_000; now += 2_000) {
+      history.endPeriod(now, List.of());
     }
 
     assertThat(history.samples()).hasSize(300).allMatch(sample -> sample.atMillis() > 3_000_000);

@@ -28,8 +28,11 @@ class AgentTest {
       new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
   private final RequestCounters traffic = new RequestCounters();
   private final List<Telemetry> received = new CopyOnWriteArrayList<>();
+  private volatile Load load = new Load(0.1, 0.1, 0.1);
+  private volatile Agent.Audience audience = Agent.Audience.ELECTOR;
+  private Duration switchRtt = Duration.ofMillis(40);
   private final Agent agent =
-      new Agent(cluster, traffic, () -> new Load(0.1, 0.1, 0.1), () -> false);
+      new Agent(cluster, traffic, () -> load, new SicknessDetector(), () -> audience);
 
   @BeforeEach
   void listen() {
@@ -61,14 +64,46 @@ class AgentTest {
   }
 
   @Test
-  void shouldReportLessOftenWithoutRequests() throws InterruptedException {
+  void shouldReportTwiceASecondUnlessThereIsNews() throws InterruptedException {
     agent.start(Duration.ofMillis(100), task -> task);
-    Thread.sleep(3_000);
-    assertThat(received).hasSizeBetween(5, 7);
+    serve(2_000, () -> {});
 
     received.clear();
-    serve(3_000);
+    serve(3_000, () -> {});
+    assertThat(received).hasSize(6);
+
+    received.clear();
+    serve(3_000, this::delaySwitchFurther);
     assertThat(received).hasSizeGreaterThan(25);
+  }
+
+  @Test
+  void shouldNotReportMoreOftenOnASaturatedMachine() throws InterruptedException {
+    load = new Load(1, 0.1, 0.1);
+    agent.start(Duration.ofMillis(100), task -> task);
+    serve(2_000, this::delaySwitchFurther);
+
+    received.clear();
+    serve(3_000, this::delaySwitchFurther);
+
+    assertThat(received).hasSize(6);
+  }
+
+  @Test
+  void shouldReportEachPeriodWithRequestsToAStrategyThatLearns() throws InterruptedException {
+    audience = Agent.Audience.ALL_REPLICAS;
+    agent.start(Duration.ofMillis(100), task -> task);
+    serve(2_000, () -> {});
+
+    received.clear();
+    serve(3_000, () -> {});
+
+    assertThat(received).hasSize(30);
+  }
+
+  private void delaySwitchFurther() {
+    switchRtt = switchRtt.multipliedBy(21).dividedBy(20);
+    agent.switchRtt(new DatapathId(1), switchRtt);
   }
 
   @Test
@@ -87,9 +122,10 @@ class AgentTest {
     assertThat(received.get(0).switches()).hasSize(SWITCHES);
   }
 
-  private void serve(int millis) throws InterruptedException {
+  private void serve(int millis, Runnable meanwhile) throws InterruptedException {
     for (int at = 0; at < millis; at += 50) {
       traffic.packetInCounter().accept(new DatapathId(1));
+      meanwhile.run();
       Thread.sleep(50);
     }
   }

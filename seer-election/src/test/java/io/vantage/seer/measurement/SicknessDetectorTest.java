@@ -128,10 +128,9 @@ class SicknessDetectorTest {
                 jitterMillis,
                 flushMillis[i]);
         Map<ReplicaId, Double> rtts = Maps.toMap(ALL, id -> rttMillis);
-        detector.add(
-            ALL.get(i),
-            new Telemetry(loads[i], waits, rtts, Map.of(), Map.of(), List.of(), List.of()),
-            now);
+        Telemetry telemetry =
+            new Telemetry(loads[i], waits, rtts, Map.of(), Map.of(), List.of(), List.of());
+        detector.assess(ALL.get(i), telemetry, now);
       }
     }
     return detector.sick(now);

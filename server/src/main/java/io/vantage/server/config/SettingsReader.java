@@ -247,11 +247,10 @@ public final class SettingsReader {
   }
 
   private static Timing timing(ConfigValues values) {
-    Duration maxHeartbeat = Duration.ofSeconds(20);
     int election =
         (int) values.duration("election-timeout", Duration.ofMillis(50), MINUTE).toMillis();
     int heartbeat =
-        (int) values.duration("heartbeat", Duration.ofMillis(10), maxHeartbeat).toMillis();
+        (int) values.duration("heartbeat", Duration.ofMillis(10), TENTH_OF_A_SECOND).toMillis();
     values.require(
         heartbeat <= election / 3,
         "heartbeat",

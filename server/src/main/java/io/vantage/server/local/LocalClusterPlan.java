@@ -65,7 +65,7 @@ public record LocalClusterPlan(
    * round-trip times of 100 ms and more.
    */
   public LocalClusterPlan throughWanEmulator() {
-    return new LocalClusterPlan(replicas, partitions, apps, true, more).withTimers(1500, 150);
+    return new LocalClusterPlan(replicas, partitions, apps, true, more).withTimers(1500, 100);
   }
 
   /**

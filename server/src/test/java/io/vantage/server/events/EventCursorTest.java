@@ -242,7 +242,7 @@ class EventCursorTest {
     for (Class<?> kind : NetworkEvent.class.getPermittedSubclasses()) {
       assertThat(EventMapper.MAPPINGS.containsKey(kind))
           .as(kind.getName())
-          .isEqualTo(kind != PartitionRestored.class);
+          .isEqualTo(kind != PartitionRestored.class && kind != NetworkEvent.DrainChanged.class);
     }
   }
 

@@ -3,6 +3,7 @@ package io.vantage.simulator.network;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -230,6 +231,24 @@ public class SimulatedNetwork<A> implements AutoCloseable {
       return response;
     }
 
+    /** Sends a message that gets no response. */
+    public void send(A to, String subject, byte[] payload) {
+      if (isUp() && filter.passes(id, to, subject, false, payload)) {
+        Node nodeAtSendTime = nodes.get(to);
+        Runnable arrival =
+            () ->
+                reached(nodeAtSendTime, to)
+                    .ifPresent(node -> node.receiver.receive(id, subject, payload));
+        deliver(id, to, true, reserveBandwidth(to, payload), arrival);
+      }
+    }
+
+    /** Returns the receiver of a message, unless it has stopped or restarted since the sending. */
+    private Optional<Node> reached(Node nodeAtSendTime, A to) {
+      return Optional.ofNullable(nodes.get(to))
+          .filter(node -> nodeAtSendTime == null || node == nodeAtSendTime);
+    }
+
     /**
      * Delivers a request. It fails if the receiver has stopped or restarted since the request was
      * sent.
@@ -240,8 +259,8 @@ public class SimulatedNetwork<A> implements AutoCloseable {
         String subject,
         byte[] payload,
         CompletableFuture<byte[]> response) {
-      Node node = nodes.get(to);
-      if (node == null || (nodeAtSendTime != null && node != nodeAtSendTime)) {
+      Node node = reached(nodeAtSendTime, to).orElse(null);
+      if (node == null) {
         fail(to, response, new ConnectException(to + " is not on the network"));
         return;
       }

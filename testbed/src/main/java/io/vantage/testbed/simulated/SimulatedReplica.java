@@ -11,6 +11,7 @@ import io.vantage.server.Controller;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.simulator.Machine;
 import io.vantage.simulator.Simulation;
+import io.vantage.simulator.network.SimulatedNetwork;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -189,10 +190,9 @@ public final class SimulatedReplica {
   /** Opens the transport. As with TCP, a thread of this replica handles the incoming messages. */
   private Transport.Endpoint open(ReplicaId local, List<Replica> all, Transport.Receiver receiver) {
     inbox = receiver;
-    Transport.Endpoint inner =
-        network.open(
+    SimulatedNetwork<ReplicaId>.Node node =
+        network.attach(
             local,
-            all,
             (from, subject, payload) -> {
               Simulation here = Simulation.current().orElseThrow();
               here.trace(from, "sends", subject, Arrays.hashCode(payload));
@@ -205,14 +205,23 @@ public final class SimulatedReplica {
           @Override
           public CompletableFuture<byte[]> request(
               ReplicaId to, String subject, byte[] payload, Duration timeout) {
-            return inner
-                .request(to, subject, payload, timeout)
+            return node.request(to, subject, payload, timeout)
                 .whenCompleteAsync((answer, error) -> {}, networkThread);
           }
 
           @Override
+          public void send(ReplicaId to, String subject, byte[] payload) {
+            node.send(to, subject, payload);
+          }
+
+          @Override
+          public ScheduledExecutorService thread() {
+            return networkThread;
+          }
+
+          @Override
           public void close() {
-            inner.close();
+            node.close();
           }
         };
     if (machine.isKilled()) {

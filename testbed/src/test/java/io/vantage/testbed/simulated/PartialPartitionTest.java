@@ -2,6 +2,8 @@ package io.vantage.testbed.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -83,6 +85,20 @@ class PartialPartitionTest {
 
   private List<ReplicaId> leaders() {
     return PARTITIONS.stream().map(id -> cluster.leader(id).orElseThrow()).toList();
+  }
+
+  /** Whatever a part of the controller must send periodically has to ride with the heartbeats. */
+  @Test
+  void shouldSendNothingButHeartbeatsWhileNothingHappens() {
+    start(7, "vantage");
+    simulation.sleep(Duration.ofSeconds(5));
+    Multiset<String> subjects = HashMultiset.create();
+    cluster.network().filter((from, to, subject, isResponse, payload) -> subjects.add(subject));
+
+    simulation.sleep(Duration.ofSeconds(40));
+
+    assertThat(subjects.elementSet()).containsExactly("heartbeat");
+    assertThat(subjects).hasSize(400 * 7 * 6);
   }
 
   /** "1-2" cuts both directions, and "1>2" drops only the requests of r1 to r2. */

@@ -14,12 +14,11 @@ import java.util.function.Supplier;
 /**
  * Allows more appends in flight to distant followers, so that new entries are sent without delay.
  *
- * <p>The engine allows two appends in flight per follower, including heartbeats, and sends the
- * second no sooner than half a round trip after the first. On a wide-area network, a new entry
- * would often wait for an unrelated response. So this class hides a limited number of appends from
- * the engine's count, if the follower is distant and up to date. The engine's limit still applies
- * to nearby followers, where larger batches matter more, and to followers that lag or have just
- * failed an append.
+ * <p>The engine allows two appends in flight per follower, and sends the second no sooner than half
+ * a round trip after the first. On a wide-area network, a new entry would often wait for an
+ * unrelated response. So this class hides a limited number of appends from the engine's count, if
+ * the follower is distant and up to date. The engine's limit still applies to nearby followers,
+ * where larger batches matter more, and to followers that lag or have just failed an append.
  *
  * <p>Raft's safety does not depend on the number of appends in flight, because a follower checks
  * the previous entry and the leader resends what was refused. Responses reach the engine in the
@@ -33,24 +32,15 @@ final class AppendWindow {
   private static final int MAX_UNCOUNTED = 8;
 
   private final RaftReplica replica;
-  private final long halfHeartbeatNanos;
   private final Map<MemberId, Follower> followers = new HashMap<>();
 
   private static final class Follower {
     private int uncounted;
 
-    /** Whether an uncounted heartbeat is in flight. */
-    private boolean heartbeatInFlight;
-
     /** Whether an append sent after the last failure has succeeded. */
     private boolean healthy;
 
     private long lastFailureNanos = System.nanoTime();
-
-    /** The term and the time of the last append that was sent. */
-    private long sentTerm;
-
-    private long lastSentNanos;
 
     private void onResponse(long sentNanos, AppendResponse response) {
       long now = System.nanoTime();
@@ -66,17 +56,12 @@ final class AppendWindow {
 
   AppendWindow(RaftReplica replica) {
     this.replica = replica;
-    this.halfHeartbeatNanos = replica.getHeartbeatInterval().toNanos() / 2;
   }
 
   /**
    * Sends an append that the engine has just counted as in flight.
    *
-   * @return the response for the engine. The future never completes if the append is a heartbeat
-   *     that is skipped. That happens while another heartbeat is in flight, because the engine
-   *     would send a new one with every response. It also happens within half a heartbeat interval
-   *     of any other append, because the follower needs no sign of life then, and {@link
-   *     CommitNotices} announces the commits
+   * @return the response for the engine
    */
   CompletableFuture<AppendResponse> send(
       MemberId to, AppendRequest request, Supplier<CompletableFuture<AppendResponse>> sending) {
@@ -84,29 +69,16 @@ final class AppendWindow {
     RaftMemberContext state = replica.getCluster().getMemberState(to);
     boolean uncounted =
         follower.healthy
+            && !request.entries().isEmpty()
             && replica.messaging.distances.isDistant(EngineMembers.replicaOf(to))
             && follower.uncounted < MAX_UNCOUNTED
             && !state.getLogReader().hasNext();
-    boolean heartbeat = request.entries().isEmpty();
     ComposableFuture<AppendResponse> result = new ComposableFuture<>();
     long sentNanos = System.nanoTime();
-    if (heartbeat
-        && follower.healthy
-        && follower.sentTerm == request.term()
-        && sentNanos - follower.lastSentNanos < halfHeartbeatNanos) {
-      state.completeAppend();
-      return result;
-    }
     if (uncounted) {
       state.completeAppend();
-      if (heartbeat && follower.heartbeatInFlight) {
-        return result;
-      }
-      follower.heartbeatInFlight |= heartbeat;
       follower.uncounted++;
     }
-    follower.sentTerm = request.term();
-    follower.lastSentNanos = sentNanos;
     var unused =
         sending
             .get()
@@ -116,7 +88,6 @@ final class AppendWindow {
                   follower.onResponse(sentNanos, response);
                   if (uncounted) {
                     follower.uncounted--;
-                    follower.heartbeatInFlight &= !heartbeat;
                   }
                   if (request.term() != replica.getTerm()
                       || replica.getCluster().getMemberState(to) != state

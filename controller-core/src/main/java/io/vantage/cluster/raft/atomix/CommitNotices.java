@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Notifies followers of a new commit index at once. The engine would wait for the next entry or
- * heartbeat. A notice is an ordinary heartbeat that is hidden from the engine, so notices delay no
- * entries, and their responses are ignored.
+ * Notifies followers of a new commit index at once. The engine would wait for the next entry. A
+ * notice is an empty append that is hidden from the engine, so notices delay no entries. It gets no
+ * response, because the follower's next heartbeat shows whether it has arrived.
  *
  * <p>When commits are frequent, a notice is delayed briefly, because the next entry usually makes
  * it unnecessary. The proposer needs none, because the response to its batch has the index. All

@@ -11,6 +11,7 @@ import io.atomix.storage.journal.Indexed;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.vantage.concurrent.Async;
+import io.vantage.concurrent.Repeater;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,7 @@ public final class Compactor {
   private final RaftReplica replica;
   private final Path directory;
   private final ExecutorService writer;
+  private final Repeater checks;
   private CompletableFuture<Void> inProgress = CompletableFuture.completedFuture(null);
   private volatile long pauseEndNanos = System.nanoTime();
 
@@ -89,12 +91,9 @@ public final class Compactor {
   Compactor(RaftReplica replica) {
     this.replica = replica;
     this.directory = replica.shared.directory(replica.partition);
+    this.checks =
+        new Repeater(task -> replica.getThreadContext().schedule(INTERVAL, task), this::check);
     this.writer = Async.thread("snapshots-" + replica.settings.local() + "-" + replica.partition);
-  }
-
-  /** Starts checking the log. Thread-safe. */
-  public void start() {
-    replica.getThreadContext().schedule(INTERVAL, INTERVAL, this::check);
   }
 
   /** Returns the size of a partition's log files or snapshots, in bytes. Thread-safe. */
@@ -109,18 +108,21 @@ public final class Compactor {
     if (entry.index() > replica.snapshotIndex()) {
       entriesSinceSnapshot++;
       bytesSinceSnapshot += entry.size();
+      checks.wake();
     }
   }
 
-  private void check() {
-    if (replica.getRole() == RaftServer.Role.INACTIVE) {
-      return;
+  /** Takes a snapshot and drops the log. Returns whether either of them still has to wait. */
+  private boolean check() {
+    if (replica.isRetired()) {
+      return false;
     }
     if (progress() >= 1
         && (System.nanoTime() - pauseEndNanos >= 0 || bytesSinceSnapshot >= logSizeLimit())) {
       compactNow();
     }
     dropLog();
+    return progress() >= 1 || replica.getLog().isCompactable(ownSnapshotIndex);
   }
 
   /** Returns the progress towards the next snapshot. At 1 or more, a snapshot is due. */
@@ -206,6 +208,7 @@ public final class Compactor {
       ownSnapshotIndex = draft.index();
       snapshots.increment();
       dropLog();
+      checks.wake();
     }
     done.complete(null);
   }

@@ -30,10 +30,10 @@ public final class Distances {
 
   private final Map<ReplicaId, SlowSeries> slow = new ConcurrentHashMap<>();
 
-  /** Records that a replica has just answered a request. */
-  void record(ReplicaId from, long sentNanos) {
+  /** Records that a replica has just answered a request, or echoed a heartbeat. */
+  public void record(ReplicaId from, long roundTripNanos) {
     long now = System.nanoTime();
-    if (now - sentNanos < NEAR_NANOS) {
+    if (roundTripNanos < NEAR_NANOS) {
       slow.remove(from);
     } else {
       slow.compute(

@@ -72,8 +72,7 @@ public final class EngineMembers {
       return;
     }
     types = newTypes;
-    List<RaftMemberContext> oldMembers = List.copyOf(engine.getRemoteMemberStates());
-    for (RaftMemberContext state : oldMembers) {
+    for (RaftMemberContext state : List.copyOf(engine.getRemoteMemberStates())) {
       Type type = newTypes.get(replicaOf(state.getMember().memberId()));
       if (type != null) {
         // Update in place, or the engine miscounts appends in flight.
@@ -85,9 +84,7 @@ public final class EngineMembers {
     long index = Math.max(BEYOND_THE_LOG, engine.getConfiguration().index()) + 1;
     engine.configure(configuration(index, newTypes));
     if (replica.getRole() == RaftServer.Role.LEADER) {
-      engine.getRemoteMemberStates().stream()
-          .filter(state -> !oldMembers.contains(state))
-          .forEach(replica.maintenance::prepareFollower);
+      replica.maintenance.followers.update();
     }
   }
 

@@ -1,98 +1,87 @@
 package io.vantage.cluster.raft.atomix;
 
 import io.atomix.protocols.raft.RaftServer;
-import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.storage.log.RaftLogReader;
-import io.atomix.utils.concurrent.Scheduled;
-import io.vantage.cluster.raft.atomix.storage.EngineField;
-import io.vantage.cluster.raft.atomix.storage.ReopeningLogReader;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Performs the housekeeping that the engine omits while a replica leads and when it stops leading.
- * All methods run on the Raft thread unless noted.
+ * Does the periodic work of a leader: it watches the {@link Followers}, steps down when it is cut
+ * off, and continues changes of the membership. {@link HeartbeatHandler} starts it, but only while
+ * there is something to do. All methods run on the Raft thread unless noted.
  */
 public final class LeaderMaintenance {
-  private static final EngineField READER = EngineField.of(RaftMemberContext.class, "reader");
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderMaintenance.class);
 
+  /**
+   * A leader steps down only after this many checks in a row without a majority. After a pause of
+   * the whole machine, the heartbeats return before that.
+   */
+  private static final int MIN_CHECKS_WITHOUT_MAJORITY = 3;
+
+  final Followers followers;
   private final RaftReplica replica;
 
-  private Runnable heartbeatTask = () -> {};
-  private Scheduled timer;
-  private long clockAheadMillis;
+  private Reconfiguration reconfiguration;
+  private volatile boolean leads;
+  private int checksWithoutMajority;
   private long uncommittedIndex;
   private long uncommittedSinceNanos;
 
   LeaderMaintenance(RaftReplica replica) {
     this.replica = replica;
+    this.followers = new Followers(replica);
   }
 
-  public void begin() {
-    clockAheadMillis = clockAhead();
-    replica.getCluster().getRemoteMemberStates().forEach(this::prepareFollower);
-    Duration interval = replica.getHeartbeatInterval();
-    timer =
-        replica
-            .getThreadContext()
-            .schedule(
-                interval,
-                interval,
-                () -> {
-                  checkLeader();
-                  heartbeatTask.run();
-                });
+  /** Completes the construction. Must be called before the start. */
+  void bind(Reconfiguration newReconfiguration) {
+    reconfiguration = newReconfiguration;
   }
 
-  /** Prepares for sending entries to a follower. */
-  void prepareFollower(RaftMemberContext member) {
-    RaftLogReader opened = member.getLogReader();
-    READER.set(member, new ReopeningLogReader(replica.getLog(), replica.disk, opened));
+  void begin() {
+    checksWithoutMajority = 0;
+    followers.begin();
+    leads = true;
   }
 
-  /** Sets an extra task to run once per heartbeat. Must be called before the start. */
-  void onHeartbeat(Runnable task) {
-    heartbeatTask = task;
+  void end() {
+    leads = false;
+    followers.end();
   }
 
-  public void end() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
+  /** Returns whether {@link #check} must run. Thread-safe. */
+  boolean isDue() {
+    PartitionStatus.Log log = replica.logOnDisk;
+    return leads
+        && (followers.isDue() || log.committed() < log.lastIndex() || reconfiguration.isPending());
+  }
+
+  void check() {
+    if (!leads || stepDownIfCutOff()) {
+      return;
     }
-    for (RaftMemberContext member : replica.getCluster().getRemoteMemberStates()) {
-      if (member.getLogReader() != null) {
-        member.getLogReader().close();
-      }
-    }
-  }
-
-  private void checkLeader() {
-    if (replica.getRole() == RaftServer.Role.LEADER && !resignIfClockWasSetBack()) {
+    followers.check();
+    // A new entry could make the target of a transfer lose its election.
+    if (!replica.appender.isHeldForTransfer) {
       forceStalledCommit();
+      reconfiguration.reconcile();
     }
   }
 
   /**
-   * Steps down if the wall clock was set back, and returns whether it did. The engine uses the wall
-   * clock to notice that a leader is cut off. If the clock goes back by an hour, an isolated leader
-   * would keep leading for an hour. A new term resets the engine's timestamps.
+   * Steps down if no majority has followed for two election timeouts, and returns whether it did.
    */
-  private boolean resignIfClockWasSetBack() {
-    long ahead = clockAhead();
-    clockAheadMillis = Math.max(clockAheadMillis, ahead);
-    boolean setBack = clockAheadMillis - ahead > replica.getElectionTimeout().toMillis();
-    if (!setBack || replica.getCluster().getRemoteMemberStates().isEmpty()) {
+  private boolean stepDownIfCutOff() {
+    Duration timeout = replica.getElectionTimeout();
+    checksWithoutMajority = followers.areMajorityWithin(timeout) ? 0 : checksWithoutMajority + 1;
+    if (checksWithoutMajority < MIN_CHECKS_WITHOUT_MAJORITY
+        || followers.areMajorityWithin(timeout.multipliedBy(2))) {
       return false;
     }
+    LOG.warn("{}: stepping down, because no majority of the replicas follows", replica.partition);
     replica.setLeader(null);
     replica.transition(RaftServer.Role.FOLLOWER);
     return true;
-  }
-
-  /** Returns how far the wall clock is ahead of the monotonic clock, in milliseconds. */
-  private static long clockAhead() {
-    return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /**
@@ -105,7 +94,7 @@ public final class LeaderMaintenance {
     long last = replica.getLogWriter().getLastIndex();
     long commit = replica.getCommitIndex();
     if (commit >= last || commit + 1 != uncommittedIndex) {
-      uncommittedIndex = commit + 1;
+      uncommittedIndex = commit < last ? commit + 1 : 0;
       uncommittedSinceNanos = System.nanoTime();
       return;
     }

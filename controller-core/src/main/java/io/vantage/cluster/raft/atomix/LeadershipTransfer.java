@@ -270,8 +270,7 @@ public final class LeadershipTransfer {
     private boolean isLikelyToCatchUpAtOnce() {
       return !targetLackedEntries
           && member.getMatchIndex() > 0
-          && System.currentTimeMillis() - member.getResponseTime()
-              < settings.timing().heartbeat().toMillis();
+          && replica.maintenance.followers.hasFollowedWithin(target, settings.timing().heartbeat());
     }
 
     /**

@@ -1,22 +1,17 @@
 package io.vantage.cluster.raft.atomix;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
-import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.atomix.storage.VoteGuard;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -27,13 +22,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a starting replica may vote. The replica's disk may have lost votes, and entries
  * that the replica has acknowledged. Voting at once could then help to elect a leader that lacks
- * committed entries. So the replica first asks the other replicas, and then one of three cases
- * applies:
+ * committed entries. So the replica first reads what the heartbeats of the others say, and then one
+ * of three cases applies:
  *
  * <ul>
  *   <li>Its disk is not empty, and no other replica knows of entries that are missing from that
- *       disk. The replica may then vote. Replicas keep asking each other, so that they can detect a
- *       disk that was rolled back.
+ *       disk. The replica may then vote. Heartbeats keep telling what each disk holds, so that a
+ *       disk that was rolled back is noticed.
  *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
  *       timeout, responses from a majority are enough for this.
  *   <li>Otherwise its disk was lost, damaged, copied or rolled back. The replica waits until so
@@ -44,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <pre>{@code
- * asks the others --- disk is intact, or cluster is new ------> votes
+ * hears from others - disk is intact, or cluster is new ------> votes
  *        |                                                        ^
  *        | disk was lost or rolled back                           |
  *        v                                                        |
@@ -55,33 +50,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class NonVotingRejoin {
   private static final Logger LOG = LoggerFactory.getLogger(NonVotingRejoin.class);
-  private static final Rpc<Rpc.Empty, LogStatus> LOG_STATUS =
-      Rpc.of("log-status", Rpc.Empty.class, LogStatus.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
-
-  /**
-   * What a replica reports about its own log, and about the log of the requester.
-   *
-   * @param admitted whether the responder may vote
-   * @param committed the last committed index on the responder's disk
-   * @param requesterCommitted the last committed index that the responder knows to have been on the
-   *     requester's disk
-   */
-  private record LogStatus(
-      boolean admitted,
-      long term,
-      long lastIndex,
-      long lastTerm,
-      long committed,
-      long requesterCommitted) {}
 
   private final RaftReplica replica;
   private final VoteGuard guard;
   private final ClusterSettings settings;
   private final Voters voters;
-  private final Random random = new Random();
   private final Peers peers;
-  private final Map<ReplicaId, LogStatus> statuses = new HashMap<>();
+  private final Map<ReplicaId, PartitionStatus> statuses = new HashMap<>();
 
   /** For each other replica, the last committed index that is known to have been on its disk. */
   private final Map<ReplicaId, Long> knownCommitted = new ConcurrentHashMap<>();
@@ -110,29 +85,23 @@ public final class NonVotingRejoin {
     if (peers.addresses().size() == 1) {
       allowVotingIfAlone();
     }
-    replica.serve(LOG_STATUS, (from, empty) -> reportStatus(from));
   }
 
-  private LogStatus reportStatus(ReplicaId requester) {
-    checkState(!replica.isClosed(), "%s is closed", settings.local());
-    replica.resetBackOff(requester);
-    long last = lastIndex();
-    return new LogStatus(
-        done.isDone(),
-        replica.getTerm(),
-        last,
-        replica.lastEntryTerm(),
-        Math.min(last, replica.getCommitIndex()),
-        knownCommitted.getOrDefault(requester, 0L));
+  /** Returns the last committed index that is known to have been on a disk. Thread-safe. */
+  long committedOnDiskOf(ReplicaId other) {
+    return knownCommitted.getOrDefault(other, 0L);
   }
 
-  /**
-   * Returns the last index on the disk. After a crash, the disk may have a snapshot but no entries.
-   */
-  private long lastIndex() {
-    RaftLogWriter log = replica.getLogWriter();
-    long snapshot = replica.snapshotIndex();
-    return log.getLastEntry() == null && snapshot > 0 ? snapshot : log.getLastIndex();
+  /** Records that another replica has had a committed index on its disk. Thread-safe. */
+  void recordCommittedOnDisk(ReplicaId other, long index) {
+    if (index > committedOnDiskOf(other)) {
+      knownCommitted.merge(other, index, Math::max);
+    }
+  }
+
+  /** Returns whether this replica still waits for the statuses of others. Thread-safe. */
+  public boolean needsStatuses() {
+    return !done.isDone() && !knowsTerm;
   }
 
   /**
@@ -143,9 +112,8 @@ public final class NonVotingRejoin {
     return diskLost;
   }
 
-  /** Starts asking the others. Thread-safe. */
+  /** Lets the only voter start by itself. Thread-safe. */
   public void begin() {
-    replica.getThreadContext().execute(this::pollOthers);
     if (isAlone()) {
       // Wait first, because members that this disk does not know may have been added. If there are
       // any, they will contact this replica.
@@ -163,7 +131,7 @@ public final class NonVotingRejoin {
    */
   private void allowVotingIfAlone() {
     if (isAlone() && !done.isDone() && !replica.isClosed()) {
-      founded = lastIndex() == 0;
+      founded = replica.lastIndexOnDisk() == 0;
       allowVoting(replica.getTerm());
     }
   }
@@ -175,57 +143,21 @@ public final class NonVotingRejoin {
   void onAppendResponse(ReplicaId follower, AppendRequest request, AppendResponse response) {
     boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
     if (namesEntry && response.status() == RaftResponse.Status.OK && response.succeeded()) {
-      long committed = Math.min(response.lastLogIndex(), replica.getCommitIndex());
-      knownCommitted.merge(follower, committed, Math::max);
+      recordCommittedOnDisk(follower, Math.min(response.lastLogIndex(), replica.getCommitIndex()));
     }
   }
 
-  /**
-   * Varies the interval, because the polls of all partitions at once would hold up requests for a
-   * moment.
-   */
-  private Duration nextPollDelay() {
-    long millis = POLL_INTERVAL.toMillis();
-    return Duration.ofMillis(random.nextLong(millis * 3 / 4, millis));
-  }
-
-  private void pollOthers() {
-    if (replica.isClosed()) {
-      return;
-    }
-    boolean isWaitingForTerm = !done.isDone() && !knowsTerm;
-    Duration retryDelay =
-        peers.exclusionReason().isEmpty()
-            ? settings.timing().heartbeat()
-            : settings.timing().election();
-    replica
-        .getThreadContext()
-        .schedule(isWaitingForTerm ? retryDelay : nextPollDelay(), this::pollOthers);
-    // The stored members may all have been replaced while this replica was away.
-    for (Replica each : isWaitingForTerm ? peers.addresses() : peers.members()) {
-      ReplicaId other = each.id();
-      if (other.equals(settings.local())) {
-        continue;
-      }
-      voters
-          .exchange(other)
-          .thenCombine(
-              replica.call(other, LOG_STATUS, Rpc.EMPTY), (exchanged, response) -> response)
-          .thenAcceptAsync(response -> onStatus(other, response), replica.getThreadContext());
-    }
-  }
-
-  private void onStatus(ReplicaId other, LogStatus status) {
-    knownCommitted.merge(other, status.committed, Math::max);
-    if (done.isDone() || knowsTerm || replica.isClosed() || isAlone() || peers.tenure.hasEnded()) {
+  /** Reads the status of a replica that has the same voter list, and has heard this process. */
+  void onStatus(ReplicaId other, PartitionStatus status) {
+    if (!needsStatuses() || isAlone() || peers.tenure.hasEnded()) {
       return;
     }
     if (statuses.isEmpty()) {
       firstResponseNanos = System.nanoTime();
     }
     statuses.put(other, status);
-    replica.setTerm(status.term); // a leader of an earlier term may lack later commits
-    if (!diskLost && status.requesterCommitted > lastIndex()) {
+    replica.setTerm(status.term()); // a leader of an earlier term may lack later commits
+    if (!diskLost && status.receiverCommitted() > replica.lastIndexOnDisk()) {
       diskLost = true;
       guard.forget();
     }
@@ -240,8 +172,8 @@ public final class NonVotingRejoin {
         isVoter
             && !voters.current().hasChanged()
             && !voters.hasClusterId()
-            && lastIndex() == 0
-            && statuses.values().stream().allMatch(each -> each.lastIndex == 0);
+            && replica.lastIndexOnDisk() == 0
+            && statuses.values().stream().allMatch(each -> each.log().lastIndex() == 0);
     // The only replica with data may respond last, so wait before treating the cluster as new. For
     // an added partition, all voters must respond, because some of them may never have had it.
     boolean canDecide =
@@ -258,7 +190,7 @@ public final class NonVotingRejoin {
       return;
     }
     int members = voters.ids().size();
-    long admitted = statusesOfVoters().filter(LogStatus::admitted).count();
+    long admitted = statusesOfVoters().filter(PartitionStatus::admitted).count();
     // If the voters have ever changed, only a majority of the last known voters is sure to know of
     // newer ones.
     boolean votersHaveChanged = peers.system().hasChanged() || voters.current().hasChanged();
@@ -299,7 +231,9 @@ public final class NonVotingRejoin {
   private boolean haveAllVotersOurLog() {
     return statusesOfVoters()
             .filter(
-                each -> each.lastIndex == lastIndex() && each.lastTerm == replica.lastEntryTerm())
+                each ->
+                    each.log().lastIndex() == replica.lastIndexOnDisk()
+                        && each.log().lastTerm() == replica.lastEntryTerm())
             .count()
         == voters.others().size();
   }
@@ -313,7 +247,7 @@ public final class NonVotingRejoin {
         || (hasTimedOut && ownVote + responses > voters.ids().size() / 2);
   }
 
-  private Stream<LogStatus> statusesOfVoters() {
+  private Stream<PartitionStatus> statusesOfVoters() {
     return voters.others().stream().filter(statuses::containsKey).map(statuses::get);
   }
 
@@ -327,14 +261,14 @@ public final class NonVotingRejoin {
     if (!voters.hasExchangedWith(leader)) {
       // The leader may have sent its voter list only to our previous process.
       return voters
-          .exchange(leader)
+          .exchangeInTurn(leader)
           .thenCompose(
               exchangedLists ->
                   CompletableFuture.failedFuture(
                       new IllegalStateException(
                           settings.local() + " had to ask for the membership first")));
     }
-    knownCommitted.merge(leader, request.commitIndex(), Math::max);
+    recordCommittedOnDisk(leader, request.commitIndex());
     if (done.isDone()) {
       return handling.get();
     }

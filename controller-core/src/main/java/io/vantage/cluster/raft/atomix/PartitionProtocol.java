@@ -39,9 +39,6 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   private volatile CommitNotices notices;
   volatile SnapshotSender sender;
 
-  /** When this replica last heard from a leader that is not outdated. */
-  private volatile long lastLeaderContactNanos;
-
   PartitionProtocol(PartitionId partition, ReplicaMessaging messaging) {
     this(partition, messaging, new EngineMessages());
   }
@@ -59,7 +56,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     messages.term = newReplica::getTerm;
     appends = new AppendHandler(newReplica);
     window = new AppendWindow(newReplica);
-    notices = new CommitNotices(newReplica, super::append);
+    notices = new CommitNotices(newReplica, this::sendNotice);
     sender = new SnapshotSender(newReplica, super::install);
   }
 
@@ -91,17 +88,12 @@ public final class PartitionProtocol extends RaftServerCommunicator {
    * Registers the pre-vote handler. A pre-vote is refused if the real vote would be refused. It is
    * also refused while this replica hears from a leader, because the candidate would needlessly
    * depose that leader.
-   *
-   * <p>A pre-vote also resets the back-off towards the candidate. After many failed appends, the
-   * leader would otherwise not contact the candidate for up to a minute.
    */
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
     super.registerPollHandler(
         request -> {
-          ReplicaId candidate = EngineMembers.replicaOf(request.candidate());
-          replica.getThreadContext().execute(() -> replica.resetBackOff(candidate));
-          if (!replica.rejoin.done.isDone() || hasRecentLeaderContact()) {
+          if (!replica.rejoin.done.isDone() || replica.electionTimer.hearsLeader()) {
             return completedFuture(refusal(request));
           }
           return handler
@@ -139,25 +131,6 @@ public final class PartitionProtocol extends RaftServerCommunicator {
   /** Casts this replica's only vote in a term, using {@link VoteGuard#claim}. */
   private boolean castVote(VoteRequest request) {
     return guard.claim(request.term(), request.candidate().id());
-  }
-
-  /**
-   * Records a message from a leader, unless that leader is outdated.
-   *
-   * @param minAppliedIndex the index that a follower must have applied in order not to count as
-   *     lagging
-   */
-  private void recordLeaderContact(long term, long minAppliedIndex) {
-    if (term >= replica.getTerm()) {
-      lastLeaderContactNanos = System.nanoTime();
-      replica.expectedIndex = minAppliedIndex;
-    }
-  }
-
-  /** Returns whether a leader was heard from within the shortest election timeout. */
-  private boolean hasRecentLeaderContact() {
-    return replica.getLeader() != null
-        && System.nanoTime() - lastLeaderContactNanos < replica.getElectionTimeout().toNanos();
   }
 
   /**
@@ -205,6 +178,14 @@ public final class PartitionProtocol extends RaftServerCommunicator {
     notices.committed();
   }
 
+  private void sendNotice(MemberId to, AppendRequest notice) {
+    replica.maintenance.followers.onSent(to);
+    replica.messaging.sendOneWay(
+        EngineMembers.replicaOf(to),
+        ReplicaMessaging.ENGINE + replica.partition + "-append",
+        messages.encode(notice));
+  }
+
   /**
    * Sends an append to a follower. The engine calls this on the Raft thread, and the future
    * completes there too.
@@ -227,11 +208,13 @@ public final class PartitionProtocol extends RaftServerCommunicator {
             outgoing,
             () -> {
               notices.sent(to, outgoing);
+              replica.maintenance.followers.onSent(to);
               return super.append(to, outgoing);
             })
         .thenApply(
             response -> {
               replica.rejoin.onAppendResponse(EngineMembers.replicaOf(to), outgoing, response);
+              replica.maintenance.followers.onResponse(to);
               sender.onAppendResponse(to, response);
               return response;
             });
@@ -245,7 +228,8 @@ public final class PartitionProtocol extends RaftServerCommunicator {
             replica.rejoin.follow(
                 request,
                 () -> {
-                  recordLeaderContact(request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
+                  replica.recordLeaderContact(
+                      request.term(), request.commitIndex() - PartitionLog.MAX_LAG);
                   return appends.handle(request, handler);
                 }));
   }
@@ -295,8 +279,7 @@ public final class PartitionProtocol extends RaftServerCommunicator {
       Function<InstallRequest, CompletableFuture<InstallResponse>> handler) {
     super.registerInstallHandler(
         request -> {
-          // The engine sends no heartbeats while it sends a snapshot.
-          recordLeaderContact(request.term(), request.snapshotIndex());
+          replica.recordLeaderContact(request.term(), request.snapshotIndex());
           long previousTerm = installTerm.getAndAccumulate(request.term(), Math::max);
           return request.term() > previousTerm
               ? handler

@@ -1,5 +1,8 @@
 package io.vantage.cluster.raft.atomix;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.Iterables;
 import io.vantage.cluster.ClusterMembership;
 import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
@@ -9,12 +12,16 @@ import io.vantage.cluster.ReplicaId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +31,7 @@ import java.util.stream.Stream;
 public final class Peers {
   private final ClusterSettings settings;
   private final Map<PartitionId, VoterList> voterLists = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, CompletableFuture<Void>> lastQuestions = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   final Tenure tenure = new Tenure();
@@ -73,7 +81,7 @@ public final class Peers {
   }
 
   /** Returns all replicas to which this replica may send requests. */
-  List<Replica> addresses() {
+  public List<Replica> addresses() {
     Map<ReplicaId, Replica> all = new LinkedHashMap<>();
     Stream.of(members, joiningReplica.stream().toList(), settings.members())
         .flatMap(List::stream)
@@ -83,7 +91,24 @@ public final class Peers {
 
   /** Returns whether this replica accepts requests from the given one. */
   boolean acceptsRequestsFrom(ReplicaId id) {
-    return !foreign.contains(id) && members.stream().anyMatch(member -> member.id().equals(id));
+    return !foreign.contains(id) && Iterables.any(members, member -> member.id().equals(id));
+  }
+
+  /**
+   * Asks a replica a question once it has answered the previous one, so that many partitions cannot
+   * flood it. A question that gets stuck holds up the next one for an election timeout.
+   *
+   * @return a future that completes when the question has ended in any way
+   */
+  CompletableFuture<Void> askInTurn(ReplicaId other, Supplier<CompletableFuture<Void>> question) {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    CompletableFuture<Void> previous = lastQuestions.put(other, turn);
+    long maxMillis = settings.timing().election().toMillis();
+    var unused =
+        Objects.requireNonNullElse(previous, completedFuture(null))
+            .thenCompose(ended -> question.get().orTimeout(maxMillis, TimeUnit.MILLISECONDS))
+            .whenComplete((answer, error) -> turn.complete(null));
+    return turn;
   }
 
   /** Returns whether these are the agreed voters of every data partition. */

@@ -6,7 +6,6 @@ import io.atomix.cluster.MemberId;
 import io.atomix.primitive.impl.DefaultPrimitiveTypeRegistry;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.impl.DefaultRaftMember;
-import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.impl.RaftServiceManager;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
@@ -24,6 +23,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.atomix.storage.DiskGuard;
+import io.vantage.cluster.raft.atomix.storage.EngineField;
 import io.vantage.cluster.raft.atomix.storage.EngineThread;
 import io.vantage.cluster.raft.atomix.storage.ReopeningLogReader;
 import io.vantage.cluster.raft.atomix.storage.SnapshotFiles;
@@ -55,9 +55,8 @@ public final class RaftReplica extends RaftContext {
         throw new UnsupportedOperationException("sessions are not used");
       };
 
+  private static final EngineField LOAD_THREAD = EngineField.of(RaftContext.class, "loadContext");
   private static final long LARGE_BACKLOG = 256;
-  private static final Duration FILE_CHECK_INTERVAL = Duration.ofMillis(500);
-  private static final Duration MAX_STALL = Duration.ofSeconds(3);
 
   /**
    * The partition that this instance belongs to. The fields below are the components of this
@@ -74,6 +73,8 @@ public final class RaftReplica extends RaftContext {
   public final Compactor compactor;
   public final Recovery recovery;
   public final StateComparison comparison;
+  public final HeartbeatHandler heartbeats;
+  final ElectionTimer electionTimer;
   final ReplicaResources shared;
   final DiskGuard disk;
   public final ReplicatedService service;
@@ -85,10 +86,12 @@ public final class RaftReplica extends RaftContext {
   private final RaftLogReader reader;
   private final SnapshotStore snapshots;
   private final AtomicLong committedAtJoin = new AtomicLong(-1);
-  private final AtomicLong stalledMillis = new AtomicLong();
 
   /** The applied index below which this replica {@linkplain #lags lags} behind its leader. */
-  volatile long expectedIndex;
+  private volatile long expectedIndex;
+
+  /** The end of the log after the last flush or commit, for other threads. */
+  volatile PartitionStatus.Log logOnDisk;
 
   private volatile Leadership leadership;
 
@@ -125,11 +128,14 @@ public final class RaftReplica extends RaftContext {
     this.observer = observer;
     disk = shared.disk();
     setHeartbeatInterval(settings.timing().heartbeat());
-    EngineThread.guard(this, disk);
+    heartbeats = new HeartbeatHandler(this, EngineThread.guard(this, disk).tasks);
+    electionTimer = new ElectionTimer(this);
     ThreadContext applyThread = new EngineThread(super.getServiceManager().executor(), disk);
     // With a threshold of -1, the load always seems high. The engine then never compacts, and
     // leaves that to our Compactor.
-    load = new LoadMonitor(1, -1, applyThread);
+    try (ThreadContext loadThread = (ThreadContext) LOAD_THREAD.get(this)) {
+      load = new LoadMonitor(1, -1, loadThread); // Closing the thread ends the monitors' timers.
+    }
     writer = new WipingLogWriter(getLog(), disk);
     reader = new ReopeningLogReader(getLog(), disk);
     snapshots = new SnapshotFiles(getStorage(), disk);
@@ -144,6 +150,7 @@ public final class RaftReplica extends RaftContext {
         settings.directory(),
         settings.local());
     guard.replaceRecordOf(this, Math.max(lastEntryTerm(), voters.current().term()));
+    publishLog();
     rejoin = new NonVotingRejoin(this, guard);
     compactor = new Compactor(this);
     recovery = new Recovery(this);
@@ -158,26 +165,13 @@ public final class RaftReplica extends RaftContext {
     rejoin.begin();
     recovery.start();
     comparison.start();
-    getThreadContext().schedule(FILE_CHECK_INTERVAL, FILE_CHECK_INTERVAL, this::checkFiles);
-    compactor.start();
   }
 
-  private void checkFiles() {
-    disk.watch(writer::requireFiles);
-    stalledMillis.set(0);
-  }
-
-  /**
-   * Counts time in which the Raft thread should have run. Another thread counts it, so that a pause
-   * of the whole process does not. Thread-safe.
-   */
-  public void addRunningTime(Duration time) {
-    stalledMillis.addAndGet(time.toMillis());
-  }
-
-  /** Returns whether the Raft thread is stuck, which a hung disk causes. Thread-safe. */
-  public boolean hangs() {
-    return stalledMillis.get() > MAX_STALL.toMillis();
+  /** Stops the replica if the open log file was deleted. Thread-safe, and may block on the disk. */
+  public void checkFiles() {
+    if (!closed && !writer.seemsToHaveFiles()) {
+      getThreadContext().execute(() -> disk.watch(writer::requireFiles));
+    }
   }
 
   public PartitionProtocol protocol() {
@@ -248,6 +242,19 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
+   * Records a sign of life of a leader, unless that leader is outdated. Thread-safe.
+   *
+   * @param minAppliedIndex the index that this replica must have applied in order not to count as
+   *     lagging
+   */
+  void recordLeaderContact(long term, long minAppliedIndex) {
+    if (term >= getTerm()) {
+      electionTimer.restart();
+      expectedIndex = minAppliedIndex;
+    }
+  }
+
+  /**
    * Records the commit index of the first leader that this replica hears from. Thread-safe.
    *
    * @param index the commit index, or 0 if the leader does not know it yet
@@ -295,6 +302,13 @@ public final class RaftReplica extends RaftContext {
     return newest == null ? 0 : newest.index();
   }
 
+  /** Returns the last index in the log, or else in the snapshot. Runs on the Raft thread. */
+  long lastIndexOnDisk() {
+    return writer.getLastEntry() == null && snapshotIndex() > 0
+        ? snapshotIndex()
+        : writer.getLastIndex();
+  }
+
   /** Returns the term of the last entry, or 0 if the log is empty. Runs on the Raft thread. */
   long lastEntryTerm() {
     Indexed<RaftLogEntry> last = writer.getLastEntry();
@@ -316,14 +330,6 @@ public final class RaftReplica extends RaftContext {
                 && reader.next().entry().term() == term;
           }
         });
-  }
-
-  /** Resets this leader's back-off towards a replica from which it has just received a message. */
-  void resetBackOff(ReplicaId other) {
-    RaftMemberContext member = getCluster().getMemberState(EngineMembers.idOf(other));
-    if (member != null) {
-      member.resetFailureCount();
-    }
   }
 
   // ---- workarounds
@@ -450,12 +456,19 @@ public final class RaftReplica extends RaftContext {
   }
 
   /**
-   * Returns 0, so that a follower may start an election before it has caught up. The engine's
-   * followers use this value for nothing else.
+   * Decides whether a follower whose timer has expired starts an election. The engine does so if
+   * this is 0 or {@link #getState} is {@code READY}, and asks at no other time. Its own answer
+   * would keep a follower from an election until it has caught up.
    */
   @Override
   public long getFirstCommitIndex() {
-    return 0;
+    return electionTimer.holdBack() ? 1 : 0;
+  }
+
+  /** Leaves the decision to {@link #getFirstCommitIndex}. */
+  @Override
+  public State getState() {
+    return State.ACTIVE;
   }
 
   @Override
@@ -463,6 +476,8 @@ public final class RaftReplica extends RaftContext {
     flushNewEntries();
     long before = disk.watch(() -> super.setCommitIndex(index));
     if (index > before) {
+      publishLog();
+      recovery.checks.wake();
       disk.watch(manager::applyCommitted);
       if (getRole() == RaftServer.Role.LEADER) {
         protocol().committed();
@@ -494,7 +509,13 @@ public final class RaftReplica extends RaftContext {
     if (last != null && last != lastFlushedEntry) {
       writer.flush();
       lastFlushedEntry = last;
+      publishLog();
     }
+  }
+
+  private void publishLog() {
+    long last = lastIndexOnDisk();
+    logOnDisk = new PartitionStatus.Log(last, lastEntryTerm(), Math.min(last, getCommitIndex()));
   }
 
   @Override
@@ -523,6 +544,10 @@ public final class RaftReplica extends RaftContext {
   public void retire() {
     retired = true;
     getThreadContext().execute(() -> transition(RaftServer.Role.INACTIVE));
+  }
+
+  boolean isRetired() {
+    return retired;
   }
 
   public boolean isClosed() {

@@ -58,10 +58,21 @@ public final class Reconfiguration {
     this.peers = replica.messaging.peers;
     this.local = replica.settings.local();
     this.transfer = transfer;
-    replica.maintenance.onHeartbeat(this::reconcile);
+    replica.maintenance.bind(this);
   }
 
-  private void reconcile() {
+  /** Returns whether a leader would have a step to take, now or later. Thread-safe. */
+  boolean isPending() {
+    VoterList current = voters.current();
+    VoterList system = peers.system();
+    return !voters.hasClusterId()
+        || !current.agreed()
+        || system.membership().isChanging()
+        || (system.hasChanged() && !current.hasVoters(system.membership().staying()));
+  }
+
+  /** Takes the next step, if there is one and it is safe. */
+  void reconcile() {
     if (!isLastStepCommitted()) {
       return;
     }
@@ -74,7 +85,6 @@ public final class Reconfiguration {
     } else if (!peers.system().agreed() || !peers.system().hasChanged()) {
       return;
     } else if (!current.hasVoters(membership.staying())) {
-      voters.exchangeWithAll(membership.ids()); // to learn who is ready
       if (!replica.partition.isSystem()
           || peers.allDataPartitionsHaveVoters(membership.staying())) {
         stepTowardsTarget(current, membership);
@@ -197,7 +207,6 @@ public final class Reconfiguration {
     List<ReplicaId> unhealthy =
         begun.staying().stream().filter(id -> !change.adds(id) && !isHealthy(id)).toList();
     if (2 * unhealthy.size() >= begun.staying().size()) {
-      voters.exchangeWithAll(unhealthy);
       throw new MemberChangeException(
           "%s would have no majority without %s, which must be up to date first"
               .formatted(begun.staying(), unhealthy));

@@ -7,6 +7,7 @@ import io.vantage.cluster.Leadership;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.concurrent.Backoff;
+import io.vantage.concurrent.Repeater;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -53,6 +54,9 @@ public final class Recovery {
 
   private final RaftReplica replica;
 
+  /** Checks the state periodically, until it is intact and has all committed entries. */
+  final Repeater checks;
+
   /** Whether the state is lost. If so, this replica must not lead or apply entries. */
   volatile boolean lost;
 
@@ -72,6 +76,7 @@ public final class Recovery {
 
   Recovery(RaftReplica replica) {
     this.replica = replica;
+    this.checks = new Repeater(this::runAfterInterval, this::check);
     replica.serve(SEND_SNAPSHOT, this::sendSnapshot);
   }
 
@@ -85,9 +90,7 @@ public final class Recovery {
    * its snapshot would make its followers drop the start of their logs too. Thread-safe.
    */
   public void start() {
-
     replica.getThreadContext().execute(this::checkThatSnapshotCoversLogStart);
-    replica.getThreadContext().schedule(CHECK_INTERVAL, this::check);
   }
 
   private void checkThatSnapshotCoversLogStart() {
@@ -120,6 +123,7 @@ public final class Recovery {
   }
 
   private void stepDown() {
+    checks.wake();
     lostSnapshotIndex = replica.snapshotIndex();
     if (replica.getRole() == RaftServer.Role.LEADER
         || replica.getRole() == RaftServer.Role.CANDIDATE) {
@@ -127,15 +131,15 @@ public final class Recovery {
     }
   }
 
-  private void check() {
-    if (replica.isClosed()) {
-      return;
-    }
-    replica
-        .getThreadContext()
-        .schedule(fault == null ? CHECK_INTERVAL : RECOVERY_CHECK_INTERVAL, this::check);
-    if (replica.getRole() == RaftServer.Role.INACTIVE) {
-      stalledChecks = 0;
+  private void runAfterInterval(Runnable task) {
+    Duration interval = fault == null ? CHECK_INTERVAL : RECOVERY_CHECK_INTERVAL;
+    replica.getThreadContext().schedule(interval, task);
+  }
+
+  /** Returns whether another check is needed. */
+  private boolean check() {
+    if (replica.isRetired()) {
+      return false;
     } else if (lost) {
       if (wasOnlySlow()) {
         regainState();
@@ -148,6 +152,7 @@ public final class Recovery {
     } else if (isPossible()) {
       checkProgress();
     }
+    return fault != null || replica.getLastApplied() < replica.getCommitIndex();
   }
 
   /** In an idle partition, the snapshot may cover the whole log, so that no entry follows it. */

@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft.atomix;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.atomix.cluster.MemberId;
@@ -11,14 +12,18 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.atomix.storage.SlowDisks;
 import io.vantage.cluster.transport.Transport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,11 +36,22 @@ import java.util.function.Function;
 public final class ReplicaMessaging
     implements ClusterCommunicationService, ClusterMessaging, Transport.Receiver {
 
-  private static final String ENGINE = "raft/";
+  /** The prefix of the engine's subjects. */
+  static final String ENGINE = "raft/";
+
   private static final String USER = Transport.USER_PREFIX;
+
+  /** The maximum number of messages in one heartbeat. The oldest are dropped first. */
+  private static final int MAX_ATTACHMENTS = 16;
+
+  private static final int MAX_ATTACHMENT_BYTES = 32 << 10;
+
+  /** A message that travels with a heartbeat. */
+  public record Attachment(String subject, byte[] payload) {}
 
   private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> endListeners = new CopyOnWriteArrayList<>();
+  private final Map<ReplicaId, BlockingQueue<Attachment>> attachments = new ConcurrentHashMap<>();
   private final ClusterSettings settings;
   public final Peers peers;
   public final Distances distances = new Distances();
@@ -68,9 +84,11 @@ public final class ReplicaMessaging
     peers.onChange(this::updateAddresses);
   }
 
-  public void open(Transport transport) {
+  /** Connects this replica to the others, and returns the thread that carries Raft's messages. */
+  public ScheduledExecutorService open(Transport transport) {
     endpoint = transport.open(settings.local(), peers.addresses(), this);
     updateAddresses();
+    return endpoint.thread();
   }
 
   private synchronized void updateAddresses() {
@@ -154,6 +172,40 @@ public final class ReplicaMessaging
     handlers.put(USER + subject, handler);
   }
 
+  @Override
+  public void piggyback(ReplicaId to, String subject, byte[] payload) {
+    checkArgument(payload.length <= MAX_ATTACHMENT_BYTES, "%s is too large to attach", subject);
+    if (to.equals(settings.local())) {
+      deliver(to, new Attachment(subject, payload));
+      return;
+    }
+    BlockingQueue<Attachment> waiting =
+        attachments.computeIfAbsent(to, first -> new ArrayBlockingQueue<>(MAX_ATTACHMENTS));
+    while (!waiting.offer(new Attachment(subject, payload))) {
+      waiting.poll();
+    }
+  }
+
+  /** Passes a message that has come with a heartbeat to its handler. */
+  public void deliver(ReplicaId from, Attachment attachment) {
+    var unused = receive(from, USER + attachment.subject, attachment.payload);
+  }
+
+  /** Removes and returns the messages that wait for the next heartbeat to a replica. */
+  public List<Attachment> takeAttachments(ReplicaId to) {
+    List<Attachment> taken = new ArrayList<>();
+    Optional.ofNullable(attachments.get(to)).ifPresent(waiting -> waiting.drainTo(taken));
+    return taken;
+  }
+
+  /** Sends a message of the Raft layer that needs no response, and may be lost. */
+  public void sendOneWay(ReplicaId to, String subject, byte[] payload) {
+    Transport.Endpoint open = endpoint;
+    if (open != null && !peers.tenure.hasEnded()) {
+      open.send(to, subject, payload);
+    }
+  }
+
   private CompletableFuture<byte[]> sendToPeer(
       ReplicaId to, String subject, byte[] payload, Duration timeout) {
     Transport.Endpoint open = endpoint;
@@ -166,7 +218,7 @@ public final class ReplicaMessaging
     }
     long sentNanos = System.nanoTime();
     CompletableFuture<byte[]> response = open.request(to, subject, payload, timeout);
-    var unused = response.thenRun(() -> distances.record(to, sentNanos));
+    var unused = response.thenRun(() -> distances.record(to, System.nanoTime() - sentNanos));
     return response;
   }
 

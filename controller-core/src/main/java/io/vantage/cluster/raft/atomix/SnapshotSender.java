@@ -210,10 +210,7 @@ final class SnapshotSender {
         outcome.complete(response);
       } else {
         transfer.confirmedChunks = Math.max(transfer.confirmedChunks, number + 1);
-        // The engine sends no heartbeats while it sends a snapshot, and would conclude that the
-        // leader is cut off.
-        member.setHeartbeatTime(System.currentTimeMillis());
-        member.setResponseTime(System.currentTimeMillis());
+        replica.maintenance.followers.onResponse(to);
         member.resetFailureCount();
         adjustWindow(System.nanoTime() - sentNanos);
         fillWindow();

@@ -31,6 +31,17 @@ record VoterList(
     voters = List.copyOf(voters);
   }
 
+  /** Identifies a list. Two replicas whose lists have the same version need not exchange them. */
+  record Version(long cluster, long term, long number) {}
+
+  Version asVersion() {
+    return new Version(cluster, term, version);
+  }
+
+  boolean hasVersion(Version other) {
+    return cluster == other.cluster && term == other.term && version == other.number;
+  }
+
   static VoterList configured(List<ReplicaId> voters, ClusterMembership membership) {
     return new VoterList(0, 0, 0, true, voters, membership, PartitionCount.of(0));
   }
@@ -44,7 +55,7 @@ record VoterList(
     return term != other.term ? term > other.term : version > other.version;
   }
 
-  boolean belongsToAnotherCluster(VoterList other) {
+  boolean belongsToAnotherCluster(Version other) {
     return cluster != 0 && other.cluster != 0 && cluster != other.cluster;
   }
 

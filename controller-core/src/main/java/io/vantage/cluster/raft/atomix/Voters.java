@@ -1,6 +1,7 @@
 package io.vantage.cluster.raft.atomix;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
@@ -11,14 +12,15 @@ import io.vantage.cluster.Rpc;
 import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains this replica's {@link VoterList} for one partition. Replicas exchange their lists
- * periodically and keep the newer one.
+ * Maintains this replica's {@link VoterList} for one partition. Heartbeats carry its version. If
+ * the versions of two replicas differ, they exchange their lists and keep the newer one.
  *
  * <p>A leader exchanges lists with each follower before it sends entries, in every term and after
  * every change. So a replica that holds an entry also knows the voters at the time of that entry,
@@ -31,14 +33,17 @@ public final class Voters {
   private static final Logger LOG = LoggerFactory.getLogger(Voters.class);
   static final Rpc<Exchange, Exchange> EXCHANGE = Rpc.of("members", Exchange.class, Exchange.class);
 
+  /** The message in which two replicas exchange their lists. */
+  record Exchange(VoterList voterList, Standing standing) {}
+
   /**
-   * The message in which two replicas exchange their lists.
+   * What a replica says about itself and the receiver, beside its list.
    *
    * @param ready whether the sender may vote and has caught up
    * @param senderTenure the {@link Tenure} of the sender's disk
    * @param receiverTenure the latest tenure of the receiver's name that the sender knows of
    */
-  record Exchange(VoterList voterList, boolean ready, int senderTenure, int receiverTenure) {}
+  record Standing(boolean ready, int senderTenure, int receiverTenure) {}
 
   private final RaftReplica replica;
   private final Peers peers;
@@ -46,8 +51,11 @@ public final class Voters {
   private final VoterFile file;
   private final EngineMembers engine;
 
-  /** The replicas that this process has exchanged lists with, and whether each was ready. */
-  private final Map<ReplicaId, Boolean> readyByReplica = new ConcurrentHashMap<>();
+  /** The replicas whose lists this process knows, and what they have last said. */
+  private final Map<ReplicaId, Standing> standings = new ConcurrentHashMap<>();
+
+  /** The replicas with which a heartbeat has started an exchange that has not ended yet. */
+  private final Set<ReplicaId> beingAsked = ConcurrentHashMap.newKeySet();
 
   private volatile VoterList current;
   private boolean started;
@@ -152,11 +160,55 @@ public final class Voters {
    * entries from that replica.
    */
   boolean hasExchangedWith(ReplicaId other) {
-    return readyByReplica.containsKey(other);
+    return standings.containsKey(other);
   }
 
   boolean isReady(ReplicaId other) {
-    return readyByReplica.getOrDefault(other, false);
+    return hasExchangedWith(other) && standings.get(other).ready;
+  }
+
+  // ---- heartbeats
+
+  /** Returns whether a heartbeat tells nothing new about the voters. Thread-safe. */
+  boolean knows(ReplicaId other, PartitionStatus status) {
+    Standing known = standings.get(other);
+    return current.hasVersion(status.voters())
+        && known != null
+        && known.ready == status.standing().ready
+        && known.senderTenure == status.standing().senderTenure
+        && known.receiverTenure == status.standing().receiverTenure;
+  }
+
+  /**
+   * Returns whether a heartbeat comes from the disk of another cluster or of a removed member.
+   * Thread-safe.
+   */
+  boolean isOutsider(ReplicaId other, PartitionStatus status) {
+    return current.belongsToAnotherCluster(status.voters())
+        || isFromRemovedMember(other, status.standing());
+  }
+
+  /**
+   * Reads a heartbeat, and returns whether its sender is a member with the same list. If the lists
+   * differ, this starts an exchange, so that a later heartbeat agrees.
+   */
+  boolean agreesWith(ReplicaId other, PartitionStatus status) {
+    if (current.hasVersion(status.voters())) {
+      onExchange(other, new Exchange(current, status.standing()));
+      return !isFromRemovedMember(other, status.standing());
+    }
+    var unused = exchangeInTurn(other);
+    return false;
+  }
+
+  /**
+   * Exchanges lists after the other partitions have done so, unless this one is already waiting for
+   * that. The future never fails. Thread-safe.
+   */
+  public CompletableFuture<Void> exchangeInTurn(ReplicaId other) {
+    return beingAsked.add(other)
+        ? peers.askInTurn(other, () -> exchange(other)).thenRun(() -> beingAsked.remove(other))
+        : completedFuture(null);
   }
 
   // ---- exchanges
@@ -175,7 +227,7 @@ public final class Voters {
               }
               checkState(onExchange(other, response), "%s has the data of another cluster", other);
               checkState(
-                  !isFromRemovedMember(other, response),
+                  !isFromRemovedMember(other, response.standing),
                   "%s has the data of a removed replica",
                   other);
               return null;
@@ -184,17 +236,21 @@ public final class Voters {
   }
 
   private Exchange messageFor(ReplicaId other) {
+    return new Exchange(current, standingTowards(other));
+  }
+
+  /** Thread-safe. */
+  Standing standingTowards(ReplicaId other) {
     boolean joins = replica.partition.isSystem() && !ids().contains(local);
     boolean ready = replica.rejoin.done.isDone() && replica.isCaughtUp();
-    return new Exchange(
-        current,
+    return new Standing(
         ready && (!joins || peers.mayJoin.getAsBoolean()),
         peers.tenure.ofDisk(),
         peers.membership().tenureOf(other));
   }
 
-  private boolean isFromRemovedMember(ReplicaId other, Exchange message) {
-    return message.senderTenure < peers.membership().tenureOf(other);
+  private boolean isFromRemovedMember(ReplicaId other, Standing standing) {
+    return standing.senderTenure < peers.membership().tenureOf(other);
   }
 
   /** Handles another replica's list, and returns whether the sender belongs to this cluster. */
@@ -202,22 +258,22 @@ public final class Voters {
     checkState(!replica.isClosed(), "%s is closed", local);
 
     VoterList remote = message.voterList;
-    boolean foreign = current.belongsToAnotherCluster(remote);
-    if (peers.membership().isRemoved(other) || isFromRemovedMember(other, message)) {
+    boolean foreign = current.belongsToAnotherCluster(remote.asVersion());
+    if (peers.membership().isRemoved(other) || isFromRemovedMember(other, message.standing)) {
       return !foreign; // ignore a removed replica, even though its certificate is still valid
     }
     if (replica.partition.isSystem()) {
       recordWhetherForeign(other, foreign);
     }
     if (foreign) {
-      readyByReplica.remove(other);
+      standings.remove(other);
       return false;
     }
     boolean isEmpty = current.version() == 0 && !replica.rejoin.done.isDone();
     if (isEmpty || current.cluster() == remote.cluster() || peers.acceptsRequestsFrom(other)) {
-      peers.tenure.observe(message.receiverTenure);
+      peers.tenure.observe(message.standing.receiverTenure);
       adopt(remote);
-      readyByReplica.put(other, message.ready);
+      standings.put(other, message.standing);
     }
     return true;
   }

@@ -17,7 +17,9 @@ public final class ForgedExchange {
     Function<VoterList, VoterList> exchange =
         list -> {
           byte[] bytes =
-              Voters.EXCHANGE.requestFormat().encode(new Voters.Exchange(list, true, 1, 0));
+              Voters.EXCHANGE
+                  .requestFormat()
+                  .encode(new Voters.Exchange(list, new Voters.Standing(true, 1, 0)));
           byte[] answer =
               victim
                   .receive(forger.id(), Voters.EXCHANGE.in(PartitionId.SYSTEM).subject(), bytes)

@@ -244,7 +244,7 @@ public final class InitCommand extends LocalCommand {
           apps = %s
 
           # For one data centre. On a WAN: an election timeout of at least ten round-trip times.
-          cluster { election-timeout = 400ms, heartbeat = 80ms }
+          cluster { election-timeout = 400ms, heartbeat = 100ms }
         }
         """
         .formatted(

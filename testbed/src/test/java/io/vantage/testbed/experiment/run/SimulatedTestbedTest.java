@@ -1,7 +1,6 @@
 package io.vantage.testbed.experiment.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Range;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -269,13 +267,16 @@ class SimulatedTestbedTest {
   @ParameterizedTest
   @CsvSource({"disk = 40ms, 0", "loss = 5%, 3"})
   void shouldMoveNothingIfAllReplicasSufferAlike(String disturbance, int seconds) throws Exception {
+    assertThat(runWithAllSuffering(disturbance).leaderPeriods())
+        .allMatch(period -> period.seconds() < seconds);
+  }
+
+  private Run runWithAllSuffering(String disturbance) throws Exception {
     String events =
         IntStream.rangeClosed(1, 3)
             .mapToObj(n -> "{ at = 0s, replica = r%d, %s }, ".formatted(n, disturbance))
             .collect(Collectors.joining());
-    Run run = run("vantage", CITIES + "duration = 15s, events = [" + events + "]");
-
-    assertThat(run.leaderPeriods()).allMatch(period -> period.seconds() < seconds);
+    return run("vantage", CITIES + "duration = 15s, events = [" + events + "]");
   }
 
   @Test
@@ -299,7 +300,7 @@ class SimulatedTestbedTest {
             "vantage",
             """
         topology = "fattree,4", duration = 15s
-        events = [{ at = 0s, replica = r1, cpu-limit = 5% }, { at = 5s, replica = r1, cpu-limit = 100% }]
+        events = [{ at = 0s, replica = r1, cpu-limit = 3% }, { at = 5s, replica = r1, cpu-limit = 100% }]
         """);
 
     assertThat(run.moves()).isEqualTo(2);
@@ -307,40 +308,70 @@ class SimulatedTestbedTest {
   }
 
   /**
-   * These results depend on chance, as docs/concepts/seer.md says, so a single seed shows nothing.
+   * This usually takes 0.6 s. But it is chance which heartbeats are lost, and both other replicas
+   * must see three of five late at the same time.
    */
-  @Test
-  void shouldUsuallyHandleTheFaultsWhoseOutcomeDependsOnChance() {
-    assertForMostSeeds(() -> shouldTakeOverFromASickReplicaWithinASecond("loss = 30%"));
-    assertForMostSeeds(() -> shouldMoveNothingIfAllReplicasSufferAlike("cpu-limit = 12%", 0));
-    assertForMostSeeds(this::assertLeadersStayApartWhenOneReplicaFallsSickAfterAnother);
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 6, 7})
+  void shouldTakeOverFromAReplicaThatLosesPacketsWithinTwoSeconds(int anySeed) throws Exception {
+    seed = anySeed;
+    int sick = seed % 3;
+    Run run =
+        run(
+            "vantage",
+            "topology = \"ring,6\", warm-up = 1s, duration = 3s, settings.seer.spread-cost = 0ms, leaders = [r%1$d, r%1$d, r%1$d], events = [{ at = 0s, replica = r%1$d, loss = 30%% }]"
+                .formatted(sick + 1));
+
+    assertThat(leadersAt(0, run)).contains(sick);
+    assertThat(leadersAt(2, run)).doesNotContain(sick);
+    assertThat(meanAfter(2, run)).isLessThan(15);
   }
 
-  private void assertForMostSeeds(ThrowingCallable check) {
-    Map<Integer, Throwable> failuresBySeed = new HashMap<>();
-    for (seed = 3; seed <= 7; seed++) {
-      Optional.ofNullable(catchThrowable(check))
-          .ifPresent(failure -> failuresBySeed.put(seed, failure));
-    }
-    assertThat(failuresBySeed.values()).allMatch(AssertionError.class::isInstance);
-    assertThat(failuresBySeed).hasSizeLessThanOrEqualTo(2);
+  /**
+   * The limit itself moves nothing. But under it, a burst of the JVM can later stall one replica
+   * for long enough to make it sick, so that its leader leaves and returns.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 6, 7})
+  void shouldHardlyMoveIfAllReplicasGetTheSameLimit(int anySeed) throws Exception {
+    seed = anySeed;
+    Run run = runWithAllSuffering("cpu-limit = 12%");
+
+    assertThat(run.leaderPeriods())
+        .noneMatch(period -> Range.open(0.0, 1.0).contains(period.seconds()));
+    assertThat(run.moves()).isLessThanOrEqualTo(2);
   }
 
-  private void assertLeadersStayApartWhenOneReplicaFallsSickAfterAnother() throws Exception {
+  /**
+   * All leaders may first gather on r3, because r2 has only just recovered and is not trusted yet,
+   * or because r3 has the newest log.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 6, 7})
+  void shouldSeparateTheLeadersAgainWhenOneReplicaFallsSickAfterAnother(int anySeed)
+      throws Exception {
+    seed = anySeed;
     Run run =
         run(
             "vantage",
             """
-        warm-up = 3s, duration = 4s
+        warm-up = 3s, duration = 13s
         events = [
           { at = 0s, replica = r2, disk = 60ms }, { at = 2s, replica = r2, disk = 0ms }
           { at = 2500ms, replica = r1, disk = 60ms }
         ]
         """);
 
+    assertThat(leadersAt(3.5, run)).doesNotContain(0);
+    assertThat(leadersAt(12.5, run)).containsExactlyInAnyOrder(1, 2);
+  }
+
+  private static Set<Integer> leadersAt(double seconds, Run run) {
     Map<Integer, Integer> leaders = new HashMap<>();
-    run.leaderPeriods().forEach(period -> leaders.put(period.partition(), period.replica()));
-    assertThat(Set.copyOf(leaders.values())).containsExactlyInAnyOrder(1, 2);
+    run.leaderPeriods().stream()
+        .filter(period -> period.seconds() <= seconds)
+        .forEach(period -> leaders.put(period.partition(), period.replica()));
+    return Set.copyOf(leaders.values());
   }
 
   @Test

@@ -25,6 +25,9 @@ public final class DiskGuard {
   /** Times the flushes of all logs. */
   public final FlushTimer flushes = new FlushTimer();
 
+  /** Shows whether {@link #checkFiles} hangs, which means that the file system does. */
+  public final TaskWatch fileChecks = new TaskWatch();
+
   private final Consumer<Throwable> onFailure;
   private final Map<Path, Optional<Object>> openFiles = new ConcurrentHashMap<>();
   private final AtomicBoolean failed = new AtomicBoolean();
@@ -63,9 +66,13 @@ public final class DiskGuard {
 
   /**
    * Stops the replica if a registered file was deleted or replaced. Writes to such a file still
-   * succeed, but they are lost at the next restart.
+   * succeed, but they are lost at the next restart. Only one thread may call this.
    */
   public void checkFiles() {
+    fileChecks.run(this::compareIdentities);
+  }
+
+  private void compareIdentities() {
     try {
       for (Map.Entry<Path, Optional<Object>> file : openFiles.entrySet()) {
         if (!identity(file.getKey()).equals(file.getValue())) {

@@ -48,8 +48,13 @@ public record EngineField(Field field) {
 
   /** Returns a method of the field's type, which need not be public. */
   public Method method(String name, Class<?> parameter) {
+    return method(field.getType(), name, parameter);
+  }
+
+  /** Returns a method of the engine, which need not be public. */
+  public static Method method(Class<?> type, String name, Class<?>... parameters) {
     try {
-      Method method = field.getType().getDeclaredMethod(name, parameter);
+      Method method = type.getDeclaredMethod(name, parameters);
       method.setAccessible(true);
       return method;
     } catch (NoSuchMethodException e) {
@@ -59,8 +64,13 @@ public record EngineField(Field field) {
 
   /** Calls a {@link #method} on the field's value. */
   public void call(Object owner, Method method, Object argument) {
+    invoke(get(owner), method, argument);
+  }
+
+  /** Calls a {@link #method} on an object of the engine. */
+  public static void invoke(Object target, Method method, Object... arguments) {
     try {
-      method.invoke(get(owner), argument);
+      method.invoke(target, arguments);
     } catch (ReflectiveOperationException e) {
       Throwables.throwIfUnchecked(MoreObjects.firstNonNull(e.getCause(), e));
       throw new IllegalStateException("not the expected version of the Raft engine", e);

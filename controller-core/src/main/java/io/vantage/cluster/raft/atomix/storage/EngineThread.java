@@ -10,6 +10,7 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,9 @@ public final class EngineThread extends SingleThreadContext {
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
   private static final EngineField EXECUTOR = EngineField.of(SingleThreadContext.class, "executor");
   private static final EngineField RAFT_THREAD = EngineField.of(RaftContext.class, "threadContext");
+
+  /** Shows whether this thread hangs. */
+  public final TaskWatch tasks = new TaskWatch();
 
   private final DiskGuard disk;
 
@@ -39,14 +43,18 @@ public final class EngineThread extends SingleThreadContext {
   }
 
   /** Runs everything that a replica does on its Raft thread through an {@code EngineThread}. */
-  public static void guard(RaftContext replica, DiskGuard disk) {
-    RAFT_THREAD.set(replica, new EngineThread(replica.getThreadContext(), disk));
+  public static EngineThread guard(RaftContext replica, DiskGuard disk) {
+    EngineThread thread = new EngineThread(replica.getThreadContext(), disk);
+    // Each append cancels an election timer, which would otherwise still wake the thread.
+    ((ScheduledThreadPoolExecutor) EXECUTOR.get(thread)).setRemoveOnCancelPolicy(true);
+    RAFT_THREAD.set(replica, thread);
+    return thread;
   }
 
   private Runnable guarded(Runnable task) {
     return () -> {
       try {
-        task.run();
+        tasks.run(task);
       } catch (RuntimeException | Error e) {
         if (Throwables.getCausalChain(e).stream().noneMatch(EngineThread::isNetworkFailure)) {
           disk.check(e);
@@ -56,10 +64,7 @@ public final class EngineThread extends SingleThreadContext {
     };
   }
 
-  /**
-   * Wraps a timer task so that a failure is logged. The engine would silently cancel the timer,
-   * even the one for heartbeats.
-   */
+  /** Wraps a timer task so that a failure is logged. The engine would silently cancel the timer. */
   private Runnable logged(Runnable task) {
     Runnable guarded = guarded(task);
     return () -> {
@@ -90,21 +95,8 @@ public final class EngineThread extends SingleThreadContext {
     }
   }
 
-  /**
-   * Runs a task once after the first delay, and then whenever the wall clock reaches a multiple of
-   * the period. So the heartbeats of all partitions leave together. They share the wake-up of the
-   * network thread, which costs more than the heartbeat, and usually one packet too.
-   */
   @Override
   public Scheduled schedule(Duration first, Duration period, Runnable task) {
-    long periodMillis = period.toMillis();
-    long toNextMultiple =
-        periodMillis - (System.currentTimeMillis() + first.toMillis()) % periodMillis;
-    Scheduled once = schedule(first, task);
-    Scheduled repeated = super.schedule(first.plusMillis(toNextMultiple), period, logged(task));
-    return () -> {
-      once.cancel();
-      repeated.cancel();
-    };
+    return super.schedule(first, period, logged(task));
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.cluster.raft.atomix.storage;
 
-import com.google.common.collect.Comparators;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.concurrent.Async;
 import java.time.Duration;
@@ -18,10 +17,10 @@ import java.util.function.Function;
  */
 public final class SlowDisks {
   /** The configured timeouts leave room for flushes of this length. */
-  private static final Duration ORDINARY_FLUSH = Duration.ofMillis(25);
+  private static final long ORDINARY_FLUSH_MILLIS = 25;
 
   /** A disk that needs longer is not waited for, because it hangs. */
-  private static final Duration LONGEST_FLUSH = Duration.ofSeconds(1);
+  private static final long LONGEST_FLUSH_MILLIS = 1_000;
 
   /**
    * A replica can be silent for this many flushes. For example, a new leader stores its voters
@@ -29,12 +28,17 @@ public final class SlowDisks {
    */
   private static final int FLUSHES_IN_A_ROW = 12;
 
+  /** Only replicas with slow disks have an entry. */
   private final Map<ReplicaId, Duration> allowances = new ConcurrentHashMap<>();
 
   /** Records how long the flushes of a replica take at present. */
-  public void record(ReplicaId replica, Duration flush) {
-    Duration counted = Comparators.max(ORDINARY_FLUSH, Comparators.min(flush, LONGEST_FLUSH));
-    allowances.put(replica, counted.minus(ORDINARY_FLUSH).multipliedBy(FLUSHES_IN_A_ROW));
+  public void record(ReplicaId replica, long flushMillis) {
+    long excessMillis = Math.min(flushMillis, LONGEST_FLUSH_MILLIS) - ORDINARY_FLUSH_MILLIS;
+    if (flushMillis > ORDINARY_FLUSH_MILLIS) {
+      allowances.put(replica, Duration.ofMillis(excessMillis * FLUSHES_IN_A_ROW));
+    } else {
+      allowances.remove(replica);
+    }
   }
 
   /**
@@ -72,6 +76,9 @@ public final class SlowDisks {
    * nothing, so it does not delay the election after a crash.
    */
   public Duration allowanceForMajorityOf(List<ReplicaId> voters) {
+    if (allowances.isEmpty()) {
+      return Duration.ZERO;
+    }
     return voters.stream()
         .map(this::allowanceFor)
         .sorted()

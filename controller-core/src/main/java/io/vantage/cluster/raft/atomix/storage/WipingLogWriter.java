@@ -242,6 +242,14 @@ public final class WipingLogWriter extends RaftLogWriter {
     }
   }
 
+  /**
+   * Returns whether {@link #requireFiles} is likely to succeed. Any thread may call this, but the
+   * result can be wrong while the Raft thread replaces the file.
+   */
+  public boolean seemsToHaveFiles() {
+    return segment().file().file().exists();
+  }
+
   private void clear(Path file, int from) {
     int size = segment().descriptor().maxSegmentSize();
     ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);

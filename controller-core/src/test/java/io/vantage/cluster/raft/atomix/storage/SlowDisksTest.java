@@ -16,7 +16,7 @@ class SlowDisksTest {
   void shouldWaitForALostRequestOnlyWhileTheDiskIsSlow() {
     ReplicaId replica = new ReplicaId("r2");
     SlowDisks disks = new SlowDisks();
-    disks.record(replica, Duration.ofSeconds(1));
+    disks.record(replica, 1_000);
     CompletableFuture<Void> lost =
         disks.request(
             replica,
@@ -26,7 +26,7 @@ class SlowDisksTest {
     sleepUninterruptibly(Duration.ofSeconds(2));
     assertThat(lost).isNotDone();
 
-    disks.record(replica, Duration.ZERO);
+    disks.record(replica, 0);
     sleepUninterruptibly(Duration.ofMillis(500));
 
     assertThat(lost).isCompletedExceptionally();
