@@ -39,13 +39,15 @@ public final class HeartbeatHandler {
 
   /** Returns what the next heartbeat to a replica says about this partition. */
   public PartitionStatus statusFor(ReplicaId receiver) {
+    // Read this first, so that the term is at least the one in which this replica was admitted.
+    boolean admitted = replica.rejoin.done.isDone();
     Leadership leadership = replica.leadership();
     return new PartitionStatus(
         roleTowards(receiver, leadership),
         leadership.term(),
         replica.logOnDisk,
         replica.rejoin.committedOnDiskOf(receiver),
-        replica.rejoin.done.isDone(),
+        admitted,
         replica.voters.current().asVersion(),
         replica.voters.standingTowards(receiver));
   }
