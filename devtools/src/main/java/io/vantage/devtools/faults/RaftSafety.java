@@ -1,5 +1,7 @@
 package io.vantage.devtools.faults;
 
+import io.vantage.cluster.raft.atomix.storage.WipingLogWriter;
+
 import static com.google.common.base.Preconditions.checkState;
 
 import io.atomix.cluster.MemberId;
@@ -215,7 +217,10 @@ final class RaftSafety {
   /** Of two voters, the other one has all entries, so a vote for it is always safe. */
   private void checkRightToVote(ReplicaId id, Seen seen, RaftReplica raft) {
     Position lost = lostWithDisk.get(id);
-    if (lost != null && raft.rejoin.done.isDone() && seen.voters.size() != 2) {
+    if (lost != null
+        && raft.rejoin.done.isDone()
+        && seen.voters.size() != 2
+        && !remembersDiscardedEntry(raft, lost)) {
       require(
           seen.has(lost) || end(seen).filter(own -> !own.isBehind(lost)).isPresent(),
           "Durability",
@@ -224,6 +229,16 @@ final class RaftSafety {
           lost);
       lostWithDisk.remove(id);
     }
+  }
+
+  /**
+   * A log that a crash has emptied while it was being replaced still knows where it ended. It votes
+   * only for candidates that have as much, which {@link #onVote} keeps checking.
+   */
+  private static boolean remembersDiscardedEntry(RaftReplica raft, Position entry) {
+    return raft.getLogWriter() instanceof WipingLogWriter log
+        && log.getLastEntry() == null
+        && log.discardedNewerThan(entry.term, entry.index - 1);
   }
 
   /**
