@@ -140,6 +140,23 @@ class HeartbeatsTest {
     }
   }
 
+  /** Otherwise, a disk that is rolled back before its next heartbeat would go unnoticed. */
+  @Test
+  void shouldKnowWhichDiskHasAnEntryAsSoonAsItIsCommitted() {
+    try (LocalCluster cluster = settled(3, 1)) {
+      ReplicaId leader = cluster.leader(P1);
+      ReplicaId follower = cluster.follower(P1);
+      network.filter(
+          (from, to, subject, isResponse, payload) ->
+              subject.endsWith("-append") && (to.equals(follower) || from.equals(follower)));
+
+      long index = write(cluster);
+
+      assertThat(cluster.at(leader).raft(P1).heartbeats.statusFor(follower).receiverCommitted())
+          .isEqualTo(index);
+    }
+  }
+
   @Test
   void shouldNotVouchForAPartitionWhoseThreadHangs() {
     CountDownLatch free = new CountDownLatch(1);

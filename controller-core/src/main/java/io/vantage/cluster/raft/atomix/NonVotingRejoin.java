@@ -61,6 +61,11 @@ public final class NonVotingRejoin {
   /** For each other replica, the last committed index that is known to have been on its disk. */
   private final Map<ReplicaId, Long> knownCommitted = new ConcurrentHashMap<>();
 
+  /** The last entry that each follower has acknowledged, which may be committed only later. */
+  private final Map<ReplicaId, Acknowledgement> acknowledged = new HashMap<>();
+
+  private record Acknowledgement(long term, long index) {}
+
   /** Completes when this replica may vote. Thread-safe. */
   public final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -144,7 +149,18 @@ public final class NonVotingRejoin {
     boolean namesEntry = request.prevLogTerm() != 0 || !request.entries().isEmpty();
     if (namesEntry && response.status() == RaftResponse.Status.OK && response.succeeded()) {
       recordCommittedOnDisk(follower, Math.min(response.lastLogIndex(), replica.getCommitIndex()));
+      acknowledged.put(follower, new Acknowledgement(request.term(), response.lastLogIndex()));
     }
+  }
+
+  /** Records which followers have the entries that this leader has just committed. */
+  void onCommit() {
+    acknowledged.forEach(
+        (follower, last) -> {
+          if (last.term == replica.getTerm()) {
+            recordCommittedOnDisk(follower, Math.min(last.index, replica.getCommitIndex()));
+          }
+        });
   }
 
   /** Reads the status of a replica that has the same voter list, and has heard this process. */

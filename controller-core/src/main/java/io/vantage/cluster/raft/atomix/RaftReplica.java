@@ -477,6 +477,7 @@ public final class RaftReplica extends RaftContext {
     long before = disk.watch(() -> super.setCommitIndex(index));
     if (index > before) {
       publishLog();
+      rejoin.onCommit();
       recovery.checks.wake();
       disk.watch(manager::applyCommitted);
       if (getRole() == RaftServer.Role.LEADER) {
