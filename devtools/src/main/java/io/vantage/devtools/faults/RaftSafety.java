@@ -1,7 +1,5 @@
 package io.vantage.devtools.faults;
 
-import io.vantage.cluster.raft.atomix.storage.WipingLogWriter;
-
 import static com.google.common.base.Preconditions.checkState;
 
 import io.atomix.cluster.MemberId;
@@ -13,6 +11,7 @@ import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.storage.journal.Indexed;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.atomix.RaftReplica;
+import io.vantage.cluster.raft.atomix.storage.WipingLogWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
