@@ -11,6 +11,7 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
 import io.vantage.model.packet.PacketFields;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -365,6 +366,12 @@ public interface AppContext {
    * frame passes no flow table of that switch.
    */
   void send(ConnectPoint port, byte[] frame);
+
+  /**
+   * Delivers a packet-in again, to the apps on the replica that is the master of its switch now.
+   * Call it for a packet that the app has kept while the master changed.
+   */
+  void redeliver(PacketIn packet);
 
   /**
    * Sends a frame that the app has created, such as an ARP probe, directly out of edge ports. It

@@ -16,7 +16,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 /**
  * Holds packets that cannot be sent yet, for example because their receiver is just being learned.
  * Each is tried again after every change of the topology, and at short intervals, for at most five
- * seconds. Thread-safe.
+ * seconds. If its switch gets another master meanwhile, the packet goes to that replica, because
+ * only the master knows the state of the ports. Thread-safe.
  */
 public final class HeldPackets {
   /**
@@ -53,7 +54,7 @@ public final class HeldPackets {
     boolean run(boolean isUrgent);
   }
 
-  private record Held(ConnectPoint port, Attempt attempt, long sinceNanos) {}
+  private record Held(PacketIn packet, Attempt attempt, long sinceNanos) {}
 
   public HeldPackets(AppContext context) {
     this.context = context;
@@ -68,7 +69,7 @@ public final class HeldPackets {
     ConnectPoint port = packet.receivedAt();
     if (!attempt.run(isInAHurry())) {
       if (countByPort.add(port, 1) >= MAX_PER_PORT
-          || !held.offer(new Held(port, attempt, context.nanoTime()))) {
+          || !held.offer(new Held(packet, attempt, context.nanoTime()))) {
         countByPort.remove(port);
       }
       retryTask.request();
@@ -85,13 +86,22 @@ public final class HeldPackets {
     }
     for (Iterator<Held> all = held.iterator(); all.hasNext(); ) {
       Held each = all.next();
-      Duration waited = Duration.ofNanos(context.nanoTime() - each.sinceNanos);
-      boolean isInAHurry = isInAHurry();
-      if (each.attempt.run(isInAHurry || waited.compareTo(SEARCH_TIME) >= 0)
-          || waited.compareTo(isInAHurry ? MAX_WAIT_IN_A_HURRY : MAX_WAIT) > 0) {
+      if (tryAgain(each)) {
         all.remove();
-        countByPort.remove(each.port);
+        countByPort.remove(each.packet.receivedAt());
       }
     }
+  }
+
+  /** Returns whether the packet need not be held any longer. */
+  private boolean tryAgain(Held each) {
+    if (context.switchOf(each.packet.dpid()).isEmpty()) {
+      context.redeliver(each.packet);
+      return true;
+    }
+    Duration waited = Duration.ofNanos(context.nanoTime() - each.sinceNanos);
+    boolean isInAHurry = isInAHurry();
+    return each.attempt.run(isInAHurry || waited.compareTo(SEARCH_TIME) >= 0)
+        || waited.compareTo(isInAHurry ? MAX_WAIT_IN_A_HURRY : MAX_WAIT) > 0;
   }
 }

@@ -17,6 +17,7 @@ import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
 import io.vantage.model.counters.TableCounters;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.DesiredEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -465,6 +466,11 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   @Override
   public void send(ConnectPoint port, byte[] frame) {
     router.route(new ForwardedPacket.Departure(port, frame), Backlog.OtherLeaderAction.FORWARD);
+  }
+
+  @Override
+  public void redeliver(PacketIn packet) {
+    router.redeliver(packet);
   }
 
   @Override
