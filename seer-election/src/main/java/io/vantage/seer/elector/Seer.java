@@ -279,7 +279,7 @@ public final class Seer implements AutoCloseable {
       placement.learnWithoutDeciding(situation());
       return;
     }
-    if (nowMillis() - warmUpStartMillis < WARM_UP_MILLIS) {
+    if (isWarmingUp()) {
       return;
     }
     electorStateSync.adoptTrackRecord();
@@ -289,6 +289,10 @@ public final class Seer implements AutoCloseable {
     }
     switchMover.moveNext(placement);
     electorStateSync.broadcast(term.getAsLong(), nowMillis());
+  }
+
+  private boolean isWarmingUp() {
+    return nowMillis() - warmUpStartMillis < WARM_UP_MILLIS;
   }
 
   /**
@@ -404,9 +408,9 @@ public final class Seer implements AutoCloseable {
   private SeerStatus describe() {
     // Do not wait for the next tick, because a user who has just set the strategy expects to see it
     // in the status.
-    applyConfiguration();
+    refresh();
     double now = nowMillis();
-    OptionalLong term = electorTerm();
+    OptionalLong term = latestTerm;
     if (term.isEmpty() && !isOff()) {
       // This replica is not the elector, so tick() may not have read the latest telemetry. The
       // elector must leave the telemetry to tick(), which decides only if there is new telemetry.
@@ -414,7 +418,10 @@ public final class Seer implements AutoCloseable {
     }
     electorStateSync.adoptTrackRecord();
     boolean deciding = !isOff() && term.isPresent();
-    List<ReplicaId> reporting = deciding ? cluster.ids() : List.of(cluster.local());
+    // The others may not have had the time to report to a new elector.
+    List<ReplicaId> reporting =
+        (deciding ? cluster.ids() : List.of(cluster.local()))
+            .stream().filter(id -> !isWarmingUp() || !placement.isSilent(id, now)).toList();
     return new SeerStatus(
         cluster.local(),
         strategy,

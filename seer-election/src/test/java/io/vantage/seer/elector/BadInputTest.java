@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
@@ -173,6 +174,25 @@ class BadInputTest {
       assertThat(cluster.leader(P1)).isNotEqualTo(silent);
       assertThat(cluster.status(elector).counters().failures()).isZero();
       assertThat(clients.failures).isEmpty();
+    }
+  }
+
+  @Test
+  void shouldCallNoReplicaSilentBeforeItCouldReportToANewElector() {
+    try (SeerCluster cluster = new SeerCluster(3, directory, DefaultSettings.of("vantage"))) {
+      ReplicaId first = cluster.elector();
+      ReplicaId second = cluster.ids().stream().filter(id -> !id.equals(first)).findFirst().get();
+
+      for (ReplicaId next : List.of(second, first)) {
+        Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(10));
+        cluster.lead(PartitionId.SYSTEM, next);
+        await()
+            .pollInterval(Duration.ofMillis(1))
+            .atMost(TIMEOUT)
+            .until(() -> cluster.status(next).deciding());
+
+        assertThat(cluster.status(next).silent()).isEmpty();
+      }
     }
   }
 
