@@ -144,6 +144,9 @@ final class Heartbeats {
     messaging.slowDisks.record(cluster.local(), flushMillis);
     connectivity.tick();
     cluster.partitions.values().forEach(partition -> partition.replica.heartbeats.tick());
+    if (messaging.peers.wasRemoved()) {
+      return; // the others would refuse every heartbeat
+    }
     // The stored members may all have been replaced while this replica was away.
     boolean isStarting = cluster.raft(PartitionId.SYSTEM).rejoin.needsStatuses();
     for (Replica each : isStarting ? messaging.peers.addresses() : cluster.members()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.MemberChange;
+import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.MemberChangeContract;
 import io.vantage.cluster.raft.atomix.ForgedExchange;
 import io.vantage.cluster.raft.atomix.Voters;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +115,19 @@ class MemberChangeTest extends MemberChangeContract {
     ForgedExchange.send(cluster.address(id(3)), ((AtomixCluster) cluster.at(1)).messaging);
     assertThat(cluster.at(1).membership().ids()).containsExactly(id(1), id(2));
     assertThat(cluster.log(id(1), P1).leadership().term()).isEqualTo(term);
+  }
+
+  @Test
+  void shouldSendNothingAfterItHasLearnedOfItsRemoval() {
+    start(3);
+    change(1, MemberChange.remove(id(3)));
+    sleepUninterruptibly(Duration.ofSeconds(5));
+    List<ReplicaId> senders = new CopyOnWriteArrayList<>();
+
+    network.filter((from, to, subject, answer, payload) -> senders.add(from));
+    sleepUninterruptibly(Duration.ofSeconds(5));
+
+    assertThat(senders).containsOnly(id(1), id(2));
   }
 
   /**

@@ -132,11 +132,16 @@ public final class Peers {
         .findFirst();
   }
 
+  /** Returns whether this replica has been removed from the cluster, which is final. */
+  public boolean wasRemoved() {
+    return tenure.hasEnded();
+  }
+
   /** Returns why this replica is excluded from the cluster, or empty if it is not. */
   public Optional<String> exclusionReason() {
     VoterList systemVoters = system();
     ReplicaId local = settings.local();
-    if (tenure.hasEnded()) {
+    if (wasRemoved()) {
       return Optional.of(local + " was removed from the cluster. Stop it and delete its data");
     }
     if (systemVoters.voters().isEmpty() || systemVoters.membership().find(local).isEmpty()) {
