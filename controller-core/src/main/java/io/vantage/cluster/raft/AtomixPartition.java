@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
  */
 final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   private static final Logger LOG = LoggerFactory.getLogger(AtomixPartition.class);
+  private static final String DIVERGED =
+      "it has confirmed changes that the leader lacks, probably because other replicas run with old"
+          + " copies of their disks. Save its data directory if you need those changes, and start"
+          + " it with an empty one";
   private static final String HUNG = "its log has not responded for seconds. The disk may hang";
 
   /** The last values that listeners received. */
@@ -216,6 +220,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   public Optional<String> fault() {
     return stopped()
         .map(cause -> "it has stopped here: " + cause.getMessage())
+        .or(() -> replica.hasDiverged() ? Optional.of(DIVERGED) : Optional.empty())
         .or(replica.recovery::fault)
         .or(() -> replica.heartbeats.hangs() ? Optional.of(HUNG) : Optional.empty());
   }

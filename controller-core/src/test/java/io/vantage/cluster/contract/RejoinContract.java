@@ -2,6 +2,7 @@ package io.vantage.cluster.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -115,6 +117,33 @@ public abstract class RejoinContract extends Contract {
       cluster.launch(setBack);
 
       shouldWaitForTheLeaderThatHasAll(cluster, leader);
+    }
+  }
+
+  /** Nothing can save the update then, but the replica that has it must not seem healthy. */
+  @Test
+  void shouldReportAFaultWhenAMajorityOfOldDisksContradictsItsLog() throws InterruptedException {
+    Disk disk = Simulation.current().orElseThrow().disk();
+    disk.track();
+    try (TestCluster cluster = inMemory(3, directory, network, 1).start()) {
+      ReplicaId intact = cluster.leader(P1);
+      List<ReplicaId> setBack = cluster.ids().stream().filter(id -> !id.equals(intact)).toList();
+      cluster.agreed(P1);
+      Map<ReplicaId, Map<Path, byte[]>> copies =
+          Maps.toMap(setBack, id -> disk.copy(directory.resolve(id.name())));
+      cluster.log(intact, P1).propose(RecordingMachine.update("lost")).join();
+      network.isolate(intact, cluster.ids());
+      setBack.forEach(cluster::stop);
+      copies.forEach((id, copy) -> disk.restore(directory.resolve(id.name()), copy));
+      setBack.stream().map(cluster::launch).toList().forEach(CompletableFuture::join);
+      Thread.sleep(5000);
+      cluster.log(setBack.get(0), P1).propose(RecordingMachine.update("instead")).join();
+
+      network.heal();
+      Thread.sleep(5000);
+
+      assertThat(cluster.log(intact, P1).fault().orElseThrow()).contains("the leader lacks");
+      assertThat(cluster.at(intact).isOperational()).isFalse();
     }
   }
 

@@ -30,6 +30,10 @@ final class AppendHandler {
   /** Checks an append and passes it to the engine. Runs on a network thread. */
   CompletableFuture<AppendResponse> handle(
       AppendRequest request, Function<AppendRequest, CompletableFuture<AppendResponse>> engine) {
+    if (replica.hasDiverged()) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("the log conflicts with that of the leader"));
+    }
     if (request.prevLogTerm() != 0) {
       return engine
           .apply(request)

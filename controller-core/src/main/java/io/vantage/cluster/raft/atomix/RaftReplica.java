@@ -236,6 +236,11 @@ public final class RaftReplica extends RaftContext {
     return isUpToDateLeader() || (committed >= 0 && visibleIndex() >= committed);
   }
 
+  /** See {@link WipingLogWriter#hasDiverged}. */
+  public boolean hasDiverged() {
+    return writer.hasDiverged();
+  }
+
   /** Returns whether the state is far behind what the leader has last announced. Thread-safe. */
   public boolean lags() {
     return !isUpToDateLeader() && visibleIndex() < expectedIndex;

@@ -60,6 +60,7 @@ public final class WipingLogWriter extends RaftLogWriter {
 
   private final Path directory;
   private LogExtent extent;
+  private volatile boolean hasDiverged;
 
   /** Wraps the writer of the log, which remains usable. */
   @SuppressWarnings("unchecked") // declared so by the engine
@@ -138,6 +139,7 @@ public final class WipingLogWriter extends RaftLogWriter {
   @Override
   public void truncate(long index) {
     if (index >= getLastIndex() || index < committedIndex()) {
+      hasDiverged |= index < Math.min(getLastIndex(), committedIndex());
       super.truncate(index); // The engine does nothing, or refuses.
       return;
     }
@@ -156,6 +158,14 @@ public final class WipingLogWriter extends RaftLogWriter {
     }
     wipe();
     flush();
+  }
+
+  /**
+   * Returns whether a leader has tried to replace committed entries. Raft rules that out, unless a
+   * majority has lost entries without noticing it. Thread-safe.
+   */
+  public boolean hasDiverged() {
+    return hasDiverged;
   }
 
   /**
