@@ -21,6 +21,7 @@
   <modules>
     <module>simulator</module>
     <module>controller-core</module>
+    <module>simulated-switches</module>
     <module>openflow-southbound</module>
     <module>seer-election</module>
     <module>apps</module>
@@ -360,6 +361,11 @@
       <dependency>
         <groupId>io.vantage</groupId>
         <artifactId>simulator</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vantage</groupId>
+        <artifactId>simulated-switches</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

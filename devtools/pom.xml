@@ -23,6 +23,10 @@
       <artifactId>testbed</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.vantage</groupId>
+      <artifactId>simulated-switches</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

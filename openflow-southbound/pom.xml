@@ -33,5 +33,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.vantage</groupId>
+      <artifactId>simulated-switches</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

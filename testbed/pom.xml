@@ -70,6 +70,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.vantage</groupId>
+      <artifactId>simulated-switches</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

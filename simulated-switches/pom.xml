@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.vantage</groupId>
+    <artifactId>vantage-parent</artifactId>
+    <version>1.0.0</version>
+  </parent>
+
+  <artifactId>simulated-switches</artifactId>
+  <name>Vantage: simulated switches for tests</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.vantage</groupId>
+      <artifactId>controller-core</artifactId>
+    </dependency>
+  </dependencies>
+</project>
