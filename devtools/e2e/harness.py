@@ -91,9 +91,22 @@ def run_mark() -> dict[str, str]:
     return {openvswitch.RUN_MARKER: json.loads(first)["run"]}
 
 
+def command(*words: object, check: bool = True) -> str:
+    """Runs a command of `vantage`, and returns its output and its errors. With `check`, it must succeed."""
+    streams: dict[str, Any] = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
+    done = subprocess.run([LAUNCHER, *map(str, words)], **streams, timeout=DEADLINE_SECONDS, check=False)
+    assert not check or done.returncode == 0, f"vantage {words} has failed: {done.stdout}"
+    return done.stdout
+
+
 def kill_replica(name: str) -> None:
     """Kills a replica. The launcher does that, because under QEMU the replicas run outside."""
-    subprocess.run([LAUNCHER, "cluster", "kill", name], check=True, timeout=DEADLINE_SECONDS)
+    command("cluster", "kill", name)
+
+
+def lead(partition: str, replica: str) -> None:
+    """Makes a replica the leader of a partition."""
+    vantage(f"partitions/{partition}/leader", "POST", {"replica": replica})
 
 
 def await_discovery(addresses: list[str], switches: int, links: int) -> None:
@@ -252,6 +265,27 @@ class ScenarioProgram(Program):
         """Sends a command; returns its answer."""
         self.write(json.dumps({"cmd": cmd, **fields}))
         return json.loads(self.line())
+
+    def ping(self, sender: str, receiver: str, count: int = 1, timeout: float = 10) -> int:
+        """Sends pings from one host to another, and returns how many were answered in time."""
+        return self.do("ping", **{"from": sender}, to=receiver, count=count, interval=0.02, timeout=timeout)["received"]
+
+    def shell(self, host: str, line: str) -> str:
+        """Runs a line of Bash in a host, and returns its output. It must succeed."""
+        done = self.do("exec", host=host, args=["bash", "-c", line])
+        assert done.get("exitCode") == 0, f"{line} has failed in {host}: {done}"
+        return done["out"]
+
+
+@contextlib.contextmanager
+def scenario(topo: str, protocols: str = "OpenFlow13") -> Iterator[ScenarioProgram]:
+    """Starts a network for three replicas, and waits until they know it."""
+    net = ScenarioProgram(topo, "--protocols", protocols)
+    try:
+        net.await_discovery()
+        yield net
+    finally:
+        net.end()
 
 
 class LiveTest(unittest.TestCase):

@@ -15,7 +15,7 @@ from unittest import mock
 
 import behaviours
 import pytest
-from harness import HOME, LAUNCHER, Program, await_convergence, eventually, kill_replica
+from harness import HOME, Program, await_convergence, command, eventually, kill_replica
 from vantage_sdn import App, Client, VantageError
 from vantage_sdn.rest import Replicas
 
@@ -73,12 +73,6 @@ def net() -> Iterator[RealNetwork]:
             yield RealNetwork(mininet, frames)
 
 
-def command(*words: object) -> str:
-    return subprocess.run(
-        [LAUNCHER, *map(str, words)], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
-    ).stdout
-
-
 def test_should_behave_as_in_the_kit(net: RealNetwork) -> None:
     for behaviour in behaviours.ALL:
         with net.apps:
@@ -92,10 +86,10 @@ def test_should_keep_the_rules_of_a_crashed_app_until_it_is_stopped(net: RealNet
     app.process.kill()
     app.wait()
 
-    net.until(lambda: "app firewall does not run" in command("alarm", "list"))
+    net.until(lambda: "app firewall does not run" in command("alarm", "list", check=False))
     assert behaviours.is_blocked(net, 80)
     assert "removed" in command("app", "stop", "firewall")
-    assert behaviours.open_ports(net, 80) and "firewall" not in command("alarm", "list")
+    assert behaviours.open_ports(net, 80) and "firewall" not in command("alarm", "list", check=False)
 
 
 def test_should_never_open_an_installed_firewall(net: RealNetwork, tmp_path: Path) -> None:
@@ -131,7 +125,7 @@ def test_should_never_open_an_installed_firewall(net: RealNetwork, tmp_path: Pat
             cleanup.callback(h1.popen(["ping", "-q", "-i0.01", "-w300", target]).kill)
 
         script.write_text("import no_such_package\n" + FIREWALL)
-        assert "needs the Python package no_such_package" in command("app", "install", script)
+        assert "needs the Python package no_such_package" in command("app", "install", script, check=False)
         script.write_text(FIREWALL + "# version 2\n")
         survive("an upgrade", lambda _: command("app", "install", script))
         assert "ready: app firewall" in command("app", "log", "firewall")

@@ -6,21 +6,16 @@ import re
 import subprocess
 
 from harness import (
-    DEADLINE_SECONDS,
-    LAUNCHER,
     VANTAGE,
     LiveTest,
     Program,
     await_convergence,
+    command,
     eventually,
     host_process,
     kill_replica,
 )
 from vantage_sdn import Client
-
-
-def run(*words: str) -> None:
-    subprocess.run([LAUNCHER, *words], check=True, timeout=DEADLINE_SECONDS)
 
 
 def ping(sender: int, receiver: int, *options: str) -> list[str]:
@@ -44,8 +39,8 @@ class TourTest(LiveTest):
         mininet.expect(" received)")
         self.assertIn(" 0% dropped (6/6 received)", mininet.said)
 
-        run("app", "settings", "acl", 'rules=["deny src=h1 dst=h3"]')
-        run("app", "start", "acl")
+        command("app", "settings", "acl", 'rules=["deny src=h1 dst=h3"]')
+        command("app", "start", "acl")
         await_convergence()
         allowed, denied = self.start_pings(1, 2), self.start_pings(1, 3)
 
@@ -59,7 +54,7 @@ class TourTest(LiveTest):
         self.assertEqual(self.replies_of(denied), [])
 
         # The two remaining replicas still accept changes, and bring them to the switches.
-        run("app", "settings", "acl", 'rules=["deny src=h1 dst=h2"]')
+        command("app", "settings", "acl", 'rules=["deny src=h1 dst=h2"]')
         await_convergence()
         self.assertTrue(is_answered(1, 3))
         self.assertFalse(is_answered(1, 2, seconds=1))
@@ -72,9 +67,9 @@ class TourTest(LiveTest):
 
         delayed = next(filter(None, masters()))
         before = moves_away()
-        run("wan", "delay", delayed, "100")
+        command("wan", "delay", delayed, "100")
         eventually(lambda: delayed not in masters() and moves_away() > before, f"SEER moves the leaders of {delayed}")
-        run("wan", "heal")
+        command("wan", "heal")
         await_convergence()
 
     def kill_a_master(self) -> None:

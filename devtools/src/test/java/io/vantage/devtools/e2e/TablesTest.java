@@ -3,8 +3,6 @@ package io.vantage.devtools.e2e;
 import static io.vantage.Timeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.devtools.e2e.lan.EndOfSharedReplicas.KeepSharedReplicas;
-import io.vantage.devtools.e2e.lan.SharedReplicas;
 import io.vantage.network.names.Names;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.AppApi;
@@ -14,6 +12,7 @@ import io.vantage.server.api.network.NameApi.NameRequest;
 import io.vantage.server.api.network.TopologyApi;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.client.ApiClient;
+import io.vantage.server.local.LocalClusterPlan;
 import io.vantage.testbed.emulation.EmulatedHost;
 import io.vantage.testbed.emulation.EmulatedNetwork;
 import io.vantage.testbed.lab.ClusterProcesses;
@@ -40,7 +39,6 @@ import org.openqa.selenium.Keys;
  * tree.
  */
 @Tag("browser")
-@KeepSharedReplicas
 class TablesTest {
   private static final Deque<AutoCloseable> STARTED = new ArrayDeque<>();
   private static ClusterProcesses cluster;
@@ -53,7 +51,8 @@ class TablesTest {
 
   @BeforeAll
   static void startEverything(@TempDir Path directory) throws IOException {
-    cluster = SharedReplicas.with(List.of("intents", "forwarding"));
+    LocalClusterPlan plan = new LocalClusterPlan(3, 3, List.of("intents", "forwarding"), "text");
+    cluster = started(new ClusterProcesses(directory.resolve("cluster"), plan));
     EmulatedNetwork network =
         started(new EmulatedNetwork(Topologies.of("fattree,4"), cluster.controllers()));
     cluster.awaitNetwork(network.size());
