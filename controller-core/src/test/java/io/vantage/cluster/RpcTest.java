@@ -2,6 +2,7 @@ package io.vantage.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.rule.Action;
 import io.vantage.network.store.LocalView;
 import java.time.Duration;
@@ -22,9 +23,8 @@ class RpcTest {
 
   private record Actions(Optional<List<Action>> all) {}
 
-  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
-  private final SingleReplicaCluster cluster =
-      new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
+  private final LocalView view = new LocalView(FakeCluster.partitionIds(1));
+  private final FakeCluster cluster = new FakeCluster(new ReplicaId("r1"), 1, view::stateMachine);
 
   @AfterEach
   void close() {

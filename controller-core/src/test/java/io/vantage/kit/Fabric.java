@@ -3,7 +3,7 @@ package io.vantage.kit;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.datapath.Datapath;
 import io.vantage.datapath.Frame;

@@ -5,8 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SharedLogReplica;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.northbound.App;
 import io.vantage.runtime.Dispatcher;
 import io.vantage.runtime.apps.Apps;
@@ -24,22 +23,18 @@ import java.util.stream.Stream;
 
 /** The living replicas of a {@link Fabric}. The first one leads every partition. */
 final class Replicas implements AutoCloseable {
-  private final SingleReplicaCluster logs;
+  private final FakeCluster logs;
   private final Deque<Member> alive = new ArrayDeque<>();
   private final Set<String> usersApps = new HashSet<>();
 
-  private record Member(Cluster cluster, Dispatcher dispatcher) {}
+  private record Member(FakeCluster cluster, Dispatcher dispatcher) {}
 
   /** Creates replicas r1, r2, ... without apps. */
-  Replicas(int count, SingleReplicaCluster logs, Function<Cluster, Dispatcher> dispatchers) {
+  Replicas(int count, FakeCluster logs, Function<Cluster, Dispatcher> dispatchers) {
     checkArgument(count >= 1, "a cluster needs at least 1 replica, not %s", count);
     this.logs = logs;
     for (int number = 1; number <= count; number++) {
-      ReplicaId id = new ReplicaId("r" + number);
-      if (!id.equals(logs.local())) {
-        logs.addMember(id);
-      }
-      Cluster cluster = new SharedLogReplica(logs, id);
+      FakeCluster cluster = logs.addMember(new ReplicaId("r" + number));
       alive.add(new Member(cluster, dispatchers.apply(cluster)));
     }
   }
@@ -81,7 +76,7 @@ final class Replicas implements AutoCloseable {
         alive.size() - 1,
         members);
     Member dead = alive.removeFirst();
-    dead.cluster.close(); // first: what its apps do when they stop must have no effect
+    dead.cluster.crash(); // first: what its apps do when they stop must have no effect
     dead.dispatcher.close();
     lead(Optional.empty());
   }

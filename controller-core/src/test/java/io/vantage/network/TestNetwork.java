@@ -3,8 +3,8 @@ package io.vantage.network;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.FakeCluster;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
@@ -14,6 +14,7 @@ import io.vantage.model.SwitchInfo;
 import io.vantage.network.store.LocalView;
 import io.vantage.network.store.ReplicatedNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -21,8 +22,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** A replicated network of one replica, with its cluster, for tests of any module. */
-public record TestNetwork(SingleReplicaCluster cluster, LocalView view, ReplicatedNetwork network)
+/**
+ * The replicated network as one replica of a {@link FakeCluster} sees it, for tests of any module.
+ */
+public record TestNetwork(FakeCluster cluster, LocalView view, ReplicatedNetwork network)
     implements AutoCloseable {
   private static final long LIMIT_SECONDS = 10;
 
@@ -33,10 +36,23 @@ public record TestNetwork(SingleReplicaCluster cluster, LocalView view, Replicat
 
   /** The same, in simulated time if there is one. */
   public static TestNetwork withPartitions(int partitions, Optional<VirtualTime> time) {
-    LocalView view = new LocalView(SingleReplicaCluster.partitionIds(partitions));
-    SingleReplicaCluster cluster =
-        new SingleReplicaCluster(new ReplicaId("r1"), partitions, view::stateMachine, time);
+    LocalView view = new LocalView(FakeCluster.partitionIds(partitions));
+    FakeCluster cluster =
+        new FakeCluster(new ReplicaId("r1"), partitions, view::stateMachine, time);
     return new TestNetwork(cluster, view, new ReplicatedNetwork(cluster, view));
+  }
+
+  /** Returns the replicas r1, r2, ... of one cluster, each with its own view. */
+  public static List<TestNetwork> replicas(int count, int partitions, VirtualTime time) {
+    List<TestNetwork> replicas = new ArrayList<>();
+    replicas.add(withPartitions(partitions, Optional.of(time)));
+    for (int number = 2; number <= count; number++) {
+      LocalView view = new LocalView(FakeCluster.partitionIds(partitions));
+      FakeCluster member =
+          replicas.get(0).cluster.addMember(new ReplicaId("r" + number), view::stateMachine);
+      replicas.add(new TestNetwork(member, view, new ReplicatedNetwork(member, view)));
+    }
+    return replicas;
   }
 
   /** Commits commands one after the other and waits until the view shows them. */

@@ -7,7 +7,7 @@ import io.vantage.cluster.Cluster;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.kit.DefaultSettings;
 import io.vantage.model.ConnectPoint;

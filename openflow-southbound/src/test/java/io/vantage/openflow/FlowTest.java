@@ -205,12 +205,7 @@ class FlowTest {
     scenario.until(() -> scenario.allFlowsAdded(sw, 1 + BASE_RULES));
 
     scenario.pass(Duration.ofSeconds(rule.idleTimeoutSeconds()));
-    var unused =
-        scenario
-            .cluster()
-            .member(1)
-            .network()
-            .submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule)));
+    var unused = scenario.network(1).submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule)));
     sw.expire(rule.key()); // reported after the request is committed
     scenario.pass(Duration.ofSeconds(1));
 

@@ -131,7 +131,7 @@ class GroupTest {
   void shouldNotReportARuleAsFailedThatComesWithItsGroup() {
     sw.installSlowly(Duration.ofMillis(5));
     FlowRule user = FlowRule.on(sw.id()).priority(9).actions(new Action.ToGroup(1)).build();
-    Network network = scenario.cluster().member(1).network();
+    Network network = scenario.network(1);
     network.submit(new NetworkCommand.PutGroup(group(1, new Action.Output(3))));
     network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(user)));
 
@@ -143,7 +143,7 @@ class GroupTest {
 
   @Test
   void shouldAddARuleWhoseGroupComesWhileItsRefusalIsBeingReported() {
-    Network network = scenario.cluster().member(1).network();
+    Network network = scenario.network(1);
     for (int id = 1; id <= 20; id++) {
       FlowRule user = FlowRule.on(sw.id()).priority(id).actions(new Action.ToGroup(id)).build();
       network.submit(new NetworkCommand.AddFlows(sw.id(), List.of(rule(sw, 100 + id))));
@@ -225,12 +225,7 @@ class GroupTest {
     scenario.until(() -> sw.groups().size() == 2);
 
     for (int id = 1; id <= 2; id++) {
-      var unused =
-          scenario
-              .cluster()
-              .member(1)
-              .network()
-              .submit(new NetworkCommand.RemoveGroup(sw.id(), id));
+      var unused = scenario.network(1).submit(new NetworkCommand.RemoveGroup(sw.id(), id));
     }
 
     scenario.until(() -> scenario.view(1).groups(sw.id()).isEmpty());

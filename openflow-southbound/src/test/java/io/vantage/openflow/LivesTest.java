@@ -177,7 +177,7 @@ class LivesTest {
   }
 
   private void submit(NetworkCommand command) {
-    scenario.cluster().member(anyReplica()).network().submit(command);
+    scenario.network(anyReplica()).submit(command);
   }
 
   private FlowRule anyRule(SimulatedSwitch sw) {

@@ -27,7 +27,7 @@ class MoveTest {
   private final SimulatedSwitch sw = scenario.settledSwitch(7, 2); // in p2
 
   private CompletableFuture<MoveEnded> move(int replica, PartitionId to) {
-    return new MoveRequest(scenario.cluster().member(replica).network(), sw.id(), to).submit(LIMIT);
+    return new MoveRequest(scenario.network(replica), sw.id(), to).submit(LIMIT);
   }
 
   @Test

@@ -56,8 +56,8 @@ class MirrorTest {
   }
 
   @Test
-  void shouldApplyWhatWasSetWithoutALeaderAsSoonAsThereIsOne() {
-    fabric.network().cluster().lead(PartitionId.SYSTEM, Optional.empty());
+  void shouldApplyWhatAFormerLeaderHasNotApplied() {
+    fabric.network().cluster().lead(PartitionId.SYSTEM, Optional.of(new ReplicaId("r2")));
     fabric.configure(mirror, new Mirror.Settings(List.of("switch=1 port=1 to=3")));
     fabric.advance(Duration.ofSeconds(1));
     assertThat(mirrorRules()).isZero();

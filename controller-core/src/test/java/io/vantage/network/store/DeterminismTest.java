@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.NetworkEvent;
@@ -32,7 +32,7 @@ class DeterminismTest {
 
   /** A state machine with the events it emitted and the answers it gave. */
   private static final class Copy {
-    final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
+    final LocalView view = new LocalView(FakeCluster.partitionIds(1));
     final NetworkStateMachine machine = view.stateMachine(P1);
     final List<NetworkEvent> events = new ArrayList<>();
     final List<CommandResult> results = new ArrayList<>();

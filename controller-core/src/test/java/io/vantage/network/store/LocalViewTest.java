@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -58,7 +58,7 @@ class LocalViewTest {
 
   @Test
   void shouldShowASwitchWhoseAssignmentArrivesLater() {
-    LocalView late = new LocalView(SingleReplicaCluster.partitionIds(2));
+    LocalView late = new LocalView(FakeCluster.partitionIds(2));
     DatapathId dpid = new DatapathId(3);
     FlowRule rule = FlowRule.on(dpid).build();
     NetworkStateMachine machine = late.stateMachine(PartitionId.data(2));

@@ -2,8 +2,12 @@ package io.vantage.network.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.ReplicaId;
+import io.vantage.cluster.fake.FakeCluster;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -21,18 +25,20 @@ import io.vantage.network.Receipt;
 import io.vantage.network.SwitchImage;
 import io.vantage.network.SwitchMove;
 import io.vantage.network.TestNetwork;
-import io.vantage.network.store.LaggingCluster.Member;
 import io.vantage.network.topology.Topology;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
@@ -48,6 +54,7 @@ class MoveTest {
   private static final PartitionId SYSTEM = PartitionId.SYSTEM;
   private static final PartitionId P1 = PartitionId.data(1);
   private static final PartitionId P2 = PartitionId.data(2);
+  private static final List<PartitionId> PARTITIONS = List.of(SYSTEM, P1, P2);
   private static final DatapathId DPID = new DatapathId(7);
   private static final DatapathId NEIGHBOUR = new DatapathId(8);
   private static final int PORTS = 4;
@@ -61,7 +68,14 @@ class MoveTest {
   private static final int GROUP = 5;
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  private LaggingCluster cluster;
+  private VirtualTime time;
+  private Random random;
+  private FakeCluster cluster;
+  private List<Member> members;
+
+  /** Is called before each proposal of a replica's coordinator. */
+  private Consumer<Member> onProposal;
+
   private final Map<Integer, CompletableFuture<Receipt>> added = new HashMap<>();
   private final Map<Integer, Member> writers = new HashMap<>();
   private int writes;
@@ -70,12 +84,67 @@ class MoveTest {
   /** Less often where a partition has no leader for long: every rule costs all three replicas. */
   private int writeEveryMillis = 5;
 
+  /** A replica, which also coordinates the moves while it leads the system partition. */
+  private final class Member {
+    final ReplicaId id;
+    final LocalView view;
+    final ReplicatedNetwork network;
+    private final FakeCluster writer;
+    private final FakeCluster proposer;
+    private final SwitchMoveCoordinator coordinator;
+
+    Member(TestNetwork replica) {
+      writer = replica.cluster();
+      id = writer.local();
+      view = replica.view();
+      network = new ReplicatedNetwork(writer, view, Duration.ofHours(1));
+      proposer = writer.addMember(id);
+      proposer.beforeEachProposal(() -> onProposal.accept(this));
+      coordinator = new SwitchMoveCoordinator(proposer, view, time, time::nanoTime);
+    }
+
+    void die() {
+      writer.crash();
+      proposer.crash();
+      coordinator.close();
+    }
+
+    boolean isAlive() {
+      return !writer.hasCrashed();
+    }
+
+    byte[] snapshot(PartitionId partition) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      assertDoesNotThrow(() -> view.stateMachine(partition).capture().writeTo(out));
+      return out.toByteArray();
+    }
+  }
+
+  private Member member(int number) {
+    return members.get(number - 1);
+  }
+
+  private Optional<Member> leaderOf(PartitionId partition) {
+    return members.stream()
+        .filter(member -> member.writer.partition(partition).isUpToDateLeader())
+        .findFirst();
+  }
+
+  private Member leader(PartitionId partition) {
+    return leaderOf(partition).orElseThrow();
+  }
+
   private void start(long seed) {
-    cluster = new LaggingCluster(seed, 3, 2);
+    time = new VirtualTime();
+    random = new Random(seed);
+    onProposal = member -> {};
+    members = TestNetwork.replicas(3, 2, time).stream().map(Member::new).toList();
+    cluster = member(1).writer;
+    cluster.commitSlowly(Duration.ofMillis(3));
+    cluster.lagRandomly(random);
     added.clear();
     writers.clear();
     writes = 0;
-    cluster.members.forEach(Member::startDriver);
     submit(new NetworkCommand.AssignSwitch(DPID, P1));
     submit(new NetworkCommand.AssignSwitch(NEIGHBOUR, P1));
     submit(TestNetwork.connectCommand(DPID, PORTS));
@@ -91,7 +160,7 @@ class MoveTest {
     submit(new NetworkCommand.PutMeter(new Meter(DPID, 6, Meter.Unit.KBPS, 100, 0, "test")));
     NetworkCommands.addFlows(IntStream.range(0, RULES).mapToObj(MoveTest::kept).toList())
         .forEach(this::submit);
-    FlowEntry first = cluster.leader(P1).view.flow(FIRST).orElseThrow();
+    FlowEntry first = leader(P1).view.flow(FIRST).orElseThrow();
     submit(
         new NetworkCommand.ReportFlows(
             DPID, List.of(Report.added(first.rule().key(), first.revision()))));
@@ -109,7 +178,7 @@ class MoveTest {
   }
 
   private void submit(NetworkCommand command) {
-    CompletableFuture<Receipt> answer = cluster.member(1).network.submit(command);
+    CompletableFuture<Receipt> answer = member(1).network.submit(command);
     until(answer::isDone);
     answer.join();
     pass(Duration.ofMillis(300)); // every replica knows it
@@ -125,8 +194,8 @@ class MoveTest {
     if (!writing) {
       return;
     }
-    List<Member> alive = cluster.members.stream().filter(Member::isAlive).toList();
-    Member writer = alive.get(cluster.random.nextInt(alive.size()));
+    List<Member> alive = members.stream().filter(Member::isAlive).toList();
+    Member writer = alive.get(random.nextInt(alive.size()));
     int number = writes++;
     if (number % 4 == 0) {
       // In this order: the rule must be wanted in the end.
@@ -136,33 +205,33 @@ class MoveTest {
     writers.put(number, writer);
     added.put(
         number, writer.network.submit(new NetworkCommand.AddFlows(DPID, List.of(rule(number)))));
-    cluster.time.schedule(this::write, writeEveryMillis, TimeUnit.MILLISECONDS);
+    time.schedule(this::write, writeEveryMillis, TimeUnit.MILLISECONDS);
   }
 
   private void pass(Duration duration) {
-    cluster.time.advance(duration);
+    time.advance(duration);
   }
 
   private void until(BooleanSupplier condition) {
-    cluster.time.until(condition, SOON);
+    time.until(condition, SOON);
   }
 
   private boolean isOver() {
-    return cluster.isLed(SYSTEM) && cluster.leader(SYSTEM).view.moves().isEmpty();
+    return leaderOf(SYSTEM).filter(leader -> leader.view.moves().isEmpty()).isPresent();
   }
 
   /** Begins the move and looks at every view after every event until it is over. */
   private CompletableFuture<Receipt> moveAndWatch(PartitionId to) {
     pass(Duration.ofMillis(50));
     CompletableFuture<Receipt> begun =
-        cluster.member(3).network.submit(new NetworkCommand.BeginMove(DPID, to));
+        member(3).network.submit(new NetworkCommand.BeginMove(DPID, to));
     until(() -> lookAtAllViews() && begun.isDone());
     until(() -> lookAtAllViews() && isOver());
     return begun;
   }
 
   private boolean lookAtAllViews() {
-    for (Member member : cluster.members) {
+    for (Member member : members) {
       // Not one assertion for each part: there are many events.
       if (!isWhole(member.view)) {
         fail("seen by %s while it moves: %s", moveStates(member), member.view.topology());
@@ -211,8 +280,8 @@ class MoveTest {
           }
         });
     assertThat(acknowledged).isNotEmpty();
-    Member reference = cluster.leader(owner);
-    for (Member member : cluster.members) {
+    Member reference = leader(owner);
+    for (Member member : members) {
       if (!member.isAlive()) {
         continue;
       }
@@ -252,7 +321,7 @@ class MoveTest {
   }
 
   private SwitchImage image(PartitionId partition) {
-    LocalView view = cluster.leader(partition).view;
+    LocalView view = leader(partition).view;
     return SwitchImage.of(view.stateMachine(partition).state().items(DPID));
   }
 
@@ -279,14 +348,14 @@ class MoveTest {
       boolean before = seed % 2 == 0;
       start(1000L * step + seed);
       int[] proposals = {0};
-      cluster.onProposal =
+      onProposal =
           member -> {
             if (++proposals[0] == step) {
               Runnable death = () -> replaceDriver(member);
               if (before) {
                 death.run();
               } else {
-                cluster.time.execute(death);
+                time.execute(death);
               }
             }
           };
@@ -298,14 +367,14 @@ class MoveTest {
   }
 
   private void replaceDriver(Member dead) {
-    for (PartitionId partition : cluster.partitions) {
-      cluster.elect(partition, Optional.empty());
+    for (PartitionId partition : PARTITIONS) {
+      cluster.depose(partition);
     }
     dead.die();
-    cluster.time.schedule(
+    time.schedule(
         () -> {
-          for (PartitionId partition : cluster.partitions) {
-            cluster.elect(partition, Optional.of(cluster.member(2)));
+          for (PartitionId partition : PARTITIONS) {
+            cluster.elect(partition, 2);
           }
         },
         100,
@@ -317,13 +386,12 @@ class MoveTest {
   void shouldMoveWhileLeadershipWanders(RepetitionInfo repetition) {
     start(100 + repetition.getCurrentRepetition());
     int[] proposals = {0};
-    cluster.onProposal =
+    onProposal =
         member -> {
-          if (++proposals[0] < 40 && cluster.random.nextInt(3) == 0) {
-            PartitionId partition =
-                cluster.partitions.get(cluster.random.nextInt(cluster.partitions.size()));
-            Member next = cluster.member(1 + cluster.random.nextInt(3));
-            cluster.time.execute(() -> cluster.elect(partition, Optional.of(next)));
+          if (++proposals[0] < 40 && random.nextInt(3) == 0) {
+            PartitionId partition = PARTITIONS.get(random.nextInt(PARTITIONS.size()));
+            int next = 1 + random.nextInt(3);
+            time.execute(() -> cluster.elect(partition, next));
           }
         };
 
@@ -337,18 +405,18 @@ class MoveTest {
   void shouldNotFreezeASwitchWhoseNewPartitionHasNoLeader() {
     writeEveryMillis = 50;
     start(1);
-    cluster.elect(P2, Optional.empty());
+    cluster.depose(P2);
 
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
-    until(() -> !cluster.member(2).view.moves().isEmpty());
+    member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
+    until(() -> !member(2).view.moves().isEmpty());
     pass(Duration.ofSeconds(3));
     assertThat(image(P1)).isNotNull();
     assertThat(moveState(P1)).isEqualTo(new MoveState.Owned(DPID, 0));
     until(
         () ->
-            cluster.member(2).view.moves().values().stream()
+            member(2).view.moves().values().stream()
                 .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
-    cluster.elect(P2, Optional.of(cluster.member(3)));
+    cluster.elect(P2, 3);
     until(() -> lookAtAllViews() && isOver());
 
     checkTheEnd(P1);
@@ -356,20 +424,20 @@ class MoveTest {
   }
 
   private MoveState moveState(PartitionId partition) {
-    return cluster.leader(partition).view.stateMachine(partition).state().moves.of(DPID);
+    return leader(partition).view.stateMachine(partition).state().moves.of(DPID);
   }
 
   @Test
   void shouldTakeTheSwitchBackIfTheNewPartitionLosesItsLeaderHalfWay() {
     writeEveryMillis = 50;
     start(2);
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
+    member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(() -> moveState(P1) instanceof MoveState.Frozen);
-    cluster.elect(P2, Optional.empty());
+    cluster.depose(P2);
     until(() -> moveState(P1) instanceof MoveState.Owned);
 
     assertThat(moveState(P1).moveId()).isEqualTo(1);
-    cluster.elect(P2, Optional.of(cluster.member(2)));
+    cluster.elect(P2, 2);
     until(() -> lookAtAllViews() && isOver());
     checkTheEnd(P1);
     assertThat(added.values()).noneMatch(CompletableFuture::isCompletedExceptionally);
@@ -384,14 +452,14 @@ class MoveTest {
     start(3);
     writing = false;
     pass(Duration.ofSeconds(1));
-    cluster.elect(P1, Optional.empty());
+    cluster.depose(P1);
 
-    cluster.member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
+    member(2).network.submit(new NetworkCommand.BeginMove(DPID, P2));
     until(
         () ->
-            cluster.member(2).view.moves().values().stream()
+            member(2).view.moves().values().stream()
                 .anyMatch(move -> move.phase() == SwitchMove.Phase.ABORTED));
-    cluster.elect(P1, Optional.of(cluster.member(1)));
+    cluster.elect(P1, 1);
     until(() -> lookAtAllViews() && isOver());
 
     startWriting();
@@ -403,16 +471,16 @@ class MoveTest {
   void shouldLetGenerationsGrowAlthoughTheNewPartitionsTermIsLower() {
     start(4);
     for (int round = 0; round < 9; round++) {
-      cluster.elect(P1, Optional.of(cluster.member(1 + round % 3)));
+      cluster.elect(P1, 1 + round % 3);
     }
     submit(new NetworkCommand.RaiseGeneration(DPID, 70));
-    LocalView old = cluster.leader(P1).view;
+    LocalView old = leader(P1).view;
     long last = old.generationOffset(DPID) + 10; // term 10
     assertThat(last).isEqualTo(71);
 
     moveAndWatch(P2);
     checkTheEnd(P2);
 
-    assertThat(cluster.leader(P2).view.generationOffset(DPID) + 1).isGreaterThan(last);
+    assertThat(leader(P2).view.generationOffset(DPID) + 1).isGreaterThan(last);
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
 import io.vantage.cluster.codec.IncompatibleUpdateException;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -49,7 +49,7 @@ class NetworkStateMachineTest {
   private static final DatapathId B = new DatapathId(2);
   private static final MacAddress MAC = new MacAddress(0x10);
 
-  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(2));
+  private final LocalView view = new LocalView(FakeCluster.partitionIds(2));
   private final List<NetworkEvent> events = new ArrayList<>();
   private long index;
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.codec.IncompatibleUpdateException;
 import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -109,9 +109,9 @@ class NetworkTypesTest {
   /** Likewise for the snapshots of a system and a data partition, and for a refusal. */
   @Test
   void shouldKeepTheBytesThatAreInSnapshots() throws IOException {
-    LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
+    LocalView view = new LocalView(FakeCluster.partitionIds(1));
     List<String> lines = new ArrayList<>();
-    for (PartitionId partition : SingleReplicaCluster.partitionIds(1)) {
+    for (PartitionId partition : FakeCluster.partitionIds(1)) {
       NetworkStateMachine machine = view.stateMachine(partition);
       for (NetworkCommand command : SampleCommands.settled()) {
         boolean fits = partition.isSystem() == command instanceof NetworkCommand.ForSystem;
@@ -170,12 +170,11 @@ class NetworkTypesTest {
   private static String snapshot(PartitionId partition, List<NetworkCommand> commands)
       throws IOException {
     NetworkStateMachine machine =
-        new LocalView(SingleReplicaCluster.partitionIds(1)).stateMachine(partition);
+        new LocalView(FakeCluster.partitionIds(1)).stateMachine(partition);
     commands.forEach(command -> machine.apply(1, 3, 0, CODEC.encode(command)));
     ByteArrayOutputStream written = new ByteArrayOutputStream();
     machine.capture().writeTo(written);
-    NetworkStateMachine copy =
-        new LocalView(SingleReplicaCluster.partitionIds(1)).stateMachine(partition);
+    NetworkStateMachine copy = new LocalView(FakeCluster.partitionIds(1)).stateMachine(partition);
     copy.restore(1, new ByteArrayInputStream(written.toByteArray()));
     ByteArrayOutputStream again = new ByteArrayOutputStream();
     copy.capture().writeTo(again);

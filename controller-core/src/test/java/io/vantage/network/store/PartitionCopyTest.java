@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.NetworkCommand;
@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 
 class PartitionCopyTest {
   private static final DatapathId SWITCH = new DatapathId(1);
-  private static final List<PartitionId> DATA = SingleReplicaCluster.partitionIds(3).subList(1, 4);
+  private static final List<PartitionId> DATA = FakeCluster.partitionIds(3).subList(1, 4);
 
-  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(3));
+  private final LocalView view = new LocalView(FakeCluster.partitionIds(3));
 
   /** The copies of all partitions after each command, and how many rules had been added by then. */
   private final List<List<PartitionCopy>> copies = new ArrayList<>();

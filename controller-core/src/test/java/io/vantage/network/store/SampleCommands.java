@@ -3,7 +3,7 @@ package io.vantage.network.store;
 import com.google.common.net.InetAddresses;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
@@ -108,7 +108,7 @@ final class SampleCommands {
   }
 
   private static SwitchImage image() {
-    LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
+    LocalView view = new LocalView(FakeCluster.partitionIds(1));
     NetworkStateMachine machine = view.stateMachine(PartitionId.data(1));
     for (NetworkCommand command : settled()) {
       if (command instanceof NetworkCommand.ForSwitch

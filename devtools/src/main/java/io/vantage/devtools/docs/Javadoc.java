@@ -41,8 +41,7 @@ final class Javadoc {
   private static final Pattern KIT =
       Pattern.compile(
           "controller-core/src/test/java/io/vantage/(kit/(?!AppJars|DefaultSettings|.*Test\\.).*"
-              + "|network/TestNetwork|cluster/(VirtualTime|SingleReplicaCluster|SharedLogReplica"
-              + "|FixedCluster|HealthyPartitionLog))"
+              + "|network/TestNetwork|cluster/fake/.*)"
               + "\\.java");
 
   private Javadoc() {}

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Action;
-import io.vantage.openflow.fake.FakeCluster;
+import io.vantage.network.TestNetwork;
 import io.vantage.openflow.protocol.MessageType;
 import io.vantage.openflow.reachability.Reachability;
 import io.vantage.openflow.session.SwitchLoop;
@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ class ConnectionRelaysTest {
       VirtualTime time = new VirtualTime();
       reachability =
           new Reachability(
-              new FakeCluster(time, 1, 1).member(1),
+              TestNetwork.withPartitions(1, Optional.of(time)).cluster(),
               new SwitchLoop(time, "all"),
               any -> {},
               any -> {});

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.FakeCluster;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
-import io.vantage.openflow.fake.FakeCluster;
+import io.vantage.network.TestNetwork;
 import io.vantage.openflow.protocol.MessageType;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,13 +20,14 @@ import org.junit.jupiter.api.Test;
 
 /** A relayed connection whose switch is silent or slow, in simulated time. */
 class RelayHandlerTest {
-  private final ClusterMessaging messages =
-      new FakeCluster(new VirtualTime(), 2, 1).member(1).messaging();
+  private final FakeCluster cluster =
+      TestNetwork.replicas(2, 1, new VirtualTime()).get(0).cluster();
   private final EmbeddedChannel channel = new EmbeddedChannel();
   private boolean replaced;
 
   @BeforeEach
   void startRelay() {
+    cluster.delay(Duration.ofMillis(1));
     channel.freezeTime();
     channel
         .pipeline()
@@ -34,7 +36,7 @@ class RelayHandlerTest {
                 channel,
                 OpenFlowVersion.OF_1_3,
                 new Relay(
-                    messages,
+                    cluster.messaging(),
                     Relay.FROM_SWITCH,
                     new ReplicaId("r2"),
                     new Relay.Id(new DatapathId(7), 1)),

@@ -2,7 +2,8 @@ package io.vantage.openflow.fake;
 
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.FakeCluster;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.DatapathId;
 import io.vantage.model.OpenFlowVersion;
@@ -17,7 +18,9 @@ import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkView;
 import io.vantage.network.Receipt;
+import io.vantage.network.TestNetwork;
 import io.vantage.network.store.NetworkCommands;
+import io.vantage.network.store.SwitchMoveCoordinator;
 import io.vantage.openflow.Southbound;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.southbound.SouthboundListener;
@@ -48,6 +51,7 @@ public final class Scenario {
   private static final long SEED = 42;
 
   private final VirtualTime time = new VirtualTime();
+  private final List<TestNetwork> networks;
   private final FakeCluster cluster;
   private final FakeRelays relays;
   private final List<Southbound> replicas = new ArrayList<>();
@@ -60,11 +64,13 @@ public final class Scenario {
   }
 
   public Scenario(int replicas, int partitions, Assignment assignment) {
-
-    cluster = new FakeCluster(time, replicas, partitions);
+    networks = TestNetwork.replicas(replicas, partitions, time);
+    cluster = networks.get(0).cluster();
+    cluster.delay(Duration.ofMillis(1));
     relays = new FakeRelays(this);
     for (int n = 1; n <= replicas; n++) {
-      cluster.member(n).drive(time);
+      new SwitchMoveCoordinator(
+          cluster.member(n), networks.get(n - 1).view(), time, time::nanoTime);
       Set<DatapathId> switches = new HashSet<>();
       mastered.add(switches);
       List<PacketIn> received = new ArrayList<>();
@@ -72,7 +78,7 @@ public final class Scenario {
       WrongClock clock = new WrongClock(time.clock());
       clocks.add(clock);
       Random random = new Random(SEED + n);
-      Network network = cluster.member(n).network();
+      Network network = network(n);
       this.replicas.add(
           new Southbound(
               cluster.member(n),
@@ -132,8 +138,12 @@ public final class Scenario {
     return packets.get(replica - 1);
   }
 
+  public Network network(int replica) {
+    return networks.get(replica - 1).network();
+  }
+
   public NetworkView view(int replica) {
-    return cluster.member(replica).network().view();
+    return network(replica).view();
   }
 
   /** A switch that is not connected yet. */
@@ -171,7 +181,7 @@ public final class Scenario {
   }
 
   public void submit(NetworkCommand command) {
-    CompletableFuture<Receipt> answer = cluster.member(1).network().submit(command);
+    CompletableFuture<Receipt> answer = network(1).submit(command);
     until(answer::isDone);
     answer.join();
   }

@@ -2,7 +2,7 @@ package io.vantage.openflow.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

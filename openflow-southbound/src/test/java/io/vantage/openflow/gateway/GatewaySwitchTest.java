@@ -8,7 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
@@ -17,9 +17,9 @@ import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.network.Network;
+import io.vantage.network.TestNetwork;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.discovery.SwitchDiscovery;
-import io.vantage.openflow.fake.FakeCluster;
 import io.vantage.openflow.protocol.Commands;
 import io.vantage.openflow.protocol.Errors;
 import io.vantage.openflow.protocol.MessageType;
@@ -38,6 +38,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +54,7 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
   private static final DatapathId DPID = new DatapathId(1);
 
   private final VirtualTime time = new VirtualTime();
-  private final FakeCluster cluster = new FakeCluster(time, 1, 2);
+  private final TestNetwork replica = TestNetwork.withPartitions(2, Optional.of(time));
   private final Deque<Exchange> exchanges = new ArrayDeque<>();
   private final List<String> heard = new ArrayList<>();
   private OpenFlowVersion version = OpenFlowVersion.OF_1_3;
@@ -89,7 +90,7 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
               return Map.of("dpid", DPID, "version", version, "eventLoop", time)
                   .get(method.getName());
             });
-    Network network = cluster.member(1).network();
+    Network network = replica.network();
     SwitchContext context = new SwitchContext(channel, network, time.clock(), new Pacer(() -> 1));
     SwitchDiscovery discovery =
         new SwitchDiscovery(
@@ -197,7 +198,7 @@ class GatewaySwitchTest implements GatewaySwitch.Client {
     barrier();
     list();
     heard.clear();
-    cluster.commitSlowly(Duration.ofSeconds(1));
+    replica.cluster().commitSlowly(Duration.ofSeconds(1));
 
     send(1, 2);
     send(3, 4, 5);

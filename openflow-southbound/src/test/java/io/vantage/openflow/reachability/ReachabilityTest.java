@@ -3,9 +3,10 @@ package io.vantage.openflow.reachability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.FakeCluster;
+import io.vantage.cluster.fake.VirtualTime;
 import io.vantage.model.DatapathId;
-import io.vantage.openflow.fake.FakeCluster;
+import io.vantage.network.TestNetwork;
 import io.vantage.openflow.session.SwitchLoop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class ReachabilityTest {
   private static final DatapathId DPID = new DatapathId(1);
 
   private final VirtualTime time = new VirtualTime();
-  private final FakeCluster cluster = new FakeCluster(time, 2, 1);
+  private final FakeCluster cluster = TestNetwork.replicas(2, 1, time).get(0).cluster();
 
   private Reachability started(int replica) {
     return new Reachability(

@@ -2,7 +2,7 @@ package io.vantage.openflow.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vantage.cluster.VirtualTime;
+import io.vantage.cluster.fake.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

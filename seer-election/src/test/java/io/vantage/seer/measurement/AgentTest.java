@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.DatapathId;
 import io.vantage.network.store.LocalView;
 import io.vantage.seer.placement.Load;
@@ -23,9 +23,8 @@ class AgentTest {
 
   private static final int SWITCHES = 40;
 
-  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
-  private final SingleReplicaCluster cluster =
-      new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
+  private final LocalView view = new LocalView(FakeCluster.partitionIds(1));
+  private final FakeCluster cluster = new FakeCluster(new ReplicaId("r1"), 1, view::stateMachine);
   private final RequestCounters traffic = new RequestCounters();
   private final List<Telemetry> received = new CopyOnWriteArrayList<>();
   private volatile Load load = new Load(0.1, 0.1, 0.1);

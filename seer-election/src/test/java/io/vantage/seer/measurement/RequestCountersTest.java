@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.DatapathId;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
@@ -30,13 +30,13 @@ class RequestCountersTest {
   private static final NetworkCommand COMMAND = new NetworkCommand.RaiseGeneration(DPID, 1);
 
   private final RequestCounters traffic = new RequestCounters();
-  private SingleReplicaCluster cluster;
+  private FakeCluster cluster;
   private Network plain;
 
   @BeforeEach
   void start() {
-    LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
-    cluster = new SingleReplicaCluster(R1, 1, id -> traffic.counted(id, view.stateMachine(id)));
+    LocalView view = new LocalView(FakeCluster.partitionIds(1));
+    cluster = new FakeCluster(R1, 1, id -> traffic.counted(id, view.stateMachine(id)));
     plain = new ReplicatedNetwork(cluster, view);
     plain.submit(new NetworkCommand.AssignSwitch(DPID, P1)).join();
     traffic.packetIns.perSecond(0);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
 import io.vantage.cluster.StateMachine;
+import io.vantage.cluster.fake.FakeCluster;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class HealthTest {
 
   @Test
   void shouldNotBeReadyWhileAPartitionDoesNotFollowItsLog() {
-    try (var cluster = new SingleReplicaCluster(new ReplicaId("r1"), 1, partition -> new Idle())) {
+    try (var cluster = new FakeCluster(new ReplicaId("r1"), 1, partition -> new Idle())) {
       assertThat(Health.of(cluster, true).ready()).isTrue();
 
       cluster.fail(P1, "its state is lost here");
@@ -43,7 +43,7 @@ class HealthTest {
 
   @Test
   void shouldNotBeReadyWhileAPartitionLags() {
-    try (var cluster = new SingleReplicaCluster(new ReplicaId("r1"), 1, partition -> new Idle())) {
+    try (var cluster = new FakeCluster(new ReplicaId("r1"), 1, partition -> new Idle())) {
       cluster.lag(P1);
 
       assertThat(Health.of(cluster, true).reasons())

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.vantage.Timeouts;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowRule;
@@ -45,9 +45,8 @@ class AppControlTest {
 
   @TempDir private Path directory;
 
-  private final LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
-  private final SingleReplicaCluster cluster =
-      new SingleReplicaCluster(new ReplicaId("r1"), 1, view::stateMachine);
+  private final LocalView view = new LocalView(FakeCluster.partitionIds(1));
+  private final FakeCluster cluster = new FakeCluster(new ReplicaId("r1"), 1, view::stateMachine);
   private final Network network = new ReplicatedNetwork(cluster, view);
   private final AtomicReference<Runnable> somebodyElse = new AtomicReference<>(() -> {});
   private final Dispatcher dispatcher =

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.network.store.LocalView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,11 +33,10 @@ class JarsTest {
   private Member r2;
   private Member r3;
 
-  private record Member(SingleReplicaCluster cluster, Jars jars) {
+  private record Member(FakeCluster cluster, Jars jars) {
     static Member in(Path directory, String name) {
-      LocalView view = new LocalView(SingleReplicaCluster.partitionIds(1));
-      SingleReplicaCluster cluster =
-          new SingleReplicaCluster(new ReplicaId(name), 1, view::stateMachine);
+      LocalView view = new LocalView(FakeCluster.partitionIds(1));
+      FakeCluster cluster = new FakeCluster(new ReplicaId(name), 1, view::stateMachine);
       Jars jars = new Jars(cluster, directory.resolve(name));
       jars.start();
       return new Member(cluster, jars);

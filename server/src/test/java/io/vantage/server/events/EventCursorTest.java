@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vantage.cluster.Leadership;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EventCursorTest {
-  private static final List<PartitionId> PARTITIONS = SingleReplicaCluster.partitionIds(2);
+  private static final List<PartitionId> PARTITIONS = FakeCluster.partitionIds(2);
   private static final PartitionId SYSTEM = PartitionId.SYSTEM;
   private static final PartitionId P1 = PartitionId.data(1);
   private static final PartitionId P2 = PartitionId.data(2);
@@ -91,9 +91,8 @@ class EventCursorTest {
 
   @Test
   void shouldStartOverForWhoHasFollowedAnotherCluster() {
-    LocalView view = new LocalView(SingleReplicaCluster.partitionIds(2));
-    try (SingleReplicaCluster fresh =
-        new SingleReplicaCluster(new ReplicaId("r1"), 2, view::stateMachine)) {
+    LocalView view = new LocalView(FakeCluster.partitionIds(2));
+    try (FakeCluster fresh = new FakeCluster(new ReplicaId("r1"), 2, view::stateMachine)) {
       recent.follow(fresh);
       fresh.partitions().keySet().forEach(id -> fresh.lead(id, Optional.of(fresh.local())));
       link(P1, 1, 1);
@@ -112,8 +111,7 @@ class EventCursorTest {
   @Test
   void shouldReportNoGapWhileAnEntryIsBeingApplied() {
     LocalView view = new LocalView(PARTITIONS);
-    try (SingleReplicaCluster busy =
-        new SingleReplicaCluster(new ReplicaId("r1"), 2, view::stateMachine)) {
+    try (FakeCluster busy = new FakeCluster(new ReplicaId("r1"), 2, view::stateMachine)) {
       EventCursor cursor = cursor(ALL, "");
       link(P1, 1, 1);
       assertThat(ids(read(cursor))).containsExactly("system:0.0,p1:1.0,p2:0.0");

@@ -171,10 +171,11 @@ class ApiTest {
                     Map.of("ready", true, "url", "", "reasons", List.of(), "faults", List.of()))));
     api.cluster.answer(
         new ReplicaId("r3"), "admin/health", (from, question) -> new CompletableFuture<>());
-    api.cluster.lead(new PartitionId("p1"), Optional.empty());
+    api.cluster.depose(PartitionId.data(1));
+    assertThat(api.get("/api/v1/alarms").path("alarms")).isEmpty();
+    api.cluster.beforeEachProposal(() -> api.cluster.elect(PartitionId.data(1), 1));
 
     assertThat(api.send("POST", FLOWS, RULE).status()).isEqualTo(200);
-    assertThat(api.get("/api/v1/alarms").path("alarms")).isEmpty();
   }
 
   @Test
@@ -436,7 +437,7 @@ class ApiTest {
   @Tag("slow")
   void shouldReportALeadershipTransferThoughNothingCanBeCommittedForSeer() {
     choose("rtt-only");
-    api.cluster.stopCommits(PartitionId.SYSTEM);
+    api.cluster.cutOff(1, PartitionId.SYSTEM);
 
     Answer there = api.send("POST", "/api/v1/partitions/p1/leader", "{\"replica\":\"r1\"}");
 

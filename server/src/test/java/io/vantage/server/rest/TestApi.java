@@ -12,7 +12,7 @@ import io.vantage.apps.intent.IntentStatus;
 import io.vantage.apps.intent.Intents;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
-import io.vantage.cluster.SingleReplicaCluster;
+import io.vantage.cluster.fake.FakeCluster;
 import io.vantage.cluster.tls.PeerTls;
 import io.vantage.concurrent.TimeSource;
 import io.vantage.model.ConnectPoint;
@@ -122,7 +122,7 @@ public final class TestApi implements AutoCloseable {
       key -> key.equals(HIDDEN_KEY) || key.startsWith(Tokens.KEY_PREFIX);
   private static final JsonMapper JSON = new JsonMapper();
 
-  public final SingleReplicaCluster cluster;
+  public final FakeCluster cluster;
   public final ReplicatedNetwork network;
   final LocalView view;
   private final Seer seer;
@@ -177,11 +177,11 @@ public final class TestApi implements AutoCloseable {
   }
 
   private TestApi(int data, int eventsKept, Subscribers.Limits eventLimits) {
-    List<PartitionId> partitions = SingleReplicaCluster.partitionIds(data);
+    List<PartitionId> partitions = FakeCluster.partitionIds(data);
     view = new LocalView(partitions);
     RecentEvents events = new RecentEvents(eventsKept);
     view.subscribe(events);
-    cluster = new SingleReplicaCluster(new ReplicaId("r1"), data, view::stateMachine);
+    cluster = new FakeCluster(new ReplicaId("r1"), data, view::stateMachine);
     events.follow(cluster);
     network = new ReplicatedNetwork(cluster, view);
     moves = new SwitchMoveCoordinator(cluster, view, timers, System::nanoTime);

@@ -340,7 +340,7 @@ class BackupCommandsTest {
 
   @Test
   void shouldBackUpWithoutCommitsOnlyWhatHasCaughtUp() {
-    api.cluster.stopCommits(PartitionId.SYSTEM);
+    api.cluster.cutOff(1, PartitionId.SYSTEM);
     succeed(api, "backup", "--stale", directory.resolve("a"));
 
     api.cluster.comeBack(false);

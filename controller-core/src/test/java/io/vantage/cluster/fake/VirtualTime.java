@@ -1,4 +1,4 @@
-package io.vantage.cluster;
+package io.vantage.cluster.fake;
 
 import java.time.Clock;
 import java.time.Duration;
