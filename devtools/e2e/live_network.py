@@ -21,6 +21,8 @@ from network import links_between
 SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(",")]
 NEVER_DROPPED = 9
 API = "127.0.0.1"
+EARLY_MS = 1
+"""Without netem, a link can deliver a packet this much too early, because wirefilter rounds its clock down."""
 
 
 def ofctl(*words: str) -> str:

@@ -29,6 +29,7 @@ from harness import (
     vantage,
 )
 from live_network import (
+    EARLY_MS,
     NEVER_DROPPED,
     SEEDS,
     await_addresses,
@@ -396,7 +397,7 @@ class EverydayTest(LiveTest):
             net.staticArp()
             times = re.findall(r"time=(\d+)", net["h1"].cmd("ping -c 1 10.0.0.2"))
             self.assertTrue(times, "the first ping is answered")
-            self.assertGreaterEqual(int(times[0]), 400)
+            self.assertGreaterEqual(int(times[0]), 400 - 2 * EARLY_MS)
             self.assertIn("htb", net["s1"].cmd("tc qdisc show dev s1-eth1"))
 
     def test_should_keep_an_overloaded_link(self) -> None:

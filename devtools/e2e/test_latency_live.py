@@ -7,7 +7,7 @@ import statistics
 
 import pytest
 from harness import eventually
-from live_network import network
+from live_network import EARLY_MS, network
 from test_router_live import SECONDS, Client, command
 
 # isort: split
@@ -53,7 +53,7 @@ def test_should_measure_latencies_and_move_an_intent():
             "the accuracy that the guide promises",
         )
         print("masters:", [each["master"] for each in vantage.request("GET", "switches")["switches"]])
-        assert round_trip() > 300
+        assert round_trip() > 2 * (150 - EARLY_MS)
         assert [[hop.switch for hop in path] for path in vantage.paths(1, 3, metric="latency")] == [[1, 2, 3], [1, 3]]
         assert "installed" in command("intent", "add", "fast", "--hosts", "h1,h3", "--metric", "latency", "--wait")
         eventually(lambda: round_trip() < 100, "the intent takes the fast path", SECONDS)
@@ -62,4 +62,4 @@ def test_should_measure_latencies_and_move_an_intent():
         for end in slow.intf1, slow.intf2:
             end.config(delay="250ms")
         assert round_trip() > 500
-        eventually(lambda: 300 < round_trip() < 400, "the intent takes the direct link")
+        eventually(lambda: 2 * (150 - EARLY_MS) < round_trip() < 400, "the intent takes the direct link")
