@@ -8,6 +8,7 @@ import io.vantage.datapath.simulated.SimulatedSwitch;
 import io.vantage.model.Link;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.packet.PacketIn;
+import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkCommand;
 import io.vantage.openflow.discovery.LinkDiscovery;
 import io.vantage.openflow.fake.Scenario;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +120,28 @@ class DiscoveryTest {
 
     pair.get(0).setPort(1, true);
     assertThat(scenario.until(() -> links(3).size() == 2)).isLessThan(Duration.ofMillis(2500));
+  }
+
+  /** The link returns at each phase of a round of probes, and its commit may outlast the round. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 400, 800, 1200, 1600})
+  void shouldMeasureTheMtuOfALinkThatReturns(int phaseMillis) {
+    List<SimulatedSwitch> pair = pair();
+    Link there = new Link(pair.get(0).at(1), pair.get(1).at(1));
+    Supplier<Boolean> fitsTwoTags =
+        () ->
+            LinkMeasurement.endingAt(there.to().dpid(), scenario.view(1)).get(there).fitsTwoTags();
+    scenario.pass(Duration.ofSeconds(15));
+    assertThat(fitsTwoTags.get()).isTrue();
+
+    pair.forEach(sw -> sw.setPort(1, false));
+    scenario.pass(Duration.ofMillis(3000 + phaseMillis));
+    pair.get(0).setMtu(1, 1500);
+    scenario.cluster().commitSlowly(Duration.ofMillis(450));
+    pair.forEach(sw -> sw.setPort(1, true));
+    scenario.pass(Duration.ofSeconds(15));
+
+    assertThat(fitsTwoTags.get()).isFalse();
   }
 
   @Test

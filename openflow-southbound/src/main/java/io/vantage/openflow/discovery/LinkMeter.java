@@ -34,6 +34,7 @@ final class LinkMeter {
     final LatencyFilter latencies = new LatencyFilter();
     long receivedBytes = -1;
     long readAtMillis;
+    int heardInRound;
 
     /** It is empty while only an earlier master has seen the link appear. */
     Optional<Boolean> fitsTwoTags = Optional.empty();
@@ -97,7 +98,8 @@ final class LinkMeter {
 
   /**
    * Takes a sample from a probe. It ignores a port with several neighbours, because one probe
-   * cannot answer them all.
+   * cannot answer them all. Call it before a new link is proposed, because a link that is not in
+   * the topology yet must prove its MTU again.
    */
   void heard(Link link, Probe probe, boolean isLarge, long nowMicros) {
     if (view().topology().portAndNeighbours(link.to()).size() > 2) {
@@ -108,6 +110,7 @@ final class LinkMeter {
         byPort.compute(
             link.to().port(),
             (port, known) -> known != null && known.link.equals(link) ? known : new Samples(link));
+    samples.heardInRound = rounds;
     if (isLarge || !view().topology().links().contains(link)) {
       samples.fitsTwoTags = Optional.of(isLarge);
     }
@@ -121,7 +124,10 @@ final class LinkMeter {
   /** Ends a round of probes, and commits what has changed. */
   void endRound() {
     List<Link> links = view().topology().linksTo(context.dpid());
-    byPort.values().removeIf(samples -> !view().topology().links().contains(samples.link));
+    // A link that was just heard may be missing only because its commit is still on its way.
+    byPort
+        .values()
+        .removeIf(samples -> samples.heardInRound < rounds && !links.contains(samples.link));
     if (++rounds % ROUNDS_PER_LOAD == 0 && !byPort.isEmpty()) {
       context.whenDone(context.channel().portStatistics(), this::count, failure -> {});
     }

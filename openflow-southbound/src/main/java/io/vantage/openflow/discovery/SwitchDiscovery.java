@@ -256,12 +256,12 @@ public final class SwitchDiscovery {
       }
     } else {
       boolean damped = damping.isDamped(link);
+      meter.heard(link, probe, packet.data().length >= LARGE_PROBE_BYTES, arrivalMicros);
       sightings.recordProbe(link, probe.kind(), !damped);
       if (mode == Mode.OWNER) {
         watch.heard(link, age);
       }
       discovery.heard(to, probe.kind());
-      meter.heard(link, probe, packet.data().length >= LARGE_PROBE_BYTES, arrivalMicros);
       up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);

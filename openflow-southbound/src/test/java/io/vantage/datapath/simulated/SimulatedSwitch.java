@@ -90,6 +90,11 @@ public final class SimulatedSwitch extends PlainSwitch {
     cables.remove(port);
   }
 
+  /** Makes a port drop the outgoing frames whose payload is larger than this many bytes. */
+  public void setMtu(int port, int bytes) {
+    mtus.put(port, bytes);
+  }
+
   public SimulatedChannel connect(SwitchListener listener) {
     SimulatedChannel channel = new SimulatedChannel(this, listener, time);
     attach(channel);

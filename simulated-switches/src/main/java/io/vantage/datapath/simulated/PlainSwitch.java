@@ -14,6 +14,7 @@ import io.vantage.model.SwitchDescription;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.counters.FlowRemoved;
 import io.vantage.model.counters.PortCounters;
+import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -47,6 +48,7 @@ public class PlainSwitch {
   SwitchDescription description = SwitchDescription.UNKNOWN;
   Datapath datapath;
   final Map<Integer, Cable> cables = new HashMap<>();
+  final Map<Integer, Integer> mtus = new HashMap<>();
   final ControllerRoles<PlainChannel> roles = new ControllerRoles<>();
   final Map<SwitchListener, PlainChannel> byListener = new LinkedHashMap<>();
   private final DatapathId id;
@@ -236,7 +238,9 @@ public class PlainSwitch {
       Cable cable = cables.get(port);
       if (frame.isLooping()) {
         onLoop.accept(frame.bytes());
-      } else if (cable != null) {
+      } else if (cable != null
+          && frame.bytes().length - EthernetHeader.LENGTH
+              <= mtus.getOrDefault(port, Integer.MAX_VALUE)) {
         Frame crossed = frame.afterHop();
         time.schedule(() -> cable.peer().receive(cable.port(), crossed), 1, TimeUnit.MILLISECONDS);
       }
