@@ -6,6 +6,7 @@ import contextlib
 import itertools
 import json
 import os
+import re
 import statistics
 import subprocess
 import time
@@ -15,7 +16,7 @@ from pathlib import Path
 from on_emulated_switches import Figures
 from programs import HERE, HOSTS, BenchmarkError, Switches, Vantage, until
 
-# All connections between replicas come from the address of r1, so packet loss could not single that one out.
+# Connections on the loopback interface come from the address of r1, so packet loss could not single that one out.
 VICTIM, VICTIM_HOST = "r2", HOSTS[1]
 SWITCHES = 12
 REQUEST_INTERVAL_SECONDS = 0.03
@@ -39,6 +40,9 @@ class VulnerableVantage(Vantage):
             variables |= {"LD_PRELOAD": str(library), "SLOW_DISK": str(self.directory / "slow")}
         return variables
 
+    def _victim_pid(self) -> str:
+        return subprocess.check_output(["pgrep", "-x", "java", "-s", str(self._processes[1].pid)], text=True).strip()
+
     @contextlib.contextmanager
     def slow_disk(self, millis: int) -> Iterator[None]:
         (self.directory / "slow").write_text(str(millis))
@@ -48,7 +52,7 @@ class VulnerableVantage(Vantage):
     @contextlib.contextmanager
     def cpu_limit(self, percent: int) -> Iterator[None]:
         """The replica is moved into a new control group, so it needs up to a second to notice the limit itself."""
-        pid = subprocess.check_output(["pgrep", "-x", "java", "-s", str(self._processes[1].pid)], text=True)
+        pid = self._victim_pid()
         period = str(100_000 // percent)
         if (CGROUPS / "cgroup.controllers").exists():
             (CGROUPS / "cgroup.subtree_control").write_text("+cpu")
@@ -67,7 +71,12 @@ class VulnerableVantage(Vantage):
 
     @contextlib.contextmanager
     def loss(self, percent: int) -> Iterator[None]:
-        drops = "".join(f"ip {end} {VICTIM_HOST} numgen random mod 100 < {percent} drop;" for end in ("saddr", "daddr"))
+        """The connections that the replica has opened lack its address, so they are recognised by their ports."""
+        sockets = subprocess.check_output(["ss", "-Htnp", "state", "established", "src", HOSTS[0]], text=True)
+        ports = ",".join(re.findall(rf":(\d+) .*:\d+ .*pid={self._victim_pid()},", sockets))
+        matches = [f"ip saddr {VICTIM_HOST}", f"ip daddr {VICTIM_HOST}"]
+        matches += [f"ip {end}addr {HOSTS[0]} tcp {end}port {{ {ports} }}" for end in "sd"]
+        drops = "".join(f"{match} numgen random mod 100 < {percent} drop;" for match in matches)
         table = f"table ip vantage_bench {{ chain input {{ type filter hook input priority 0; {drops} }}; }}"
         subprocess.run(["nft", table], check=True)
         try:

@@ -53,6 +53,9 @@ final class Echoes {
 
   private long receivedNanos;
 
+  /** The arrival of the first time stamp since the last echo. */
+  private OptionalLong firstReceivedNanos = OptionalLong.empty();
+
   /**
    * Creates the state for a replica that has not been heard from.
    *
@@ -76,6 +79,7 @@ final class Echoes {
   synchronized void hold(Stamp stamp) {
     received = Optional.of(stamp);
     receivedNanos = System.nanoTime();
+    firstReceivedNanos = OptionalLong.of(firstReceivedNanos.orElse(receivedNanos));
   }
 
   /**
@@ -87,7 +91,9 @@ final class Echoes {
   synchronized Optional<Echo> nextEcho(long latestNanos) {
     long now = System.nanoTime();
     long heldNanos = Math.min(now - receivedNanos, Math.max(0, latestNanos - receivedNanos));
-    return received.map(stamp -> new Echo(stamp, heldNanos));
+    long skippedHeldNanos = heldNanos + receivedNanos - firstReceivedNanos.orElse(receivedNanos);
+    firstReceivedNanos = OptionalLong.empty();
+    return received.map(stamp -> new Echo(stamp, heldNanos, skippedHeldNanos));
   }
 
   /**
@@ -104,10 +110,9 @@ final class Echoes {
     echoedNanos = OptionalLong.of(sent);
     long roundTrip = Math.max(0, now - sent - echo.heldNanos());
     recentHolds.add(Math.min(echo.heldNanos(), intervalNanos));
-    // Of the heartbeats that a paused replica reads together, only the last is echoed. The earlier
-    // ones would have been held for an interval at most. Count each interval of the pause once.
+    // Of the heartbeats that arrive together after a pause or a loss, only the last is echoed.
     while (!unanswered.isEmpty() && unanswered.getFirst() - sent <= 0) {
-      long atLeast = now - unanswered.removeFirst() - intervalNanos;
+      long atLeast = now - unanswered.removeFirst() - echo.skippedHeldNanos();
       if (atLeast > roundTrip + intervalNanos / 2 && atLeast < LOST_NANOS) {
         samples.add(new RoundTrips.Sample(now, atLeast));
       }

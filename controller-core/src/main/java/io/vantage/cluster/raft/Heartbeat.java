@@ -39,6 +39,8 @@ record Heartbeat(
    * A time stamp on its way back.
    *
    * @param heldNanos how long it has waited for the next heartbeat to become due
+   * @param skippedHeldNanos the same for the first time stamp since the last echo. It is longer
+   *     only if that one was overwritten by {@code stamp}
    */
-  record Echo(Stamp stamp, long heldNanos) {}
+  record Echo(Stamp stamp, long heldNanos, long skippedHeldNanos) {}
 }

@@ -9,6 +9,8 @@ import io.vantage.simulator.junit.InVirtualTime;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @InVirtualTime
 class EchoesTest {
@@ -48,18 +50,33 @@ class EchoesTest {
         .map(nanos -> Math.round(nanos / 1e6))
         .containsExactly(200L, 100L, 0L);
 
-    local.onEcho(new Echo(last, 0));
+    local.onEcho(new Echo(last, 0, 0));
 
-    assertThat(measuredMillis()).containsExactly(200L, 100L);
+    assertThat(measuredMillis()).containsExactly(300L, 200L, 100L);
     assertThat(local.take().waitingNanos()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void shouldCallASkippedHeartbeatLateOnlyIfItWas(boolean isRetransmitted) {
+    Stamp first = local.nextStamp();
+    pause(isRetransmitted ? 99 : 0);
+    remote.hold(first);
+    pause(isRetransmitted ? 0 : 99);
+    remote.hold(local.nextStamp());
+    pause(1);
+
+    local.onEcho(remote.nextEcho(System.nanoTime()).orElseThrow());
+
+    assertThat(measuredMillis()).isEqualTo(isRetransmitted ? List.of(99L, 0L) : List.of(0L));
   }
 
   @Test
   void shouldIgnoreAnEchoThatIsRepeatedOrMeantForAnEarlierProcess() {
     Stamp stamp = local.nextStamp();
 
-    assertThat(local.onEcho(new Echo(new Stamp(0, stamp.nanos()), 0))).isEmpty();
-    assertThat(local.onEcho(new Echo(stamp, 0))).isPresent();
-    assertThat(local.onEcho(new Echo(stamp, 0))).isEmpty();
+    assertThat(local.onEcho(new Echo(new Stamp(0, stamp.nanos()), 0, 0))).isEmpty();
+    assertThat(local.onEcho(new Echo(stamp, 0, 0))).isPresent();
+    assertThat(local.onEcho(new Echo(stamp, 0, 0))).isEmpty();
   }
 }

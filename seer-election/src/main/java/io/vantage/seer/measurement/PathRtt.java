@@ -1,6 +1,5 @@
 package io.vantage.seer.measurement;
 
-import com.google.common.collect.Collections2;
 import com.google.common.collect.Iterables;
 import io.vantage.seer.placement.Waits;
 import java.util.ArrayDeque;
@@ -10,6 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.DoubleStream;
 
 /**
  * Estimates the mean round-trip time from this replica to one other replica or switch. A plain mean
@@ -47,6 +47,9 @@ final class PathRtt {
    * A replica is late if most of this many responses are, so one pause of its JVM does not count.
    */
   private static final int LATE_SAMPLES = 5;
+
+  /** A replica is also late if its stalls recur within this time, as when it loses packets. */
+  private static final double RECURRENCE_MILLIS = 2_000;
 
   private static final int JITTER_SAMPLES = 30;
 
@@ -98,19 +101,27 @@ final class PathRtt {
       samples.removeLast();
     }
     if (meanSpike > 0 || latest.spike > MIN_SPIKE_MILLIS) {
-      meanSpike = sumOfRecurringSpikes() / samples.size();
+      meanSpike = recurringSpikes(WINDOW_MILLIS).sum() / samples.size();
     }
   }
 
-  /** Leaves out the two worst stalls, because so few are not likely to come again. */
-  private double sumOfRecurringSpikes() {
-    List<Sample> spikes =
-        new ArrayList<>(Collections2.filter(samples, sample -> sample.spike > MIN_SPIKE_MILLIS));
+  /**
+   * Returns the spikes of some time before the latest sample. Leaves out the two worst stalls,
+   * because so few are not likely to come again.
+   */
+  private DoubleStream recurringSpikes(double windowMillis) {
+    List<Sample> spikes = new ArrayList<>();
+    for (Sample sample : samples) {
+      if (sample.spike > MIN_SPIKE_MILLIS
+          && samples.getFirst().atMillis - sample.atMillis <= windowMillis) {
+        spikes.add(sample);
+      }
+    }
     for (int i = 0; i < IGNORED_STALLS && !spikes.isEmpty(); i++) {
       Sample worst = Collections.max(spikes, Comparator.comparingDouble(Sample::spike));
       spikes.removeIf(sample -> Math.abs(sample.atMillis - worst.atMillis) <= worst.spike);
     }
-    return spikes.stream().mapToDouble(Sample::spike).sum();
+    return spikes.stream().mapToDouble(Sample::spike);
   }
 
   private boolean isStep(double rttMillis) {
@@ -129,11 +140,15 @@ final class PathRtt {
     }
   }
 
-  /** Returns the median time by which the latest responses have exceeded the level. */
+  /**
+   * Returns the median time by which the latest responses have exceeded the level. If stalls recur,
+   * one late response among them is enough, because most packets survive even a heavy loss.
+   */
   double lateMillis() {
     double[] excesses = latestExcesses();
     Arrays.sort(excesses);
-    return excesses[LATE_SAMPLES / 2];
+    double recurring = recurringSpikes(RECURRENCE_MILLIS).max().orElse(0);
+    return Math.max(excesses[LATE_SAMPLES / 2], Math.min(excesses[LATE_SAMPLES - 1], recurring));
   }
 
   /** Returns whether this replica should be judged: it is late, but does not seem dead yet. */

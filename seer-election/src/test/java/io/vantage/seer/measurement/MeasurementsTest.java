@@ -9,6 +9,7 @@ import io.vantage.seer.measurement.Telemetry.SwitchReading;
 import io.vantage.seer.placement.Load;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 
 class MeasurementsTest {
@@ -50,6 +51,18 @@ class MeasurementsTest {
 
     measurements.replicaWaiting(PEER, now, List.of(100.0));
     assertThat(lateMillis()).isCloseTo(30, within(1.0));
+  }
+
+  @Test
+  void shouldCallAReplicaLateAtItsThirdStallWithinTwoSecondsAndSoonForgiveIt() {
+    settleAt(20);
+    for (int stall = 1; stall <= 3; stall++) {
+      DoubleStream.of(20, 20, 20, 20, 20, 120).forEach(this::ping);
+      assertThat(lateMillis()).isCloseTo(stall == 3 ? 100 : 0, within(1.0));
+    }
+
+    DoubleStream.of(20, 20, 20, 20, 20).forEach(this::ping);
+    assertThat(lateMillis()).isLessThan(1);
   }
 
   @Test

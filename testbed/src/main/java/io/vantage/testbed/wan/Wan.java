@@ -21,6 +21,9 @@ public final class Wan {
   /** Linux waits this much longer than a round trip before it retransmits. */
   private static final double RETRANSMISSION_MILLIS = 200;
 
+  /** Between replicas, the next heartbeat reveals a gap sooner (RFC 8985). */
+  private static final double FAST_RETRANSMISSION_MILLIS = 100;
+
   /** The messages that enter a path within such a slot are lost together. */
   private static final long LOSS_SLOT_NANOS = 10_000_000;
 
@@ -33,7 +36,7 @@ public final class Wan {
   /**
    * The conditions for a message from one endpoint to another.
    *
-   * @param delayNanos the delay. A lost message arrives after TCP's retransmission timeout.
+   * @param delayNanos the delay. A lost message arrives when TCP has retransmitted it.
    * @param cut whether nothing gets through. Messages then wait, because TCP would retransmit them.
    * @param bytesPerSecond the bandwidth, which is infinite unless limited
    */
@@ -91,8 +94,10 @@ public final class Wan {
         baseMillis(from, to) + (isReplica(to) ? extraMillis[to] : 0) + pair.extraMillis();
     double megabits =
         pair.megabitsPerSecond() == 0 ? Double.POSITIVE_INFINITY : pair.megabitsPerSecond();
+    double retransmissionMillis =
+        isReplica(from) && isReplica(to) ? FAST_RETRANSMISSION_MILLIS : RETRANSMISSION_MILLIS;
     return new Conditions(
-        (long) (1e6 * (isLosing(from, to) ? 3 * millis + RETRANSMISSION_MILLIS : millis)),
+        (long) (1e6 * (isLosing(from, to) ? 3 * millis + retransmissionMillis : millis)),
         pair.cut(),
         megabits * 1e6 / 8);
   }

@@ -308,8 +308,8 @@ class SimulatedTestbedTest {
   }
 
   /**
-   * This usually takes 0.6 s. But it is chance which heartbeats are lost, and both other replicas
-   * must see three of five late at the same time.
+   * It is chance which heartbeats are lost, and both other replicas must see several late ones at
+   * the same time. Few requests are the hard case, because a lost request holds up heartbeats too.
    */
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 6, 7})
@@ -319,7 +319,7 @@ class SimulatedTestbedTest {
     Run run =
         run(
             "vantage",
-            "topology = \"ring,6\", warm-up = 1s, duration = 3s, settings.seer.spread-cost = 0ms, leaders = [r%1$d, r%1$d, r%1$d], events = [{ at = 0s, replica = r%1$d, loss = 30%% }]"
+            "topology = \"ring,6\", warm-up = 1s, duration = 4s, rate = 2, settings.seer.spread-cost = 0ms, leaders = [r%1$d, r%1$d, r%1$d], events = [{ at = 0s, replica = r%1$d, loss = 20%% }]"
                 .formatted(sick + 1));
 
     assertThat(leadersAt(0, run)).contains(sick);
