@@ -63,6 +63,10 @@ final class HealthChecks {
     return healthy.get(serverKey(service, backend)).isPresent();
   }
 
+  List<Backend> unhealthyBackends(Service service) {
+    return service.backends().stream().filter(each -> !isHealthy(service, each)).toList();
+  }
+
   private static String serverKey(Service service, Backend backend) {
     return serverKey(backend.address(), service.tcpPort());
   }
@@ -92,9 +96,13 @@ final class HealthChecks {
     unansweredProbes.keySet().retainAll(servers);
   }
 
-  /** Checks the backends of one service between two rounds. Must be called on the app's thread. */
-  void check(Service service, int misses) {
-    service.backends().forEach(each -> check(service, each, serverKey(service, each), misses));
+  /**
+   * Checks the unhealthy backends of one service between two rounds. Must be called on the app's
+   * thread.
+   */
+  void checkUnhealthy(Service service, int misses) {
+    unhealthyBackends(service)
+        .forEach(each -> check(service, each, serverKey(service, each), misses));
   }
 
   /** Removes the servers that are no longer checked from the replicated state. */

@@ -81,7 +81,8 @@ final class LoadBalancer {
     context.configure(Balancer.Settings.DEFAULT, this::applySettings);
     context.onPacketIn(PacketKind.ORDINARY, this::handle);
     context.every(TICK, this::check);
-    context.reportPendingWork(this::awaitsFirstCheck);
+    context.reportPendingWork(
+        () -> newServices().stream().anyMatch(each -> !checks.unhealthyBackends(each).isEmpty()));
   }
 
   private void applySettings(Balancer.Settings changed) {
@@ -111,7 +112,7 @@ final class LoadBalancer {
     long now = context.nanoTime();
     if (now - nextCheckNanos < 0) {
       // The first round only finds a silent host, so do not wait a whole interval to probe it.
-      servicesAwaitingFirstCheck().forEach(service -> checks.check(service, settings.misses()));
+      newServices().forEach(service -> checks.checkUnhealthy(service, settings.misses()));
       return;
     }
     nextCheckNanos = now + TimeUnit.MILLISECONDS.toNanos(settings.checkMillis());
@@ -182,16 +183,15 @@ final class LoadBalancer {
    * Otherwise a service whose backends are all new would briefly drop all connections.
    */
   private boolean awaitsFirstCheck() {
-    return servicesAwaitingFirstCheck().findAny().isPresent();
+    return newServices().stream()
+        .anyMatch(service -> checks.unhealthyBackends(service).equals(service.backends()));
   }
 
-  private Stream<Service> servicesAwaitingFirstCheck() {
-    return context.nanoTime() - settingsChangedNanos >= FIRST_CHECK_TIMEOUT.toNanos()
-        ? Stream.empty()
-        : services.stream()
-            .filter(
-                service ->
-                    service.backends().stream().noneMatch(each -> checks.isHealthy(service, each)));
+  /** Returns the services while their backends still have time for the first answer, or none. */
+  private List<Service> newServices() {
+    return context.nanoTime() - settingsChangedNanos < FIRST_CHECK_TIMEOUT.toNanos()
+        ? services
+        : List.of();
   }
 
   /** Returns a bucket that sets the backend's addresses as the destination of a packet. */

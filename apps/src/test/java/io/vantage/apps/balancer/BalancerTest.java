@@ -134,6 +134,24 @@ class BalancerTest {
     assertThat(spreadOver(1)).isEqualTo(2);
   }
 
+  @Test
+  void shouldNotConvergeBeforeTheSlowerServerHasAnsweredToo() {
+    build();
+    fabric.advance(Duration.ofSeconds(5));
+    fabric.move(two, at(9, 9));
+    String service = "dst=10.0.0.100 proto=udp to=10.0.0.2,10.0.0.3";
+    fabric.configure(balancer, new Balancer.Settings(List.of(service), 10_000, 3));
+    fabric.advance(Duration.ofMillis(500));
+    assertThat(spreadOver(1)).as("the first server need not wait for the second").isOne();
+    assertThat(fabric.pendingWork()).isNotEmpty();
+
+    fabric.move(two, at(3, 1));
+    two.send(Frames.arpRequest(two.mac(), two.address(), one.address(), 0));
+    fabric.until("convergence", () -> fabric.pendingWork().isEmpty());
+
+    assertThat(spreadOver(1)).isEqualTo(2);
+  }
+
   private static long requests(FakeHost host) {
     return IntStream.range(1000, 1040).mapToLong(port -> packets(host, port).size()).sum();
   }
