@@ -82,10 +82,6 @@
 
     <!-- A test has a tag if it needs more than a JDK, or much time (ADR 30). 'mvn test' runs those without one. -->
     <groups>none()</groups>
-    <!-- The JVMs for a module's tests. Each takes seconds to warm up, so only the modules that all others wait for have more. -->
-    <test.processes>1</test.processes>
-    <!-- The same for tests that start replicas. More than one needs the namespaces of scripts/bin/java. -->
-    <test.clusters>1</test.clusters>
     <test.timeout>15m</test.timeout>
     <surefire.runOrder>alphabetical</surefire.runOrder>
 
@@ -560,7 +556,6 @@
           <configuration>
             <!-- The simulator attaches to its own JVM; without these it needs another one, and at most 10 s. -->
             <argLine>@{jvm.coverage} ${jvm.opens} ${jvm.attach} -Xms600m -Xmn400m -Xmx2g -XX:MetaspaceSize=200m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-            <forkCount>${test.processes}</forkCount>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -662,6 +657,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- The modules only compile their tests, and devtools runs all of them from one queue (ADR 30). -->
+      <id>one-queue</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
     </profile>
     <profile>
       <!-- A test that is named with -Dtest runs whatever its tags are. -->

@@ -13,10 +13,6 @@
   <artifactId>apps</artifactId>
   <name>Vantage: apps</name>
 
-  <properties>
-    <test.processes>2</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>

@@ -13,10 +13,6 @@
   <artifactId>controller-core</artifactId>
   <name>Vantage: controller core</name>
 
-  <properties>
-    <test.processes>2</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.atomix</groupId>

@@ -13,10 +13,6 @@
   <artifactId>devtools</artifactId>
   <name>Vantage: tools for developers</name>
 
-  <properties>
-    <test.processes>${test.clusters}</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>
@@ -66,4 +62,75 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Runs the tests of all modules, which therefore share their warm JVMs and do not wait for each other. -->
+      <id>one-queue</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <dependenciesToScan>io.vantage:*:test-jar</dependenciesToScan>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>simulator</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>openflow-southbound</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>seer-election</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>apps</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>server</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vantage</groupId>
+          <artifactId>testbed</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <!-- The tests of the server need these, and Maven does not pass them on. -->
+        <dependency>
+          <groupId>com.networknt</groupId>
+          <artifactId>json-schema-validator</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.swagger.parser.v3</groupId>
+          <artifactId>swagger-parser-v3</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.github.classgraph</groupId>
+          <artifactId>classgraph</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 RESULTS = Path("target/test-results")
-SLOWEST = 5
+SLOWEST = 10
 
 
 @dataclass(frozen=True)

@@ -13,10 +13,6 @@
   <artifactId>server</artifactId>
   <name>Vantage: server</name>
 
-  <properties>
-    <test.processes>3</test.processes>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vantage</groupId>

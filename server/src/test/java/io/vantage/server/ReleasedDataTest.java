@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * read them, so never write these files again. Add those of each new release instead.
  */
 class ReleasedDataTest {
-  private static final Path RELEASE = Path.of("src/test/resources/releases/1.0.0");
+  private static final Path RELEASE = Path.of("../server/src/test/resources/releases/1.0.0");
 
   @TempDir Path directory;
 
