@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from harness import LAUNCHER, Program, await_convergence, eventually, kill_replica, openvswitch, vantage
+from harness import LAUNCHER, Program, await_convergence, command, eventually, kill_replica, openvswitch, vantage
 
 # isort: split
 from live_network import network
@@ -17,8 +17,8 @@ pytestmark = [pytest.mark.slow, pytest.mark.cluster(replicas=3)]
 
 
 def tshark(file: Path, condition: str, *fields: str) -> list[list[str]]:
-    command = ["tshark", "-n", "-r", str(file), "-Y", condition, "-Tfields", *(f"-e{field}" for field in fields)]
-    lines = subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
+    tshark = ["tshark", "-n", "-r", str(file), "-Y", condition, "-Tfields", *(f"-e{field}" for field in fields)]
+    lines = subprocess.run(tshark, capture_output=True, text=True, check=True).stdout.splitlines()
     return [line.split("\t") for line in lines]
 
 
@@ -78,7 +78,7 @@ def test_should_follow_a_switch_through_a_relay_and_a_crash(tmp_path: Path, requ
         eventually(lambda: f"s1 <- r{other}  FEATURES_REQUEST" in text.read_text(), "the handshake through the relay")
         kill_replica(master)
         capture.expect(f"{master} does not answer")
-        subprocess.run([LAUNCHER, "flow", "add", "s1", "priority=7,udp,actions=drop"], check=True)
+        command("flow", "add", "s1", "priority=7,udp,actions=drop")
 
         eventually(lambda: "priority=7,udp actions=drop" in text.read_text(), "the rule of the new master")
     assert "ARP who has 10.0.0.2? Tell 10.0.0.1" in text.read_text()

@@ -8,14 +8,13 @@ from __future__ import annotations
 import contextlib
 import itertools
 import os
-import subprocess
 import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, REPLICAS, await_discovery, eventually, kill_replica, vantage
+from harness import REPLICAS, await_discovery, command, eventually, kill_replica, vantage
 
 # isort: split
 from frames import BROADCAST, Frames
@@ -75,7 +74,7 @@ def test_should_carry_the_network_while_all_replicas_are_gone() -> None:
 
         def restart() -> None:
             for name in "r1", "r2", "r3":
-                subprocess.run([LAUNCHER, "cluster", "restart", name], check=True)
+                command("cluster", "restart", name)
             eventually(lambda: all(switch.connected() for switch in net.switches), "connections")
             await_discovery(REPLICAS, 4, 4)
 

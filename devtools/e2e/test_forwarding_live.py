@@ -20,9 +20,9 @@ from typing import Any
 
 import pytest
 from harness import (
-    LAUNCHER,
     LiveTest,
     await_convergence,
+    command,
     eventually,
     kill_replica,
     openvswitch,
@@ -428,8 +428,8 @@ class EverydayTest(LiveTest):
 
     def test_should_rewrite_fragments_beside_a_stateful_firewall(self) -> None:
         settings = 'rules=["allow reply", "deny src=10.0.0.2"]'
-        subprocess.run([LAUNCHER, "app", "settings", "acl", settings], check=True)
-        subprocess.run([LAUNCHER, "app", "start", "acl"], check=True)
+        command("app", "settings", "acl", settings)
+        command("app", "start", "acl")
         self.check_rewriting_of_fragments()
 
     def check_rewriting_of_fragments(self) -> None:

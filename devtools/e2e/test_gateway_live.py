@@ -6,7 +6,6 @@ import contextlib
 import os
 import random
 import struct
-import subprocess
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
@@ -14,7 +13,7 @@ from http.client import HTTPConnection
 
 import pytest
 from dummy_switches import dummy_switches
-from harness import DEADLINE_SECONDS, LAUNCHER, Program, eventually, kill_replica
+from harness import LAUNCHER, Program, command, eventually, kill_replica
 from scripted_controller import DATAPATH as DP
 from scripted_controller import ScriptedController, messages, ofp
 from vantage_sdn import Client, VantageError
@@ -238,7 +237,7 @@ def test_should_leave_the_switch_to_a_dead_controller_until_it_is_released(clust
         stranger.request("GET", f"/api/v1/openflow?dpid={1:016x}", headers={**upgrade, "Sec-WebSocket-Version": "13"})
         assert stranger.getresponse().status == 401
 
-    subprocess.run([LAUNCHER, "gateway", "--release"], check=True, timeout=DEADLINE_SECONDS)
+    command("gateway", "--release")
 
     eventually(lambda: "goto_table" in cluster.ofctl("dump-flows", "s1"), "Vantage's rules are back")
     assert "priority=4321" not in cluster.ofctl("dump-flows", "s1")
@@ -260,7 +259,7 @@ def test_should_lose_no_rule_while_each_replica_is_killed(cluster, ours):
                 pauses[-1] = max(pauses[-1], time.monotonic() - start)
         killed.result()
         assert len(ours.rules()) == count
-        subprocess.run([LAUNCHER, "cluster", "start"], check=True, timeout=DEADLINE_SECONDS)
+        command("cluster", "start")
         eventually(
             lambda: all(each["ready"] for each in Client().request("GET", "members")["members"]), "all are ready"
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 
 import pytest
-from harness import LAUNCHER, LiveTest, ScenarioProgram, cluster, eventually, openvswitch
+from harness import LiveTest, ScenarioProgram, cluster, command, eventually, openvswitch
 
 
 @pytest.mark.slow
@@ -54,10 +54,10 @@ class HostsTest(LiveTest):
 
     def check_one_address(self) -> None:
         """Mininet's own controller option has room for one address."""
-        subprocess.run([LAUNCHER, "seer", "strategy", "off"], check=True)
+        command("seer", "strategy", "off")
         for partition in ("p1", "p2", "p3"):
-            subprocess.run([LAUNCHER, "leader", "transfer", partition, "r2"], check=True)
+            command("leader", "transfer", partition, "r2")
         switches = ["--topo", "linear,3", "--switch", "ovs,datapath=user"]
-        command = ["mn", *switches, "--controller", "remote,ip=127.0.0.1", "--test", "pingall"]
-        run = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
+        mn = ["mn", *switches, "--controller", "remote,ip=127.0.0.1", "--test", "pingall"]
+        run = subprocess.run(mn, capture_output=True, text=True, timeout=300, check=False)
         self.assertIn("Results: 0% dropped (6/6 received)", run.stderr)

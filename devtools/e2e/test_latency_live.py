@@ -6,9 +6,9 @@ import re
 import statistics
 
 import pytest
-from harness import eventually
+from harness import command, eventually
 from live_network import EARLY_MS, network
-from test_router_live import SECONDS, Client, command
+from test_router_live import SECONDS, Client
 
 # isort: split
 from mininet.topo import Topo

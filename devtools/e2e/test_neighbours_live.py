@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import contextlib
 import itertools
-import subprocess
 import time
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, LiveTest, await_convergence, eventually, kill_replica, vantage
+from harness import LiveTest, await_convergence, command, eventually, kill_replica, vantage
 from live_network import NEVER_DROPPED, await_broadcasts, network
 
 # isort: split
@@ -19,8 +18,8 @@ from topologies import topology
 
 def start_app(name: str, *settings: str) -> None:
     if settings:
-        subprocess.run([LAUNCHER, "app", "settings", name, *settings], check=True)
-    subprocess.run([LAUNCHER, "app", "start", name], check=True)
+        command("app", "settings", name, *settings)
+    command("app", "start", name)
     await_convergence()
 
 

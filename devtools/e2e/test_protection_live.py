@@ -8,7 +8,7 @@ import subprocess
 from typing import Any
 
 import pytest
-from harness import LAUNCHER, await_convergence, eventually, kill_replica, vantage
+from harness import await_convergence, command, eventually, kill_replica, vantage
 
 # isort: split
 from frames import BROADCAST, MULTICAST, Frames
@@ -19,12 +19,8 @@ from topologies import topology
 pytestmark = [pytest.mark.slow, pytest.mark.kernel, pytest.mark.cluster(replicas=1)]
 
 
-def command(line: str) -> str:
-    return subprocess.run([LAUNCHER, *line.split()], capture_output=True, text=True, check=False).stdout
-
-
 def await_protection(links: int) -> None:
-    eventually(lambda: command("link protection").count(" yes ") == links, f"{links} protected links")
+    eventually(lambda: command("link", "protection").count(" yes ") == links, f"{links} protected links")
     await_convergence()
 
 
@@ -53,12 +49,12 @@ def test_should_bypass_each_link_without_the_controller() -> None:
         allowed = [(net[f"h{a}"], net[f"h{b}"].IP()) for a, b in itertools.permutations(HOSTS, 2) if (a, b) != (1, 3)]
         assert all(pings(*pair) for pair in allowed)
         await_protection(4)
-        trace = command(f"trace 10.0.1.1 10.0.2.2 --down {net['s2'].connectionsTo(net['s3'])[0][0]}")
+        trace = command("trace", "10.0.1.1", "10.0.2.2", "--down", net["s2"].connectionsTo(net["s3"])[0][0])
         assert "detour around" in trace and "The rules let" in trace, trace
         frames = cleanup.enter_context(contextlib.closing(Frames(net)))
 
         kill_replica("r1")
-        cleanup.callback(command, "cluster restart r1")
+        cleanup.callback(command, "cluster", "restart", "r1")
         for a, b in itertools.pairwise(["s1", "s2", "s3", "s4", "s1"]):
             set_link(net, a, b, "down")
             floods = [frames.send(net["h2"], group, 9) for group in (BROADCAST, MULTICAST)]
@@ -86,7 +82,7 @@ def test_should_follow_bfd_and_report_a_small_mtu() -> None:
         assert net.pingAll(timeout="5") == 0
 
         port.cmd(f"ip link set {port} mtu 1500; tc qdisc del dev {port} root")
-        eventually(lambda: command("link protection").count(f"MTU of 1504 at {port} ") == 2, "the small MTU")
+        eventually(lambda: command("link", "protection").count(f"MTU of 1504 at {port} ") == 2, "the small MTU")
 
 
 def test_should_not_flood_over_a_link_that_returns_beside_a_disconnected_switch() -> None:

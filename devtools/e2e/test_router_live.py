@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from harness import HOME, LAUNCHER, await_convergence, eventually, kill_replica
+from harness import HOME, await_convergence, command, eventually, kill_replica
 from live_network import network, ofctl
 
 # isort: split
@@ -109,8 +109,8 @@ def packet_ins(net: Any, log: Path) -> Iterator[None]:
 
     with log.open("a") as file, contextlib.ExitStack() as cleanup:
         for switch in net.switches:
-            command = ["ovs-ofctl", "-O", "OpenFlow13", "monitor", switch.name, "65534"]
-            cleanup.callback(cleanup.enter_context(subprocess.Popen(command, stdout=file, stderr=file)).terminate)
+            monitor = ["ovs-ofctl", "-O", "OpenFlow13", "monitor", switch.name, "65534"]
+            cleanup.callback(cleanup.enter_context(subprocess.Popen(monitor, stdout=file, stderr=file)).terminate)
         await_probes()
         yield
         await_probes()
@@ -118,7 +118,7 @@ def packet_ins(net: Any, log: Path) -> Iterator[None]:
 
 def configure(app: str, **settings: Any) -> None:
     Client().request("POST", f"apps/{app}/settings", settings)
-    subprocess.run([LAUNCHER, "app", "start", app], check=True, capture_output=True)
+    command("app", "start", app)
     await_convergence()
 
 
@@ -133,10 +133,6 @@ def await_rules(count: int, *selection: str) -> None:
 
 def kill_leader(partition: str) -> None:
     kill_replica(Client().request("GET", f"partitions/{partition}")["leader"])
-
-
-def command(*words: str) -> str:
-    return subprocess.run([LAUNCHER, *words], capture_output=True, text=True, check=False).stdout
 
 
 @pytest.fixture(name="net")
@@ -187,7 +183,7 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_pat
     assert min(towards_s3) > 200_000, "the connections use both paths"
 
     assert "\n10.0.1.1 can reach" in (trace := command("trace", "10.0.1.1", "10.0.2.2")) and "dec_ttl" in trace
-    assert "no route" in command("trace", "10.0.1.1", "192.0.2.1")
+    assert "no route" in command("trace", "10.0.1.1", "192.0.2.1", check=False)
     for bad, why in [
         ({"subnets": [*SUBNETS, "10.0.0.1/8"]}, "overlaps"),
         ({"routes": ["1.0.0.0/8 via=1.1.1.1"]}, "unreach"),
@@ -198,7 +194,7 @@ def test_should_look_like_a_linux_router_also_after_failures(linux, net, tmp_pat
     with pytest.raises(VantageError, match="another subnet"):
         Client().request("POST", "intents", {"type": "host-to-host", "a": "10.0.1.1", "b": "10.0.2.2"})
     between_ports = "--from", "1/1", "--to", "3/1", "--match", "udp,udp_dst=9", "--wait", "--timeout", str(SECONDS)
-    assert "not those that the app router routes" in command("intent", "add", "ports", *between_ports)
+    assert "not those that the app router routes" in command("intent", "add", "ports", *between_ports, check=False)
 
     net.configLinkStatus("s1", "s2", "down")
     eventually(lambda: all_ping(net), "pings after the link's failure", SECONDS)
@@ -285,7 +281,7 @@ def test_should_let_only_the_inside_open_connections_also_during_a_failover(net)
         assert seen_as("h1", "10.0.2.2") == "10.0.1.1"
         assert pings(net["h1"], "10.8.0.1") and pings(net["h1"], "10.0.1.254")
         assert "\n10.0.1.1 can reach" in command("trace", "10.0.1.1", "10.0.2.2", "tcp/7")
-        assert "drops it" in command("trace", "10.0.2.2", "10.0.1.1", "tcp/7")
+        assert "drops it" in command("trace", "10.0.2.2", "10.0.1.1", "tcp/7", check=False)
 
         pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True, "bufsize": 1}
         lasting = {"10.0.1.1": "10.0.2.2", "10.0.3.254": "10.0.3.3"}

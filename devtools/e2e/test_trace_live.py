@@ -10,7 +10,7 @@ from typing import Any
 
 import cluster
 import pytest
-from harness import LAUNCHER, await_convergence, await_discovery, eventually, vantage
+from harness import LAUNCHER, await_convergence, await_discovery, command, eventually, vantage
 from live_network import API, network
 from mininet.topo import Topo
 
@@ -73,10 +73,6 @@ def office() -> Iterator[Any]:
         await_convergence()
         assert verdict() == "laptop can reach web with ping."
         yield net
-
-
-def run(*words: str) -> str:
-    return subprocess.check_output([LAUNCHER, *words], text=True)
 
 
 def verdict(traffic: str = "ping", sender: str = "laptop") -> str:
@@ -183,25 +179,27 @@ def test_should_warn_about_rules_that_contradict_the_firewall(net: Any) -> None:
 def test_should_enforce_a_firewall_when_its_command_returns(net: Any) -> None:
     # A long list takes the switches more time than the command needs to exit.
     lines = [f"deny proto=tcp dport={port}" for port in range(1, 900)] + ["deny src=web"]
-    run("app", "settings", "acl", f"rules={json.dumps(lines)}")
+    command("app", "settings", "acl", f"rules={json.dumps(lines)}")
     try:
         # Convergence would be the wrong question here, because the app's next audit also counts as pending work.
         rules = vantage("flows?owner=acl")["flows"]
         assert len(rules) > 2 * len(lines) and {rule["state"] for rule in rules} == {"ADDED"}
         assert " 0 received" in net["laptop"].cmd("ping -c1 -W1 192.168.7.20")
         assert "put 'allow reply' first" in verdict()
-        assert re.search(r"ip_src=192\.168\.7\.20 +drop .* acl +line 900 of the firewall", run("flow", "list", "s2"))
+        assert re.search(
+            r"ip_src=192\.168\.7\.20 +drop .* acl +line 900 of the firewall", command("flow", "list", "s2")
+        )
     finally:
-        run("app", "settings", "acl", "rules=[]")
+        command("app", "settings", "acl", "rules=[]")
 
 
 def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
     def trace(source: str, target: str, traffic: str) -> str:
         return vantage(f"trace?from={source}&to={target}&traffic={traffic}")["verdict"]["sentence"]
 
-    run("app", "start", "router")
+    command("app", "start", "router")
     subnets = 'subnets=["192.168.7.1/24", "192.0.2.1/24 nat"]'
-    run("app", "settings", "router", subnets, 'forwards=["proto=tcp dport=81 to=web:80"]')
+    command("app", "settings", "router", subnets, 'forwards=["proto=tcp dport=81 to=web:80"]')
     try:
         assert " 1 received" in net["isp"].cmd("ping -c1 -W5 192.0.2.1")
         assert " 1 received" in net["web"].cmd("ping -c1 -W5 192.168.7.1")
@@ -211,16 +209,16 @@ def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
         assert "answers only pings" in trace("web", "192.168.7.1", "tcp/22")
 
         rule = "table=4,tcp,ip_src=web,actions=mod_nw_src:192.168.7.100,goto_table:5"
-        run("flow", "add", "s2", rule, "--wait", "ADDED")
+        command("flow", "add", "s2", rule, "--wait", "ADDED")
         sentence = trace("isp", "192.0.2.1", "tcp/81")
-        run("flow", "remove", "s2", rule)
+        command("flow", "remove", "s2", rule)
         assert "NAT may not recognise the reply" in sentence
 
-        run("app", "stop", "router")
+        command("app", "stop", "router")
         assert " 0 received" in net["web"].cmd("ping -c1 -W1 192.168.7.1")
         assert "the app router, which is stopped" in trace("web", "192.168.7.1", "ping")
     finally:
-        run("app", "stop", "router", "--clear")
+        command("app", "stop", "router", "--clear")
 
 
 @pytest.mark.parametrize(
@@ -231,7 +229,7 @@ def test_should_not_promise_what_the_router_does_not_do(net: Any) -> None:
 def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any, there: str, back: str) -> None:
     text = f"table=4,tcp,tcp_dst=8080,actions={there},goto_table:5\n"
     text += f"table=4,tcp,tcp_src=80,actions={back},goto_table:5"
-    run("app", "settings", "acl", 'rules=["allow reply", "deny src=web"]')
+    command("app", "settings", "acl", 'rules=["allow reply", "deny src=web"]')
     vantage("switches/s2/flows/text?wait=ADDED", "POST", {"text": text})
     try:
         assert verdict() == "laptop can reach web with ping."
@@ -239,7 +237,7 @@ def test_should_doubt_that_the_firewall_recognises_a_rewritten_reply(net: Any, t
         assert "the firewall may not recognise the reply" in sentence
     finally:
         vantage("switches/s2/flows/text", "DELETE", {"text": text})
-        run("app", "settings", "acl", "rules=[]")
+        command("app", "settings", "acl", "rules=[]")
 
 
 def test_should_warn_if_a_rule_gets_the_old_address_of_a_host(net: Any) -> None:
@@ -261,17 +259,16 @@ def test_should_warn_if_a_switch_refuses_the_rules_of_the_firewall(net: Any) -> 
     table = "--id=@table create Flow_Table flow_limit=1 overflow_policy=refuse"
     assert not net["s2"].pexec(f"ovs-vsctl -- {table} -- set Bridge s2 flow_tables:0=@table")[2]
     try:
-        command = [LAUNCHER, "app", "settings", "acl", 'rules=["deny dst=web"]']
-        assert "not fully in force" in subprocess.run(command, capture_output=True, text=True, check=True).stderr
+        assert "not fully in force" in command("app", "settings", "acl", 'rules=["deny dst=web"]')
     finally:
         net["s2"].cmd("ovs-vsctl clear Bridge s2 flow_tables")
-        run("app", "settings", "acl", "rules=[]")
+        command("app", "settings", "acl", "rules=[]")
 
 
 def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net: Any) -> None:
     matches = "udp,udp_dst=69", "tcp,tcp_dst=23,tcp_flags=+syn", "sctp6,sctp_dst=9"
     rules = {"text": "".join(f"table=forwarding,{match},actions=drop\n" for match in matches)}
-    run("app", "settings", "acl", 'rules=["allow reply", "deny src=printer"]')
+    command("app", "settings", "acl", 'rules=["allow reply", "deny src=printer"]')
     vantage("switches/s2/flows/text?wait=ADDED", "POST", rules)
     try:
         await_convergence()
@@ -281,7 +278,7 @@ def test_should_cover_fragments_beside_a_stateful_firewall_and_unusual_rules(net
         assert vantage("flows?owner=fragments")["total"] == 3
     finally:
         vantage("switches/s2/flows/text", "DELETE", rules)
-        run("app", "settings", "acl", "rules=[]")
+        command("app", "settings", "acl", "rules=[]")
 
 
 @pytest.mark.parametrize(
@@ -298,9 +295,9 @@ def test_should_give_the_switch_valid_fragment_rules_for_a_rewritten_port(net: A
 
 
 def test_should_name_an_intent_that_has_failed(net: Any) -> None:
-    def run_all(*commands: str) -> None:
-        for command in commands:
-            run(*command.split())
+    def run_all(*lines: str) -> None:
+        for line in lines:
+            command(*line.split())
         await_convergence()
 
     run_all("app start intents", "intent add big --hosts laptop,web --bandwidth 20000", "app stop forwarding --clear")
