@@ -10,6 +10,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -32,6 +33,11 @@ public final class SimulatedExecutor extends ScheduledThreadPoolExecutor {
 
   public SimulatedExecutor(int threads, ThreadFactory factory) {
     super(threads, factory);
+  }
+
+  /** Creates an executor whose handler applies only outside a simulation. */
+  public SimulatedExecutor(int threads, ThreadFactory factory, RejectedExecutionHandler handler) {
+    super(threads, factory, handler);
   }
 
   private void add(Runnable task) {
