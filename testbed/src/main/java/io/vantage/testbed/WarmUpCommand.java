@@ -110,7 +110,8 @@ final class WarmUpCommand implements Callable<Integer> {
 
   private static void run(String command) {
     PrintWriter nowhere = new PrintWriter(PrintWriter.nullWriter());
-    if (Main.commandLine().setOut(nowhere).execute(command.split(" ")) != ExitCode.OK) {
+    String[] words = command.split(" ");
+    if (Main.commandLine(words).setOut(nowhere).execute(words) != ExitCode.OK) {
       throw new IllegalStateException("'vantage " + command + "' failed");
     }
   }

@@ -61,6 +61,10 @@ public final class Main implements Runnable {
       System.out.println(String.join("\n", new Version().getVersion()));
       return;
     }
+    // Picocli would search all jars for Groovy, and load the classes for dates and databases.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty(
+        "picocli.converters.excludes", "java\\.sql\\..*,java\\.time\\.(?!Duration).*");
     System.exit(commandLine(args).execute(args));
   }
 
@@ -69,7 +73,7 @@ public final class Main implements Runnable {
     return Stream.of(words)
         .findFirst()
         .flatMap(CommandCatalog::find)
-        .map(command -> with(List.of(command)))
+        .map(command -> with(List.of(withOnlyNamedSubcommand(command, words))))
         .orElseGet(Main::commandLine);
   }
 
@@ -82,7 +86,22 @@ public final class Main implements Runnable {
                 List.of(CompletionCommand.class, CommandLine.HelpCommand.class))));
   }
 
-  private static CommandLine with(List<Class<?>> commands) {
+  /**
+   * Leaves out the other subcommands if the second word names one with a class of its own, such as
+   * {@code replica run}, because picocli would build the parsers of all of them.
+   */
+  private static Object withOnlyNamedSubcommand(Class<?> command, String[] words) {
+    Command group = command.getAnnotation(Command.class);
+    for (Class<?> subcommand : group.subcommands()) {
+      String name = subcommand.getAnnotation(Command.class).name();
+      if (words.length > 1 && words[0].equals(group.name()) && words[1].equals(name)) {
+        return new CommandLine(CommandSpec.create().name(group.name())).addSubcommand(subcommand);
+      }
+    }
+    return command;
+  }
+
+  private static CommandLine with(List<?> commands) {
     CommandLine line = new CommandLine(new Main());
     commands.forEach(line::addSubcommand);
     line.getSubcommands().values().forEach(Main::addHelp);

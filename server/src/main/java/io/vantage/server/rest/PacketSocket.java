@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import com.google.common.base.Ascii;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableMap;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.ServiceUnavailableResponse;
@@ -53,6 +54,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.eclipse.jetty.websocket.api.Callback;
 import org.eclipse.jetty.websocket.api.Session;
 import org.eclipse.jetty.websocket.api.StatusCode;
@@ -168,8 +170,9 @@ final class PacketSocket implements Subscriber.Outlet {
 
   private static <T> BiConsumer<PacketSocket, JsonNode> handler(
       Class<T> type, BiConsumer<PacketSocket, T> code) {
-    Function<JsonNode, T> reader = Json.requestReader(type);
-    return (socket, json) -> code.accept(socket, reader.apply(json));
+    // Most replicas never serve a remote app, so they need not build these schemas at their start.
+    Supplier<Function<JsonNode, T>> reader = Suppliers.memoize(() -> Json.requestReader(type));
+    return (socket, json) -> code.accept(socket, reader.get().apply(json));
   }
 
   // ---- from the app
