@@ -61,7 +61,7 @@ def test_should_leave_real_replicas_that_lack_cpu_time(tmp_path: Path) -> None:
     assert not [*Path("/sys/fs/cgroup").glob("**/vantage-experiment-*")]
 
 
-@pytest.mark.alone
+@pytest.mark.release
 def test_should_run_a_python_strategy_live(tmp_path: Path) -> None:
     (tmp_path / "mine.py").write_text(
         "def decide(cluster):\n    cluster.move_leader('p1', 'r2')\n    cluster.move_switch(1, 'p2')\n"

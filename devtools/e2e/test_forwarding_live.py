@@ -215,7 +215,7 @@ class DifferentialTest(LiveTest):
     def test_should_match_learning_switches_in_more_networks(self) -> None:
         self.compare(SEEDS[1:], 3)
 
-    @pytest.mark.slow
+    @pytest.mark.release
     @pytest.mark.cluster(replicas=1)
     def test_should_match_learning_switches_with_one_replica(self) -> None:
         self.compare(SEEDS, 1)

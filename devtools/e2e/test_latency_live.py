@@ -13,7 +13,7 @@ from test_router_live import SECONDS, Client
 # isort: split
 from mininet.topo import Topo
 
-pytestmark = [pytest.mark.alone, pytest.mark.cluster(replicas=3)]
+pytestmark = [pytest.mark.release, pytest.mark.cluster(replicas=3)]
 
 DELAYS_MS = {(1, 2): 5, (2, 3): 25, (1, 3): 150, (1, 4): 0}
 

@@ -15,6 +15,17 @@ from shared_cluster import DEFAULT_APPS
 NEEDS_OWN_CLUSTER = re.compile(r"vantage (cluster|backup|token create|replica (?!list)|partition add)|from=p1:1")
 """Matches commands that change the cluster itself, or that show what has happened since its start."""
 
+CHECKED_BY_A_LIVE_TEST = {
+    "apps/learning-switch": "test_topologies_live.py",
+    "apps/proxy-arp": "test_addresses_live.py",
+    "apps/router": "test_router_live.py",
+    "guides/java-apps": "test_java_apps_live.py",
+    "guides/ports-and-queues": "test_switches_live.py",
+    "guides/ryu-apps": "test_ryu_live.py",
+    "operations/monitoring": "test_monitoring_live.py",
+}
+"""Slow pages that run only with --release, because CI runs the named test of the same feature."""
+
 
 @pytest.fixture
 def empty_machine() -> Iterator[None]:
@@ -34,10 +45,12 @@ def shared_cluster_for(page: Path) -> list[pytest.MarkDecorator]:
 
 
 def with_markers(page: Path) -> object:
-    """Puts a page with experiments into the tier --release, because each takes minutes of both cores."""
+    """Chooses the tier of a page. An experiment takes minutes of both cores, so it runs only with --release."""
+    name = f"{page.parent.name}/{page.stem}"
     has_experiments = any(command.text.startswith("vantage experiment") for command in run_pages.commands(page))
-    markers = [pytest.mark.release] if has_experiments else [pytest.mark.slow, *shared_cluster_for(page)]
-    return pytest.param(page, marks=markers, id=f"{page.parent.name}/{page.stem}")
+    if has_experiments or name in CHECKED_BY_A_LIVE_TEST:
+        return pytest.param(page, marks=pytest.mark.release, id=name)
+    return pytest.param(page, marks=[pytest.mark.slow, *shared_cluster_for(page)], id=name)
 
 
 @pytest.mark.usefixtures("empty_machine")

@@ -12,6 +12,7 @@ EXAMPLES = Path(__file__).parents[1] / "examples"
 APPS = sorted(file.name for file in EXAMPLES.glob("*.py") if "app.run()" in file.read_text())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("behaviour", behaviours.ALL)
 def test_should_behave_in_the_kit(behaviour):
     with Network("ring,3", built_in=["forwarding", "intents"]) as net:

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlowLearningTest {
   private static final int SWITCHES = 7;
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"forwarding", "reactive"})
   void shouldDeliverAFrameWhoseShortestPathLeadsBack(String app) {

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,7 @@ class SpoofedAddressesTest {
     return Stream.of(new Reactive(), new LearningSwitch()).map(app -> Named.of(app.name(), app));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("apps")
   void shouldServeOtherPortsAndEarlierHostsWhileAPortExceedsItsRateLimit(App app) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The paths of unicast frames, and which switches get rules for which hosts. */
@@ -101,6 +102,7 @@ class DestinationsTest {
     assertThat(sharesOfFlows(hosts.get(0), hosts.get(1))).containsExactly(40L, 0L);
   }
 
+  @Tag("slow")
   @Test
   void shouldReturnToTheShortestPathWithoutABrokenStateInBetween() {
     List<FakeHost> hosts = announce(fabric, fabric.ring(9));
@@ -174,6 +176,7 @@ class DestinationsTest {
     assertThat(destinationsOn(2)).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void shouldGiveALargeNetworkOnlyTheRulesThatItNeeds() {
     fabric.configure(app, new Forwarding.Settings(true, "hops", 10, true));

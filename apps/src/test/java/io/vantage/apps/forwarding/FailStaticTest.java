@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -101,6 +102,12 @@ class FailStaticTest {
     return IntStream.range(0, 30).map(i -> 2 * i);
   }
 
+  @Test
+  void shouldNotLoopIfTheControllerDiesHalfwayThroughARepair() {
+    shouldNotLoopIfTheControllerDiesAfterALinkFailsAndTheLinkReturns(/* changes= */ 15);
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("changes")
   void shouldNotLoopIfTheControllerDiesAfterALinkFailsAndTheLinkReturns(int changes) {
@@ -115,6 +122,7 @@ class FailStaticTest {
     assertNoLoop(hosts);
   }
 
+  @Tag("slow")
   @Test
   void shouldOpenNoLinkUntilTheOldOneIsConfirmedAsClosed() {
     List<FakeHost> hosts = announce(fabric, fabric.ring(5));

@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -184,6 +185,7 @@ class ProtectionTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("networksAndSeeds")
   void shouldNotLoopIfTheControllerDiesDuringAChange(String cables, int seed) {
@@ -283,6 +285,7 @@ class ProtectionTest {
     assertThat(hosts.get(1).count("eth_type=0x88b5")).isEqualTo(5);
   }
 
+  @Tag("slow")
   @Test
   void shouldProtectAGridOfAHundredSwitches() {
     for (int number = 1; number <= 100; number++) {

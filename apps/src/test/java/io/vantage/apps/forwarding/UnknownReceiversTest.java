@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,6 +95,12 @@ class UnknownReceiversTest {
     fabric.advance(Duration.ofMillis(1));
   }
 
+  @Test
+  void shouldDeliverOnceInOneRandomMesh() {
+    shouldDeliverOnceIfOnlySomeSwitchesHaveLearnedTheReceiver(/* seed= */ 40);
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldDeliverOnceIfOnlySomeSwitchesHaveLearnedTheReceiver(int seed) {
@@ -105,6 +112,12 @@ class UnknownReceiversTest {
     assertThat(hosts.get(0).heard("hello")).isEqualTo(7);
   }
 
+  @Test
+  void shouldNotLoopInOneRandomMesh() {
+    shouldNotLoopIfOnlySomeSwitchesHaveForgottenTheReceiver(/* seed= */ 40);
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldNotLoopIfOnlySomeSwitchesHaveForgottenTheReceiver(int seed) {

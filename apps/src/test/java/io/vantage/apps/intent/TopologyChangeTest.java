@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TopologyChangeTest {
@@ -105,6 +106,7 @@ class TopologyChangeTest {
     assertThat(affects(pointToPoint(1, 4), older, builder.cut(aside).build())).isTrue();
   }
 
+  @Tag("slow")
   @RepeatedTest(20)
   void shouldLeaveAloneWhatStillWorksAndFindWhatDoesNot(RepetitionInfo repetition) {
     Random random = new Random(repetition.getCurrentRepetition());

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class CompactionTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void shouldBringALaggingAndAnEmptyReplicaUpToDateByALargeSnapshot() throws IOException {
     try (LocalCluster cluster = cluster().start()) {
@@ -190,6 +192,7 @@ class CompactionTest {
   }
 
   /** Its link carries more than the load, but a snapshot takes longer than the log to grow. */
+  @Tag("slow")
   @Test
   void shouldNotDropWhatADistantFollowerStillNeeds() {
     LocalCluster distant =

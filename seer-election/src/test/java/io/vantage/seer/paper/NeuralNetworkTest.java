@@ -7,6 +7,7 @@ import io.vantage.seer.paper.Predictor.Sample;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class NeuralNetworkTest {
     assertThat(Data.error(network, fresh)).isLessThan(0.05);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"2, 20", "4, 20", "2, 50", "3, 50", "2, 100"})
   void shouldLearnInEveryShapeOfTheGrid(int hiddenLayers, int units) {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the script with only a few programs in the path. */
 class DoctorTest {
-  private static final Path SCRIPT = Path.of("../server/src/main/resources/io/vantage/server/doctor.sh");
+  private static final Path SCRIPT =
+      Path.of("../server/src/main/resources/io/vantage/server/doctor.sh");
   private static final List<String> TOOLS =
       List.of("awk", "bash", "grep", "head", "id", "nproc", "sed", "timeout");
 

@@ -21,6 +21,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets the idle timeout expire during a response that is larger than the buffers of a socket. */
@@ -75,6 +76,7 @@ class DirectConnectorTest {
     assertThat(firstBytes + ByteStreams.exhaust(client.getInputStream())).isGreaterThan(BODY_BYTES);
   }
 
+  @Tag("slow")
   @Test
   void shouldDisconnectAClientThatDoesNotRead() throws IOException {
     connection.setIdleTimeout(IDLE_MILLIS);

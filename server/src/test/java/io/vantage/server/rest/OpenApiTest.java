@@ -39,6 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the OpenAPI document is valid and that responses match it. */
@@ -343,6 +344,7 @@ class OpenApiTest {
     assertThat(examples).isGreaterThan(5);
   }
 
+  @Tag("slow")
   @Test
   void shouldAnswerAsTheDocumentAndTheClientExpect() throws IOException {
     List<Method> operations = apiMethods().toList();

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WaitLimitTest {
@@ -30,6 +31,7 @@ class WaitLimitTest {
   }
 
   /** The trace does not say that it waits, so only the limit for all reads can stop it. */
+  @Tag("slow")
   @Test
   void shouldStayHealthyWhileMoreTracesHangThanThereAreThreads() {
     api.silent.set(true);

@@ -15,6 +15,7 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EmulatedNetworkTest {
@@ -63,6 +64,7 @@ class EmulatedNetworkTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void shouldRunAThousandSwitchesOnTwoThreads() throws Exception {
     // They wait for each other: none may ask whether the controller is still there.

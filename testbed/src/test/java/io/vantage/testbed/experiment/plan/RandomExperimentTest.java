@@ -9,10 +9,12 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RandomExperimentTest {
+  @Tag("slow")
   @Test
   void shouldWriteValidFilesWithEveryKindOfDisturbance(@TempDir Path directory) throws IOException {
     Set<Injection.Kind> kinds = EnumSet.noneOf(Injection.Kind.class);
