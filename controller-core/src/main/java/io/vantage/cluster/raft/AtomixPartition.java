@@ -221,6 +221,7 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
     return stopped()
         .map(cause -> "it has stopped here: " + cause.getMessage())
         .or(() -> replica.hasDiverged() ? Optional.of(DIVERGED) : Optional.empty())
+        .or(replica.rejoin::fault)
         .or(replica.recovery::fault)
         .or(() -> replica.heartbeats.hangs() ? Optional.of(HUNG) : Optional.empty());
   }

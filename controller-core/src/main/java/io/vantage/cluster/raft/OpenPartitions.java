@@ -65,17 +65,16 @@ final class OpenPartitions {
     this.configuredCount = configuredCount;
     this.storedCount = storedCount;
     this.opener = opener;
-    storedCount.ifPresent(this::initializeCount);
+    storedCount.ifPresent(this::warnIfSettingDiffers);
   }
 
   /** Opens the files of the partitions that this replica starts with. */
   synchronized void open() {
-    shared.requireAllPartitions(storedCount);
+    shared.checkHistory(storedCount);
     shared.settings().partitions().forEach(id -> all.put(id, opener.apply(id)));
   }
 
-  private void initializeCount(PartitionCount count) {
-    peers.initialPartitions = PartitionCount.of(count.initial()).ids();
+  private void warnIfSettingDiffers(PartitionCount count) {
     if (configuredCount != count.current()) {
       LOG.warn(
           "the setting \"partitions\" is {}, but the cluster has {} data partitions, so the"
@@ -174,7 +173,7 @@ final class OpenPartitions {
     ReplicaDirectory.store(count, shared.settings().directory());
     missing.forEach(id -> shared.messaging().openPartition(id, () -> add(id)));
     if (storedCount.isEmpty()) {
-      initializeCount(count);
+      warnIfSettingDiffers(count);
     }
     storedCount = Optional.of(count);
     countListeners.forEach(listener -> listener.accept(count));

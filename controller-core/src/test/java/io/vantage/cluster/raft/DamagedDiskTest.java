@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import com.google.common.collect.Maps;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static io.vantage.cluster.contract.TestCluster.id;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -161,6 +163,117 @@ class DamagedDiskTest {
     cluster.launch(id(3));
 
     assertThatNobodyLeads();
+  }
+
+  /** Deletes the files of a replica whose relative paths match. */
+  private void delete(int replica, String pattern) {
+    Disk disk = Simulation.current().orElseThrow().disk();
+    Path data = directory.resolve("r" + replica);
+    disk.restore(
+        data,
+        Maps.filterKeys(disk.contents(data), file -> !data.relativize(file).toString().matches(pattern)));
+  }
+
+  static Stream<String> deletions() {
+    return Stream.of(
+        "p1/.*",
+        "system/.*",
+        "p1/.*|partitions",
+        "system/.*|partitions",
+        "(p1|system)/.*",
+        "p1/(?!vote).*",
+        "p1/(?!vote|extent).*");
+  }
+
+  @ParameterizedTest
+  @MethodSource("deletions")
+  void shouldNotFoundAPartitionAgainThatMostReplicasHaveLost(String deleted) {
+    start(3);
+    commit("first");
+    cluster.agreed(P1);
+    stopAll();
+    delete(1, deleted);
+    delete(2, deleted);
+
+    for (int replica = 1; replica <= 3; replica++) {
+      cluster.launch(id(replica));
+      sleepUninterruptibly(Duration.ofSeconds(10));
+      assertThat(cluster.running()).noneMatch(id -> cluster.at(id).isOperational());
+    }
+    assertThat(cluster.at(id(1)).partitions().values())
+        .anyMatch(log -> log.fault().orElse("").contains("If the majority is lost"));
+
+    stopAll();
+    copyToOthers(id(3));
+    cluster.ids().forEach(cluster::launch);
+    commit("latest");
+    assertThat(cluster.agreed(P1)).containsExactly("first", "latest");
+  }
+
+  @ParameterizedTest
+  @MethodSource("deletions")
+  void shouldRepairAPartitionThatOneReplicaHasLost(String deleted) {
+    start(3);
+    commit("first");
+    stopAll();
+    delete(1, deleted);
+
+    cluster.start();
+
+    assertThat(cluster.agreed(P1)).containsExactly("first");
+  }
+
+  @ParameterizedTest
+  @MethodSource("deletions")
+  void shouldRefuseToStartAloneWithoutAPartition(String deleted) {
+    start(1);
+    commit("first");
+    stopAll();
+    delete(1, deleted);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> cluster.launch(id(1))).hasMessageContainingAll("r1/", "a backup");
+    }
+  }
+
+  @Test
+  void shouldNotFoundAClusterWithAReplicaThatHasLostOnlyItsSystemPartition() {
+    start(3);
+    commit("first");
+    stopAll();
+    delete(1, "system/.*");
+    delete(2, ".*");
+
+    cluster.launch(id(1));
+    cluster.launch(id(2));
+
+    assertThatNobodyLeads();
+  }
+
+  @Test
+  void shouldNameALogFileOfAnotherReplica() throws IOException {
+    start(1);
+    commit("of another cluster");
+    stopAll();
+    byte[] foreign = Files.readAllBytes(log(1));
+    delete(1, ".*");
+    cluster.launch(id(1)).join();
+    commit("first");
+    stopAll();
+    Files.write(log(1), foreign);
+
+    assertThatThrownBy(() -> cluster.launch(id(1)))
+        .hasMessageContaining(log(1) + " belongs to another replica");
+  }
+
+  @Test
+  void shouldNameTheLogFileOfAnotherPartition() throws IOException {
+    start(1);
+    stopAll();
+    Path misplaced = Files.move(log(1), directory.resolve("r1/system/p1-1.log"));
+
+    assertThatThrownBy(() -> cluster.launch(id(1)))
+        .hasMessageContaining(misplaced + " belongs to another partition");
   }
 
   @ParameterizedTest

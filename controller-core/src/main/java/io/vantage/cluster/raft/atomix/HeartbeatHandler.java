@@ -48,6 +48,7 @@ public final class HeartbeatHandler {
         replica.logOnDisk,
         replica.rejoin.committedOnDiskOf(receiver),
         admitted,
+        replica.messaging.peers.hasHistory,
         replica.voters.current().asVersion(),
         replica.voters.standingTowards(receiver));
   }

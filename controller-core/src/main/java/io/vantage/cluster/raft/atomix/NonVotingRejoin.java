@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft.atomix;
 
+import io.vantage.concurrent.Async;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
@@ -29,8 +30,9 @@ import org.slf4j.LoggerFactory;
  *   <li>Its disk is not empty, and no other replica knows of entries that are missing from that
  *       disk. The replica may then vote. Heartbeats keep telling what each disk holds, so that a
  *       disk that was rolled back is noticed.
- *   <li>No replica has any log entries, so the cluster is new. The replica may then vote. After a
- *       timeout, responses from a majority are enough for this.
+ *   <li>No replica has ever had a leader in any partition, so the cluster is new. After a timeout,
+ *       responses from a majority are enough for this. The system partition decides that once, and
+ *       gives all partitions their votes. So a folder that is deleted later is never new.
  *   <li>Otherwise its disk was lost, damaged, copied or rolled back. The replica waits until so
  *       many others have responded that every earlier majority includes one of them. From their
  *       responses it learns the latest term. It does not follow a leader of an earlier term. It may
@@ -73,6 +75,8 @@ public final class NonVotingRejoin {
   public volatile boolean founded;
 
   private long firstResponseNanos;
+  private boolean isFounding;
+  private volatile boolean lacksIntactMajority;
   private volatile boolean knowsTerm;
   private boolean diskLost;
   private boolean warned;
@@ -86,6 +90,11 @@ public final class NonVotingRejoin {
     this.diskLost = !guard.hasRecord();
     if (!diskLost) {
       peers.tenure.restore(guard.tenure());
+    }
+    if (replica.partition.isSystem()) {
+      var unused = done.thenRun(() -> peers.systemAdmitted.complete(null));
+    } else {
+      peers.dataPartitions.add(this);
     }
     if (peers.addresses().size() == 1) {
       allowVotingIfAlone();
@@ -117,6 +126,15 @@ public final class NonVotingRejoin {
     return diskLost;
   }
 
+  /** Returns why this replica cannot get its lost data back, if that is so. Thread-safe. */
+  public Optional<String> fault() {
+    return lacksIntactMajority && needsStatuses()
+        ? Optional.of(
+            "its data is missing or damaged here, and on too many other replicas to be repaired."
+                + " See \"If the majority is lost\" in docs/operations/backup.md")
+        : Optional.empty();
+  }
+
   /** Lets the only voter start by itself. Thread-safe. */
   public void begin() {
     if (isAlone()) {
@@ -135,7 +153,10 @@ public final class NonVotingRejoin {
    * is still written, so that the disk does not look empty after other replicas have joined.
    */
   private void allowVotingIfAlone() {
-    if (isAlone() && !done.isDone() && !replica.isClosed()) {
+    // Without its system partition, a replica knows the members only from settings that may be old.
+    boolean hasLostMembers =
+        replica.partition.isSystem() && diskLost && voters.current().version() == 0 && peers.hasHistory;
+    if (isAlone() && !hasLostMembers && !done.isDone() && !replica.isClosed()) {
       founded = replica.lastIndexOnDisk() == 0;
       allowVoting(replica.getTerm());
     }
@@ -165,7 +186,7 @@ public final class NonVotingRejoin {
 
   /** Reads the status of a replica that has the same voter list, and has heard this process. */
   void onStatus(ReplicaId other, PartitionStatus status) {
-    if (!needsStatuses() || isAlone() || peers.tenure.hasEnded()) {
+    if (!needsStatuses() || isFounding || isAlone() || peers.tenure.hasEnded()) {
       return;
     }
     if (statuses.isEmpty()) {
@@ -178,27 +199,20 @@ public final class NonVotingRejoin {
       guard.forget();
     }
     if (!diskLost) {
-      if (haveResponded(settings.timing().peer())) {
+      // A crash may have interrupted the founding. A leader here would then prevent its repetition.
+      boolean mayBeEarly =
+          !replica.partition.isSystem() && !peers.hasHistory && !peers.systemAdmitted.isDone();
+      if (!mayBeEarly && haveResponded(settings.timing().peer())) {
         done.complete(null);
       }
       return;
     }
     boolean isVoter = voters.ids().contains(settings.local());
     boolean isNew =
-        isVoter
-            && !voters.current().hasChanged()
-            && !voters.hasClusterId()
-            && replica.lastIndexOnDisk() == 0
-            && statuses.values().stream().allMatch(each -> each.log().lastIndex() == 0);
-    // The only replica with data may respond last, so wait before treating the cluster as new. For
-    // an added partition, all voters must respond, because some of them may never have had it.
-    boolean canDecide =
-        replica.partition.isSystem()
-            || peers.initialPartitions.contains(replica.partition)
-            || statusesOfVoters().count() == voters.others().size();
-    if (isNew && canDecide && haveResponded(settings.timing().election().multipliedBy(3))) {
-      founded = true;
-      allowVoting(0);
+        isVoter && !peers.hasHistory && statuses.values().stream().noneMatch(PartitionStatus::hasHistory);
+    // The only replica with data may respond last, so wait before treating the cluster as new.
+    if (isNew && replica.partition.isSystem() && haveResponded(lateResponseTimeout())) {
+      foundCluster();
       return;
     }
     if (guard.copiedFrom().isPresent() && haveAllVotersOurLog()) {
@@ -212,6 +226,9 @@ public final class NonVotingRejoin {
     boolean votersHaveChanged = peers.system().hasChanged() || voters.current().hasChanged();
     int requiredResponses = votersHaveChanged ? members / 2 + 1 : (members + 1) / 2;
     int needed = Math.min(voters.others().size(), requiredResponses);
+    long unadmitted = statusesOfVoters().count() - admitted;
+    lacksIntactMajority =
+        !isNew && hasWaited(lateResponseTimeout()) && voters.others().size() - unadmitted < needed;
     if (!isNew && !warned) {
       warned = true;
       LOG.info(
@@ -240,6 +257,34 @@ public final class NonVotingRejoin {
     }
   }
 
+  private Duration lateResponseTimeout() {
+    return settings.timing().election().multipliedBy(3);
+  }
+
+  /** The system partition gets its vote last, so that a crash before that repeats the founding. */
+  private void foundCluster() {
+    isFounding = true;
+    founded = true;
+    var unused =
+        Async.allOf(peers.dataPartitions.stream().map(NonVotingRejoin::beginRecord).toList())
+            .thenRunAsync(() -> allowVoting(0), replica.getThreadContext());
+  }
+
+  /** Records that this replica has never voted in this data partition. Thread-safe. */
+  private CompletableFuture<Void> beginRecord() {
+    return CompletableFuture.runAsync(
+        () -> {
+          if (diskLost) {
+            guard.renounce(0, peers.tenure.bind());
+            diskLost = false;
+          }
+          founded = true;
+          var unused =
+              peers.systemAdmitted.thenRunAsync(() -> done.complete(null), replica.getThreadContext());
+        },
+        replica.getThreadContext());
+  }
+
   /**
    * This is the case after an operator has copied the only surviving disk to all replicas. Nobody
    * could then lose anything through our vote.
@@ -256,11 +301,14 @@ public final class NonVotingRejoin {
 
   /** Returns whether all other voters have responded. After the timeout, a majority is enough. */
   private boolean haveResponded(Duration timeout) {
-    boolean hasTimedOut = System.nanoTime() - firstResponseNanos > timeout.toNanos();
     long responses = statusesOfVoters().count();
     int ownVote = voters.ids().contains(settings.local()) ? 1 : 0;
     return responses == voters.others().size()
-        || (hasTimedOut && ownVote + responses > voters.ids().size() / 2);
+        || (hasWaited(timeout) && ownVote + responses > voters.ids().size() / 2);
+  }
+
+  private boolean hasWaited(Duration timeout) {
+    return System.nanoTime() - firstResponseNanos > timeout.toNanos();
   }
 
   private Stream<PartitionStatus> statusesOfVoters() {

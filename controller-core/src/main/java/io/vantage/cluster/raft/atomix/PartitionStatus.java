@@ -8,6 +8,7 @@ package io.vantage.cluster.raft.atomix;
  * @param receiverCommitted the last committed index that the sender knows to have been on the
  *     receiver's disk, which reveals a disk that was rolled back
  * @param admitted whether the sender may vote, see {@link NonVotingRejoin}
+ * @param hasHistory whether the sender's disk shows that some partition has had a leader
  * @param voters the version of the sender's {@link VoterList}
  */
 public record PartitionStatus(
@@ -16,6 +17,7 @@ public record PartitionStatus(
     Log log,
     long receiverCommitted,
     boolean admitted,
+    boolean hasHistory,
     VoterList.Version voters,
     Voters.Standing standing) {
 

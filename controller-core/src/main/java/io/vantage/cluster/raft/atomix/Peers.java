@@ -48,10 +48,14 @@ public final class Peers {
   private volatile Optional<Replica> joiningReplica = Optional.empty();
   private volatile List<Replica> members;
 
-  /**
-   * The data partitions that the cluster was created with. The list is empty until they are known.
-   */
-  public volatile List<PartitionId> initialPartitions = List.of();
+  /** Whether this disk shows that the cluster has had a leader, so that it is not new. */
+  volatile boolean hasHistory;
+
+  /** The open data partitions, which get their votes when the cluster is founded. */
+  final List<NonVotingRejoin> dataPartitions = new CopyOnWriteArrayList<>();
+
+  /** Completes when this replica may vote in the system partition. */
+  final CompletableFuture<Void> systemAdmitted = new CompletableFuture<>();
 
   Peers(ClusterSettings settings) {
     this.settings = settings;
@@ -169,6 +173,9 @@ public final class Peers {
   /** Records the new voter list of a partition. Runs on the Raft thread of that partition. */
   void update(PartitionId partition, VoterList voterList) {
     voterLists.put(partition, voterList);
+    if (voterList.version() > 0) {
+      hasHistory = true;
+    }
     if (partition.isSystem()) {
       tenure.observe(voterList.membership().tenureOf(settings.local()));
       ClusterMembership configured = ClusterMembership.of(settings.members());

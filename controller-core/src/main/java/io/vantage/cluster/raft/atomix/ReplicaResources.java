@@ -42,6 +42,7 @@ public record ReplicaResources(
 
   /** Records that this replica has never voted in a partition, so that it may vote at once. */
   public void markUnused(PartitionId partition) {
+    prepareFiles(partition);
     try (VoteGuard votes = votes(partition)) {
       if (!votes.hasRecord()) {
         votes.renounce(0, messaging.peers.tenure.bind());
@@ -49,25 +50,36 @@ public record ReplicaResources(
     }
   }
 
+  private boolean hasVoteRecord(PartitionId partition) {
+    if (!Files.isDirectory(directory(partition))) {
+      return false;
+    }
+    try (VoteGuard votes = votes(partition)) {
+      return votes.hasRecord();
+    }
+  }
+
   /**
-   * Checks that no partition's directory has disappeared. Call this before any partition is opened.
-   * Without the check, a single replica would silently recreate the partition empty.
+   * Finds out from all files whether this disk has been used. Call this before any partition is
+   * opened, because that creates a missing one empty.
    *
    * @param storedCount the number of partitions, unless the disk is new or has lost that file too
    * @throws DamagedDataException if a partition is missing and there is no other replica to copy it
    *     from
    */
-  public void requireAllPartitions(Optional<PartitionCount> storedCount) {
+  public void checkHistory(Optional<PartitionCount> storedCount) {
     Optional<VoterList> list =
         settings.partitions().stream().flatMap(id -> storedList(id).stream()).findFirst();
+    // The count is stored only after the system partition has got its vote.
+    messaging.peers.hasHistory =
+        list.isPresent() || (storedCount.isPresent() && !hasVoteRecord(PartitionId.SYSTEM));
     Optional<PartitionCount> count = storedCount.or(() -> list.map(VoterList::partitions));
     List<ReplicaId> voters = list.map(VoterList::voters).orElse(settings.ids());
     if (count.isEmpty() || !voters.equals(List.of(settings.local()))) {
       return;
     }
     for (PartitionId partition : Iterables.concat(List.of(PartitionId.SYSTEM), count.get().ids())) {
-      String[] files = directory(partition).toFile().list();
-      if (files == null || files.length == 0) {
+      if (storedList(partition).isEmpty() && !hasVoteRecord(partition)) {
         throw new DamagedDataException(directory(partition) + " is missing or empty");
       }
     }
@@ -79,11 +91,7 @@ public record ReplicaResources(
    * @throws DamagedDataException if entries are lost, and there is no other replica that has them
    */
   RaftStorage open(PartitionId partition) {
-    try {
-      prepareFiles(partition, Files.createDirectories(directory(partition)));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot use " + directory(partition) + ": " + e, e);
-    }
+    prepareFiles(partition);
     return RaftStorage.builder()
         .withPrefix(partition.name())
         .withDirectory(directory(partition).toFile())
@@ -98,11 +106,19 @@ public record ReplicaResources(
         .build();
   }
 
+  private void prepareFiles(PartitionId partition) {
+    try {
+      prepareFiles(partition, Files.createDirectories(directory(partition)));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use " + directory(partition) + ": " + e, e);
+    }
+  }
+
   private void prepareFiles(PartitionId partition, Path directory) throws IOException {
-    Optional<List<ReplicaId>> voters = storedList(partition).map(VoterList::voters);
     LogFiles log = new LogFiles(directory, partition.name());
-    Optional<String> damage = log.damage(voters.isPresent());
-    if (voters.equals(Optional.of(List.of(settings.local())))) {
+    Optional<VoterList> list = storedList(partition);
+    Optional<String> damage = log.damage(list.isPresent() || hasVoteRecord(partition));
+    if (list.orElse(messaging.peers.system()).voters().equals(List.of(settings.local()))) {
       Optional<String> loss = damage.isPresent() ? damage : lostState(log, directory);
       if (loss.isPresent()) {
         throw new DamagedDataException(loss.get());

@@ -15,7 +15,7 @@ import java.util.zip.CRC32;
  * be a write that a power failure has torn, and that nobody has acknowledged. Sizes are in bytes:
  *
  * <pre>{@code
- * header   version 4 | ID 8 | first index 8 | size 4 | ... | flush mark 8 | CRC-32 4 | ...
+ * header   version 4 | ID 8 | first index 8 | size 4 | ... | flush mark 8 | CRC-32 4 | log ID 8
  * entries  length 4 | CRC-32 4 | content
  * }</pre>
  */
@@ -26,6 +26,7 @@ final class LogFile {
   private static final int SIZE_OFFSET = 20;
   private static final int MARK_OFFSET = 40;
   private static final int CHECKSUM_OFFSET = MARK_OFFSET + Long.BYTES;
+  private static final int LOG_ID_OFFSET = CHECKSUM_OFFSET + Integer.BYTES;
 
   final Path path;
   private final ByteBuffer content;
@@ -59,8 +60,9 @@ final class LogFile {
     return (int) checksum.getValue();
   }
 
-  /** Sets the flush mark in the mapped memory of a file. */
-  static void mark(ByteBuffer file, long flushedIndex) {
+  /** Sets the flush mark and the {@linkplain LogExtent#logId log's ID} in a file's mapped memory. */
+  static void mark(ByteBuffer file, long logId, long flushedIndex) {
+    file.putLong(LOG_ID_OFFSET, logId);
     file.putLong(MARK_OFFSET, flushedIndex);
     file.putInt(CHECKSUM_OFFSET, checksum(file.slice(0, CHECKSUM_OFFSET)));
   }
@@ -68,6 +70,10 @@ final class LogFile {
   /** A new file gets its mark with its first flush. The files of early builds have none. */
   static boolean hasMark(ByteBuffer file) {
     return file.getLong(MARK_OFFSET) != 0 || file.getInt(CHECKSUM_OFFSET) != 0;
+  }
+
+  long logId() {
+    return content.getLong(LOG_ID_OFFSET);
   }
 
   long firstIndex() {

@@ -27,14 +27,21 @@ public final class LogFiles {
   /** Those that have entries. */
   private final List<LogFile> used;
 
-  /** Reads the files of the log with this name, and changes nothing. */
+  /**
+   * Reads the files of the log with this name, and changes nothing.
+   *
+   * @throws DamagedDataException if the directory is that of another partition
+   */
   public LogFiles(Path directory, String log) throws IOException {
     this.directory = directory;
     extent = LogExtent.read(directory);
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.sorted().toList()) {
-        if (file.getFileName().toString().matches(log + "-\\d+\\.log")) {
+        String name = file.getFileName().toString();
+        if (name.matches(log + "-\\d+\\.log")) {
           all.add(new LogFile(file));
+        } else if (name.matches("(system|p\\d+)-\\d+\\.log")) {
+          throw new DamagedDataException(file + " belongs to another partition");
         }
       }
     }
@@ -52,6 +59,11 @@ public final class LogFiles {
     if (broken.isPresent()) {
       return Optional.of(broken.get().path + " is damaged");
     }
+    for (LogFile file : used) {
+      if (file.logId() != 0 && storedId() != 0 && file.logId() != storedId()) {
+        return Optional.of(file.path + " belongs to another replica, or is damaged");
+      }
+    }
     for (int i = 1; i < used.size(); i++) {
       if (used.get(i).firstIndex() != used.get(i - 1).lastIndex() + 1) {
         return Optional.of(missing("the log file after " + used.get(i - 1).path));
@@ -62,6 +74,10 @@ public final class LogFiles {
     return lastIndex < minLastIndex
         ? Optional.of(missing("the newest log file in " + directory))
         : Optional.empty();
+  }
+
+  private long storedId() {
+    return extent.map(LogExtent::logId).orElse(0L);
   }
 
   /** A file that was zeroed or cut to nothing looks as if it had never had an entry. */
@@ -93,6 +109,10 @@ public final class LogFiles {
         file.rewrite();
       }
     }
+    if (storedId() == 0) {
+      long id = used.stream().mapToLong(LogFile::logId).filter(each -> each != 0).findFirst().orElseGet(LogExtent::newId);
+      extent.orElse(LogExtent.EMPTY).withLogId(id).write(directory);
+    }
     DurableFiles.flushDirectory(directory);
   }
 
@@ -102,6 +122,6 @@ public final class LogFiles {
       DurableFiles.setAside(file.path);
     }
     DurableFiles.flushDirectory(directory);
-    LogExtent.EMPTY.write(directory);
+    LogExtent.EMPTY.withLogId(LogExtent.newId()).write(directory);
   }
 }

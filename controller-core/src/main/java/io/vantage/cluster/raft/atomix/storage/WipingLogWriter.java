@@ -122,10 +122,10 @@ public final class WipingLogWriter extends RaftLogWriter {
   public void flush() {
     ByteBuffer file = buffer();
     if (!LogFile.hasMark(file)) {
-      LogFile.mark(file, segment().index() - 1);
+      LogFile.mark(file, extent.logId(), segment().index() - 1);
     }
     force();
-    LogFile.mark(file, getLastIndex());
+    LogFile.mark(file, extent.logId(), getLastIndex());
     if (getLastEntry() != null) {
       setMinLastIndex(segment().index());
     }
@@ -152,7 +152,7 @@ public final class WipingLogWriter extends RaftLogWriter {
     }
     if (index < getLastIndex()) {
       force();
-      LogFile.mark(buffer(), Math.max(index, segment().index() - 1));
+      LogFile.mark(buffer(), extent.logId(), Math.max(index, segment().index() - 1));
       force();
       disk.watch(() -> super.truncate(index));
     }
@@ -178,7 +178,7 @@ public final class WipingLogWriter extends RaftLogWriter {
   public void reset(long index) {
     Indexed<RaftLogEntry> last = getLastEntry();
     if (last != null) {
-      onDisk(() -> store(new LogExtent(0, last.entry().term(), last.index())));
+      onDisk(() -> store(new LogExtent(0, last.entry().term(), last.index(), extent.logId())));
     }
     truncate(committedIndex());
     setMinLastIndex(0);
