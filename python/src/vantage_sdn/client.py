@@ -56,6 +56,11 @@ class Client:
         self._replicas = Replicas(url)
         self._tables: dict[str, int] = {}
 
+    @property
+    def age(self) -> int:
+        """How many seconds old the last read may be. It is 0 unless its replica has lost its leader."""
+        return self._replicas.age
+
     def request(self, /, method: str, path: str, body: Any = None, **query: Any) -> Any:
         """Calls any operation of the REST API, such as `request("PUT", "switches/1/meters/3", {...})`."""
         return self._replicas.request(method, path, body, query, repeat=method != "POST")

@@ -66,6 +66,8 @@ class Replicas:
             address(each)
         self.named = _LOCAL[0] if url is _LOCAL else ", ".join(self._urls)
         self._reached = False
+        self.age = 0
+        """How many seconds old the last answer to a read may be. It is 0 unless its replica has lost its leader."""
         self._local = threading.local()
 
     @property
@@ -166,7 +168,17 @@ class Replicas:
         if response.status >= 400:
             kind = {404: NotFound, 503: Unavailable, 504: Unavailable}.get(response.status, VantageError)
             raise kind(answer.get("detail", response.reason), response.status)
+        if method == "GET":
+            self._record_age(url, int(response.getheader("Vantage-Age", "0")))
         return answer
+
+    def _record_age(self, url: str, age: int) -> None:
+        """Warns when answers become old, and tries another replica next."""
+        if age and not self.age:
+            log.warning("answers may be %d s old or more, because %s has had no leader since then", age, url)
+        if age:
+            self.avoid(url)
+        self.age = age
 
     def _connection(self, url: str) -> _Connection:
         """Returns this thread's connection to a replica. Raises ConnectionRefusedError if it cannot connect."""

@@ -100,6 +100,12 @@ public interface PartitionLog {
   boolean lags();
 
   /**
+   * Returns how old the local state may be. That is the time since this replica has heard from a
+   * leader, or has been followed by a majority. It is normally below one heartbeat.
+   */
+  Duration age();
+
+  /**
    * Returns why the local state machine cannot apply the log, or empty if it can. For example, its
    * snapshot is damaged, or the disk hangs. During a fault, the state is stale and this replica
    * cannot lead. The replica recovers by itself where possible.

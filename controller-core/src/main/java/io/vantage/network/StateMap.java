@@ -45,6 +45,12 @@ public record StateMap(Network network, String app, String name) {
    */
   public CompletableFuture<Boolean> compareAndSet(
       String key, long expected, Optional<String> value) {
+    return change(key, expected, value).thenApply(Optional::isPresent);
+  }
+
+  /** Works like {@link #compareAndSet}, but returns the commit if the entry had the version. */
+  public CompletableFuture<Optional<Receipt>> change(
+      String key, long expected, Optional<String> value) {
     StateKey where = key(key);
     PartitionId partition = network.view().partitionOf(where);
     NetworkCommand command =
@@ -53,15 +59,15 @@ public record StateMap(Network network, String app, String name) {
             : new RemoveState(partition, where, expected);
     return network
         .submit(command)
-        .thenCompose(receipt -> awaitVisible(receipt, true))
+        .thenCompose(receipt -> awaitVisible(receipt, Optional.of(receipt)))
         .exceptionallyCompose(
             failure ->
                 Throwables.getRootCause(failure) instanceof StaleVersionException stale
-                    ? awaitVisible(stale.rejectedAt(), false)
+                    ? awaitVisible(stale.rejectedAt(), Optional.empty())
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<Boolean> awaitVisible(Receipt receipt, boolean outcome) {
+  private CompletableFuture<Optional<Receipt>> awaitVisible(Receipt receipt, Optional<Receipt> outcome) {
     return network.await(receipt, Network.VIEW_TIMEOUT).thenApply(done -> outcome);
   }
 }

@@ -227,6 +227,11 @@ final class AtomixPartition implements PartitionLog, RaftReplica.Observer {
   }
 
   @Override
+  public Duration age() {
+    return replica.heartbeats.age();
+  }
+
+  @Override
   public boolean lags() {
     return replica.lags();
   }

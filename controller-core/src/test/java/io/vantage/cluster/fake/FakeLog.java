@@ -31,6 +31,7 @@ final class FakeLog implements PartitionLog {
 
   final FakeState state;
   volatile Optional<String> fault = Optional.empty();
+  volatile Duration age = Duration.ZERO;
   volatile boolean lags;
   volatile Runnable beforeProposal = () -> {};
 
@@ -206,6 +207,11 @@ final class FakeLog implements PartitionLog {
   @Override
   public boolean lags() {
     return lags;
+  }
+
+  @Override
+  public Duration age() {
+    return age;
   }
 
   @Override

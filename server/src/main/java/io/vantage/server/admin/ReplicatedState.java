@@ -1,5 +1,6 @@
 package io.vantage.server.admin;
 
+import io.vantage.cluster.PartitionLog;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
@@ -34,6 +35,17 @@ import java.util.function.Function;
 /** Reads and changes the replicated state on behalf of an operator. */
 public record ReplicatedState(Cluster cluster, Network network) {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(1);
+
+  /** An ordinary election takes less than this. */
+  private static final Duration MAX_NORMAL_AGE = Duration.ofSeconds(2);
+
+  /** Returns how old the state may be, if a partition has lately had no leader here. */
+  public Optional<Duration> staleness() {
+    return cluster.partitions().values().stream()
+        .map(PartitionLog::age)
+        .max(Duration::compareTo)
+        .filter(age -> age.compareTo(MAX_NORMAL_AGE) >= 0);
+  }
 
   public NetworkView view() {
     return network.view();

@@ -1,5 +1,7 @@
 package io.vantage.server.client;
 
+import io.vantage.server.api.schema.Route;
+import java.util.function.Consumer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -47,6 +49,7 @@ public final class ApiClient {
   private final Duration timeout;
   private final Optional<Commit> minIndex;
   private final Map<String, String> tokensByUrl;
+  private final Consumer<String> onOldAnswer;
 
   /**
    * Creates a client. It finds the token as {@link ClientCredentials} describes.
@@ -55,14 +58,16 @@ public final class ApiClient {
    * @param timeout how long a replica may send nothing
    */
   public ApiClient(List<String> urls, Duration timeout) {
-    this(List.copyOf(urls), timeout, Optional.empty(), new ConcurrentHashMap<>());
+    this(List.copyOf(urls), timeout, Optional.empty(), new ConcurrentHashMap<>(), warning -> {});
   }
 
   private ApiClient(
       List<String> urls,
       Duration timeout,
       Optional<Commit> minIndex,
-      Map<String, String> tokensByUrl) {
+      Map<String, String> tokensByUrl,
+      Consumer<String> onOldAnswer) {
+    this.onOldAnswer = onOldAnswer;
     this.urls = urls;
     this.timeout = timeout;
     this.minIndex = minIndex;
@@ -71,12 +76,17 @@ public final class ApiClient {
 
   /** Returns a client for operations that take longer than others. */
   public ApiClient withExtraTime(Duration extra) {
-    return new ApiClient(urls, timeout.plus(extra), minIndex, tokensByUrl);
+    return new ApiClient(urls, timeout.plus(extra), minIndex, tokensByUrl, onOldAnswer);
   }
 
   /** Returns a client whose reads wait until the replica has applied a commit. */
   public ApiClient after(Commit commit) {
-    return new ApiClient(urls, timeout, Optional.of(commit), tokensByUrl);
+    return new ApiClient(urls, timeout, Optional.of(commit), tokensByUrl, onOldAnswer);
+  }
+
+  /** Returns a client that passes on a warning for each answer of a replica without a leader. */
+  public ApiClient reportingOldAnswers(Consumer<String> listener) {
+    return new ApiClient(urls, timeout, minIndex, tokensByUrl, listener);
   }
 
   /** Returns an implementation of an API that sends each call as a request. */
@@ -159,6 +169,10 @@ public final class ApiClient {
     try {
       call.sendBody(connection);
       if (call.isSuccess(connection.getResponseCode())) {
+        String age = connection.getHeaderField(Route.AGE_HEADER);
+        if (age != null) {
+          onOldAnswer.accept("this answer may be %s s old, because %s has had no leader since then".formatted(age, url));
+        }
         return call.readResponse(connection);
       }
       ApiException error = errorOf(url, connection);

@@ -299,6 +299,9 @@ public final class Router {
     if (replicated && !changes && !binder.operation.route.diagnostic()) {
       requireCompleteState();
     }
+    if (replicated && !changes) {
+      state.staleness().ifPresent(age -> context.header(Route.AGE_HEADER, Long.toString(age.toSeconds())));
+    }
     if (replicated) {
       Stream.of(arguments).forEach(state::requireKnown);
     }

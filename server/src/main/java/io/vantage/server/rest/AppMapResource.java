@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.server.api.Commit;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.StateMap;
 import io.vantage.server.admin.AppMaps;
@@ -38,9 +39,8 @@ record AppMapResource(AppMaps maps) implements AppMapApi {
 
   private MapChangeResponse change(
       Key app, Key map, String key, long version, Optional<String> value) {
-    if (!Await.commit(maps.forWriting(app.name(), map.name()).compareAndSet(key, version, value))) {
-      throw ApiException.preconditionFailed("entry " + key + " does not have version " + version);
-    }
-    return new MapChangeResponse(key);
+    return Await.commit(maps.forWriting(app.name(), map.name()).change(key, version, value))
+        .map(receipt -> new MapChangeResponse(Commit.of(receipt), key))
+        .orElseThrow(() -> ApiException.preconditionFailed("entry " + key + " does not have version " + version));
   }
 }

@@ -73,7 +73,8 @@ import java.util.stream.Stream;
 public final class RestServer implements AutoCloseable {
   private static final String DESCRIPTION =
       "Every replica serves the whole API. Reads return what this replica has applied, and changes are"
-          + " forwarded to the leader. A switch can be given by its name, or by its datapath ID as 1, 0x1 or 0000000000000001.";
+          + " forwarded to the leader. A replica that has lost its leader gives the age of its state in the header Vantage-Age, in seconds."
+          + " A switch can be given by its name, or by its datapath ID as 1, 0x1 or 0000000000000001.";
 
   private final ReplicaSettings settings;
   private final Identity identity;

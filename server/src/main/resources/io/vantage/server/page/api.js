@@ -26,7 +26,10 @@ const TOKEN = "vantage-token";
 export const token = () => localStorage.getItem(TOKEN) ?? "";
 export const setToken = value => localStorage.setItem(TOKEN, value);
 
-/** Returns the response. Dispatches the event "unauthorized" on the window if the token is not valid. */
+/**
+ * Returns the response. Dispatches the event "unauthorized" on the window if the token is not valid, and "stale" with
+ * the age in seconds if the replica has lost its leader.
+ */
 export async function request(path, options, deadlineMillis) {
   const sent = token();
   const headers = { Authorization: `Bearer ${sent}`, ...options.headers };
@@ -36,6 +39,8 @@ export async function request(path, options, deadlineMillis) {
   if (!response.ok) {
     throw new ApiError(response.status, await response.json().catch(() => ({})));
   }
+  const age = response.headers.get("Vantage-Age");
+  if (age) dispatchEvent(new CustomEvent("stale", { detail: age }));
   return response;
 }
 

@@ -119,3 +119,13 @@ export function appButton({ name, desiredState }) {
     onclick: event => setApp(event.currentTarget, name, state),
   }, word);
 }
+
+/** The cluster is read more often than this, so the notice stays for as long as the answers are old. */
+const AGE_SHOWN_MILLIS = 5000;
+let ageTimer;
+
+addEventListener("stale", ({ detail: seconds }) => {
+  Object.assign(byId("age"), { textContent: `No leader: this view may be ${seconds} s old`, hidden: false });
+  clearTimeout(ageTimer);
+  ageTimer = setTimeout(() => byId("age").hidden = true, AGE_SHOWN_MILLIS);
+});

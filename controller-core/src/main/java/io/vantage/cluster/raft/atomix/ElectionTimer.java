@@ -39,10 +39,15 @@ final class ElectionTimer {
     contactNanos = System.nanoTime();
   }
 
+  /** Returns the time since the last sign of life of a leader. Thread-safe. */
+  long nanosSinceContact() {
+    return System.nanoTime() - contactNanos;
+  }
+
   /** Returns whether a leader was heard from within the shortest election timeout. Thread-safe. */
   boolean hearsLeader() {
     return replica.leadership().leader().isPresent()
-        && System.nanoTime() - contactNanos < replica.getElectionTimeout().toNanos();
+        && nanosSinceContact() < replica.getElectionTimeout().toNanos();
   }
 
   /** Returns whether the engine, whose timer has expired, must not start an election. */

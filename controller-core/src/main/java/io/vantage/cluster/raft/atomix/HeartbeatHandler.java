@@ -31,6 +31,9 @@ public final class HeartbeatHandler {
   /** Heartbeats are counted instead of time, so that a pause of the whole process is no stall. */
   private volatile long stalledHeartbeats;
 
+  /** When a majority has last been known to follow this replica. */
+  private volatile long followedNanos = System.nanoTime();
+
   HeartbeatHandler(RaftReplica replica, TaskWatch raftTasks) {
     this.replica = replica;
     this.raftTasks = raftTasks;
@@ -72,6 +75,12 @@ public final class HeartbeatHandler {
     return stalledHeartbeats * intervalNanos > MAX_STALL.toNanos();
   }
 
+  /** See {@link PartitionLog#age}. */
+  public Duration age() {
+    return Duration.ofNanos(
+        Math.min(replica.electionTimer.nanosSinceContact(), System.nanoTime() - followedNanos));
+  }
+
   /**
    * Reads what another replica says about this partition.
    *
@@ -100,6 +109,10 @@ public final class HeartbeatHandler {
   /** Wakes the Raft thread if it has work to do. One thread must call this once per heartbeat. */
   public void tick() {
     stalledHeartbeats = busyNanos() > intervalNanos ? stalledHeartbeats + 1 : 0;
+    if (replica.leadership().isLedBy(replica.settings.local())
+        && replica.maintenance.followers.areMajorityWithin(replica.settings.timing().election())) {
+      followedNanos = System.nanoTime();
+    }
     boolean isDue =
         !unread.isEmpty() || replica.electionTimer.isDue() || replica.maintenance.isDue();
     if (isDue && willCheck.compareAndSet(false, true)) {

@@ -1,5 +1,7 @@
 package io.vantage.server.api.apps;
 
+import io.vantage.server.api.Commit;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.network.StateKey;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Body;
@@ -21,8 +23,8 @@ public interface AppMapApi {
       @Description("The value.") String value,
       @Description("Grows with every change of the entry, and is never 0.") long version) {}
 
-  @Description("The entry that has changed.")
-  record MapChangeResponse(@Description(KEY) String key) {}
+  @Description("The entry that has changed, and the position of the commit.")
+  record MapChangeResponse(@JsonUnwrapped Commit commit, @Description(KEY) String key) {}
 
   @Description("The new value of an entry of an app's map.")
   @RequestBody(examples = "{\"key\": \"h1\", \"value\": \"blocked\"}")

@@ -18,6 +18,9 @@ public @interface Route {
   String JSON = "application/json";
   String EVENT_STREAM = "text/event-stream";
 
+  /** The header with the age of an answer in seconds. Only a replica without a leader sends it. */
+  String AGE_HEADER = "Vantage-Age";
+
   /** The HTTP method and the path, for example {@code GET switches/{dpid}}. */
   String value();
 

@@ -61,6 +61,7 @@ public class ApiOptions {
   public boolean json;
 
   private final Set<String> printedWarnings = new HashSet<>();
+  private long nextAgeWarningNanos = System.nanoTime();
 
   /** All requests of a command go to the same replica, so that it reads what it has written. */
   private final Supplier<ApiClient> client =
@@ -69,7 +70,7 @@ public class ApiOptions {
               new ApiClient(
                   url.map(given -> List.of(baseUrl(given)))
                       .orElseGet(() -> readyFirst(localUrls())),
-                  TIMEOUT));
+                  TIMEOUT).reportingOldAnswers(this::warnOfOldAnswer));
 
   private final Supplier<Names> names =
       Suppliers.memoizeWithExpiration(() -> new Names(this::readNames), Duration.ofSeconds(2));
@@ -235,6 +236,14 @@ public class ApiOptions {
   /** Prints each warning that this command has not printed yet. */
   public void warn(List<String> warnings) {
     warnings.stream().filter(printedWarnings::add).forEach(warning -> note("warning: " + warning));
+  }
+
+  /** One warning stands for all requests of a command, or of one round of {@code --watch}. */
+  private void warnOfOldAnswer(String warning) {
+    if (System.nanoTime() - nextAgeWarningNanos >= 0) {
+      nextAgeWarningNanos = System.nanoTime() + PROGRESS_DELAY.toNanos();
+      spec.commandLine().getErr().println(EscapingWriter.escape("warning: " + warning));
+    }
   }
 
   /** Prints a line to standard error, for example about progress. */
