@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import io.vantage.cluster.PartitionId;
+import io.vantage.server.api.Commit;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
@@ -20,6 +22,8 @@ import java.util.stream.Stream;
 public final class ClusterHealth {
   private static final Rpc<Rpc.Empty, Report> HEALTH =
       Json.rpc("health", Rpc.Empty.class, Report.class);
+  private static final Rpc<Commit, Boolean> HAS_APPLIED =
+      Json.rpc("has-applied", Commit.class, Boolean.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /**
@@ -56,6 +60,10 @@ public final class ClusterHealth {
     this.own = own;
     this.switches = switches;
     HEALTH.serve(cluster.messaging(), (from, empty) -> CompletableFuture.completedFuture(report()));
+    HAS_APPLIED.serve(
+        cluster.messaging(),
+        (from, commit) ->
+            cluster.partition(commit.partition()).awaitApplied(commit.index(), TIMEOUT).thenApply(done -> true));
   }
 
   /** Sets the URL of the API of this replica, which the others then learn with its health. */
@@ -108,6 +116,13 @@ public final class ClusterHealth {
     return Stream.concat(
             report().faults.stream(), answers.stream().flatMap(answer -> answer.join().stream()))
         .toList();
+  }
+
+  /** Returns the replicas that do not confirm within two seconds that they have caught up. */
+  public List<ReplicaId> behind(PartitionId partition) {
+    Commit applied = new Commit(partition, cluster.partition(partition).appliedIndex());
+    Map<ReplicaId, Boolean> confirmed = HAS_APPLIED.callAll(cluster, applied, TIMEOUT.multipliedBy(2)).join();
+    return cluster.others().stream().filter(id -> !confirmed.containsKey(id)).toList();
   }
 
   /** Asks all replicas for their health. */

@@ -1,5 +1,8 @@
 package io.vantage.server.http;
 
+import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.Cluster;
+import java.time.Duration;
 import com.google.common.base.Strings;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
@@ -11,7 +14,6 @@ import io.vantage.server.api.schema.Role;
 import io.vantage.server.security.Token;
 import io.vantage.server.security.Tokens;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 
@@ -25,23 +27,20 @@ public final class Authenticator {
   private static final String SCHEME = "Bearer ";
   private static final String CALLER = Authenticator.class.getName();
 
+  /** After this time without a leader, a token may have been revoked without our knowledge. */
+  private static final Duration MAX_TOKEN_AGE = Duration.ofSeconds(5);
+
   /** The lowest role that may use a route. */
   public record MinimumRole(Role role) implements RouteRole {}
 
   private final Tokens tokens;
   private final Auditor audit;
-  private final BooleanSupplier isOperational;
+  private final Cluster cluster;
 
-  /**
-   * Creates an authenticator.
-   *
-   * @param isOperational returns whether this replica is up to date, and therefore knows which
-   *     tokens have been revoked
-   */
-  public Authenticator(Tokens tokens, Auditor audit, BooleanSupplier isOperational) {
+  public Authenticator(Tokens tokens, Auditor audit, Cluster cluster) {
     this.tokens = tokens;
     this.audit = audit;
-    this.isOperational = isOperational;
+    this.cluster = cluster;
   }
 
   public Tokens tokens() {
@@ -53,8 +52,7 @@ public final class Authenticator {
     routes.after(
         context -> {
           // Close the connection. Otherwise, a client without a token could queue many requests on
-          // it
-          // (HTTP pipelining), and keep the server busy for minutes.
+          // it (HTTP pipelining), and keep the server busy for minutes.
           if (caller(context).isEmpty()) {
             context.header("Connection", "close");
           }
@@ -114,13 +112,23 @@ public final class Authenticator {
         throw ApiException.forbidden(
             "this needs the role %s, but the token %s has the role %s"
                 .formatted(minimumRole, token.name(), token.role()));
+      } else if (!isTrustedAs(minimumRole, token)) {
+        throw ApiException.unavailable(
+            "%s has no leader, so it cannot know whether this token was revoked. Until then, the token can only read. Use another replica, or the administrator's token"
+                .formatted(cluster.local()));
       }
       DirectConnector.clientOf(context)
-          .admit(token.name(), () -> tokens.find(token.hash()).isPresent());
+          .admit(token.name(), () -> tokens.find(token.hash()).isPresent() && isTrustedAs(minimumRole, token));
     } catch (ApiException error) {
       audit.refused(context, error.status());
       throw error;
     }
+  }
+
+  private boolean isTrustedAs(Role role, Token token) {
+    return role == Role.VIEWER
+        || token.kind() == TokenKind.FILE
+        || cluster.partition(PartitionId.SYSTEM).age().compareTo(MAX_TOKEN_AGE) < 0;
   }
 
   /** Validates the token of a request, and stores it as the {@link #caller} of the request. */
@@ -132,7 +140,7 @@ public final class Authenticator {
     }
     Optional<Token> found = tokens.find(Tokens.hash(header.substring(SCHEME.length()).strip()));
     if (found.filter(token -> token.kind() == TokenKind.FILE).isEmpty()
-        && !isOperational.getAsBoolean()) {
+        && !cluster.isOperational()) {
       throw ApiException.unavailable(
           "this replica admits only the administrator's token until it is up to date");
     }

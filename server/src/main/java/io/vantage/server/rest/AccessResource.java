@@ -1,5 +1,7 @@
 package io.vantage.server.rest;
 
+import io.vantage.cluster.PartitionId;
+import io.vantage.server.admin.ClusterHealth;
 import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.ReplicaId;
@@ -34,6 +36,7 @@ record AccessResource(
     Identity identity,
     Authenticator authenticator,
     AuditLog audit,
+    ClusterHealth health,
     Context http)
     implements AccessApi {
 
@@ -68,10 +71,17 @@ record AccessResource(
             .filter(token -> token.name().equals(name) && token.kind() != TokenKind.FILE)
             .toList();
     Await.commit(tokens().revoke(revoked));
-    String remains =
-        "only logins were revoked. To revoke the token, replace admin.token on every replica";
-    return new RevocationResponse(
-        revoked.size(), name.equals(Tokens.ADMIN) ? List.of(remains) : List.of());
+    List<String> warnings = new ArrayList<>(whereNotRevoked());
+    if (name.equals(Tokens.ADMIN)) {
+      warnings.add("only logins were revoked. To revoke the token, replace admin.token on every replica");
+    }
+    return new RevocationResponse(revoked.size(), warnings);
+  }
+
+  private List<String> whereNotRevoked() {
+    return health.behind(PartitionId.SYSTEM).stream()
+        .map(id -> id + " has not applied the revocation. Until it does, the token can still read there")
+        .toList();
   }
 
   @Override

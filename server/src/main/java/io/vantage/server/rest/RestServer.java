@@ -138,7 +138,7 @@ public final class RestServer implements AutoCloseable {
     AppControl apps = admin.apps;
     Auditor auditor = new Auditor(admin.auditLog, cluster.local());
     Tokens tokens = new Tokens(state.network(), identity::token, Clock.systemUTC());
-    Authenticator authenticator = new Authenticator(tokens, auditor, cluster::isOperational);
+    Authenticator authenticator = new Authenticator(tokens, auditor, cluster);
     authenticator.register(routes);
     WebUi.register(routes, new Authenticator.MinimumRole(Role.ANYONE));
     PacketSocket.register(routes, state, apps.remote);
@@ -153,7 +153,7 @@ public final class RestServer implements AutoCloseable {
         "access",
         AccessApi.class,
         http ->
-            new AccessResource(settings, cluster, identity, authenticator, admin.auditLog, http));
+            new AccessResource(settings, cluster, identity, authenticator, admin.auditLog, admin.health, http));
     router.addPerRequest("health", HealthApi.class, http -> () -> reportHealth(http));
     router.add(
         "metrics",
