@@ -1,5 +1,6 @@
 package io.vantage.server.apps;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -112,6 +113,9 @@ public final class JsonSettings implements AppSettingsReader {
       where.append(
           name == null ? "[" + step.getIndex() + "]" : where.isEmpty() ? name : "." + name);
       value = name == null ? value.path(step.getIndex()) : value.path(name);
+    }
+    if (Secrets.isSecret(where.toString())) {
+      value = TextNode.valueOf(Secrets.HIDDEN); // Viewers see this error as a warning.
     }
     if (!where.isEmpty()) {
       return new InvalidSettingException(where.toString(), rule(problem, value), problem);

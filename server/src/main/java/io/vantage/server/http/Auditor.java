@@ -1,5 +1,8 @@
 package io.vantage.server.http;
 
+import java.time.Duration;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.Cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
@@ -28,6 +31,11 @@ public final class Auditor {
 
   private final AuditLog log;
   private final ReplicaId local;
+
+  /** The captures that were recorded lately, each as the name of the token and the switch. */
+  private final Cache<String, Boolean> captures =
+      CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofMinutes(1)).build();
+
   private long minute;
   private int refusals;
 
@@ -42,6 +50,9 @@ public final class Auditor {
    */
   public IntConsumer begin(Context context, byte[] body) {
     Optional<Token> caller = Authenticator.caller(context);
+    if (continuesCapture(context, caller)) {
+      return status -> {};
+    }
     String from = context.req().getRemoteAddr();
     String method = context.method().name();
     String query = context.queryString() == null ? "" : "?" + context.queryString();
@@ -60,6 +71,14 @@ public final class Auditor {
                 path,
                 quoted,
                 status));
+  }
+
+  /** A capture asks many times a second, so one entry a minute stands for its later requests. */
+  private boolean continuesCapture(Context context, Optional<Token> caller) {
+    return context.path().endsWith("/capture")
+        && context.method() == HandlerType.GET
+        && captures.asMap().putIfAbsent(caller.map(Token::name) + " " + context.queryParam("dpid"), true) != null
+        && context.queryParam("after") != null;
   }
 
   /** Records a refused request, unless it is a read without a token. */

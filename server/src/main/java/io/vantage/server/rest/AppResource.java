@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.server.apps.Secrets;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
@@ -28,8 +29,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Serves the operations on apps. */
-record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names)
+/** Serves the operations on apps, for one request. */
+record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names, boolean hidesSecrets)
     implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
@@ -109,7 +110,8 @@ record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNa
 
   @Override
   public JsonNode getSettingsOfApp(String app) {
-    return settingsOf(app).get();
+    JsonNode settings = settingsOf(app).get();
+    return hidesSecrets ? Secrets.hide(settings) : settings;
   }
 
   @Override

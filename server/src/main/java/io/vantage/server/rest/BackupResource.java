@@ -1,7 +1,7 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.admin.SeerControl;
-import io.vantage.server.admin.SwitchAccess;
+import io.vantage.server.apps.Secrets;
+import io.vantage.server.admin.Administration;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.RawResponse;
@@ -13,24 +13,15 @@ import io.vantage.server.backup.Exports;
 import io.vantage.server.http.ConcurrencyLimit;
 import java.util.List;
 
-/** Serves backups, restores, exports and imports. */
-final class BackupResource implements BackupApi {
-  /**
-   * Limits the concurrent backups, restores, exports and imports, because each holds the whole
-   * state in memory.
-   */
-  private final ConcurrencyLimit limit =
-      ConcurrencyLimit.of(2, "backups, restores, exports or imports are already running");
-
-  private final Backups backups;
-  private final Exports exports;
-  private final SwitchAccess access;
-
-  BackupResource(Backups backups, SeerControl seer, SwitchAccess access) {
-    this.access = access;
-    this.backups = backups;
-    this.exports = new Exports(backups, seer);
-  }
+/**
+ * Serves backups, restores, exports and imports, for one request.
+ *
+ * @param limit limits how many of them run at once, because each holds the whole state in memory
+ */
+record BackupResource(
+    Backups backups, Exports exports, Administration admin, ConcurrencyLimit limit, boolean hidesSecrets)
+    implements BackupApi {
+  static final int MAX_RUNNING = 2;
 
   @Override
   public RawResponse getBackup(boolean stale) {
@@ -52,6 +43,12 @@ final class BackupResource implements BackupApi {
 
   @Override
   public RawResponse exportState(ExportFormat format, boolean stale) {
+    // An export without the secrets would erase them when it is imported.
+    if (hidesSecrets
+        && admin.state.view().configuration().entrySet().stream()
+            .anyMatch(entry -> !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
+      throw ApiException.forbidden("an app has secret settings, so an export needs the role operator");
+    }
     return limit.call(
         () ->
             new RawResponse("application/" + Types.jsonName(format), exports.write(format, stale)));
@@ -69,6 +66,6 @@ final class BackupResource implements BackupApi {
         difference.count(Edit.CHANGE),
         difference.count(Edit.REMOVE),
         difference.changes(options.limit()),
-        options.dryRun() ? List.of() : access.withWarningIfNotInForce(List.of()));
+        options.dryRun() ? List.of() : admin.access.withWarningIfNotInForce(List.of()));
   }
 }

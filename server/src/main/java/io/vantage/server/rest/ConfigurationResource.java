@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.server.apps.Secrets;
 import com.google.common.collect.Maps;
 import io.vantage.apps.fragments.Fragments;
 import io.vantage.network.GatewayMode;
@@ -27,20 +28,24 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Serves the shared configuration.
+ * Serves the shared configuration, for one request.
  *
  * @param isInternal selects the keys that clients can neither see nor change
  */
 record ConfigurationResource(
-    ReplicatedState state, SeerControl seer, AppControl apps, Predicate<String> isInternal)
+    ReplicatedState state, SeerControl seer, AppControl apps, Predicate<String> isInternal, boolean hidesSecrets)
     implements ConfigurationApi {
 
   @Override
   public List<ConfigurationResponse> listConfiguration() {
     return state.view().configuration().entrySet().stream()
         .filter(entry -> !isInternal.test(entry.getKey()))
-        .map(entry -> new ConfigurationResponse(entry.getKey(), entry.getValue()))
+        .map(entry -> new ConfigurationResponse(entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
         .toList();
+  }
+
+  private String visibleValue(String key, String value) {
+    return hidesSecrets ? Secrets.hide(key, value) : value;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vantage.server.rest;
 
+import io.vantage.server.backup.Exports;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
@@ -196,10 +197,11 @@ public final class RestServer implements AutoCloseable {
         CounterApi.class,
         http -> new CounterResource(admin.counters, admin.requests, counterStreams, http));
     router.addPerRequest("events", EventApi.class, events::serve);
-    router.add(
+    SettingNames settingNames = new SettingNames(admin.hosts);
+    router.addPerRequest(
         "apps",
         AppApi.class,
-        new AppResource(apps, admin.appLogs, admin.access, new SettingNames(admin.hosts)));
+        http -> new AppResource(apps, admin.appLogs, admin.access, settingNames, isViewer(http)));
     router.addUntyped(AppRequests.PATH, new AppRequests(apps)::serve);
     router.add("maps", AppMapApi.class, new AppMapResource(admin.appMaps));
   }
@@ -212,11 +214,19 @@ public final class RestServer implements AutoCloseable {
     router.add("partitions", PartitionApi.class, partitions);
     router.add("seer", SeerApi.class, new SeerResource(admin.seer));
     router.add("upgrade", UpgradeApi.class, new UpgradeResource(state.cluster(), state.network()));
-    router.add(
+    router.addPerRequest(
         "configuration",
         ConfigurationApi.class,
-        new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey));
-    router.add("backup", BackupApi.class, new BackupResource(backups, admin.seer, admin.access));
+        http -> new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey, isViewer(http)));
+    Exports exports = new Exports(backups, admin.seer);
+    ConcurrencyLimit backupLimit =
+        ConcurrencyLimit.of(BackupResource.MAX_RUNNING, "backups, restores, exports or imports are already running");
+    router.addPerRequest(
+        "backup", BackupApi.class, http -> new BackupResource(backups, exports, admin, backupLimit, isViewer(http)));
+  }
+
+  private static boolean isViewer(Context http) {
+    return !Authenticator.caller(http).orElseThrow().role().includes(Role.OPERATOR);
   }
 
   private HealthResponse reportHealth(Context http) {

@@ -40,6 +40,7 @@ public interface CaptureApi {
   @Route(
       value = "GET capture",
       waits = true,
+      audited = true,
       replicated = false,
       notes =
           "The first request starts the capture on all replicas. It ends ten seconds after the last one.")
