@@ -111,6 +111,12 @@ public interface Cluster extends AutoCloseable {
   /** Returns whether another replica has echoed a heartbeat of the last second or two. */
   boolean reaches(ReplicaId other);
 
+  /** Returns a sentence that says so if another replica runs, but has another protocol version. */
+  Optional<String> incompatibility(ReplicaId other);
+
+  /** Returns how far another replica's clock is ahead, to about a second, or 0 if that is unknown. */
+  Duration clockOffset(ReplicaId other);
+
   /**
    * Returns the round trips to the other replicas that heartbeats have measured since the last
    * call. Only those of the last few seconds are kept.

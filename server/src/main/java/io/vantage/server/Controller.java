@@ -92,10 +92,12 @@ public final class Controller implements AutoCloseable {
      */
     private static void halt(Throwable failure) {
       String cause = Throwables.getRootCause(failure).toString();
-      LOG.error(
-          "the disk has failed, is full or is gone. Stopping this replica: {}", cause, failure);
-      System.err.println(
-          "the disk has failed, is full or is gone. Stopping this replica: " + cause);
+      String problem =
+          cause.contains("Too many open files")
+              ? "this process may open no more files, so raise 'ulimit -n'"
+              : "the disk has failed, is full or is gone";
+      LOG.error("{}. Stopping this replica: {}", problem, cause, failure);
+      System.err.println(problem + ". Stopping this replica: " + cause);
       Runtime.getRuntime().halt(Restart.EXIT_CODE);
     }
   }

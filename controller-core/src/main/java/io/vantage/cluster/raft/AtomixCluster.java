@@ -229,6 +229,16 @@ public final class AtomixCluster implements Cluster {
   }
 
   @Override
+  public Optional<String> incompatibility(ReplicaId other) {
+    return messaging.incompatibility(other);
+  }
+
+  @Override
+  public Duration clockOffset(ReplicaId other) {
+    return heartbeats.clockOffset(other);
+  }
+
+  @Override
   public Map<ReplicaId, RoundTrips> takeRoundTrips() {
     return heartbeats.takeRoundTrips();
   }

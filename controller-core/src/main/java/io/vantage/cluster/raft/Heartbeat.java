@@ -11,6 +11,7 @@ import java.util.Optional;
  *
  * @param stamp when the sender made this heartbeat
  * @param echo the last heartbeat of the receiver that has reached the sender, if any
+ * @param epochMillis the time on the sender's clock, which is used only to report a wrong one
  * @param flushMillis how long the sender's flushes take
  * @param partitions the status of each partition of the sender, in the order {@code system, p1, p2,
  *     ...}
@@ -21,6 +22,7 @@ import java.util.Optional;
 record Heartbeat(
     Stamp stamp,
     Optional<Echo> echo,
+    long epochMillis,
     long flushMillis,
     List<PartitionStatus> partitions,
     byte[] connectivity,

@@ -59,6 +59,9 @@ final class Heartbeats {
   /** Even on an idle machine, a round of heartbeats may leave this much later than it is due. */
   private static final long TIMER_SLACK_NANOS = 3_000_000;
 
+  /** A heartbeat that has travelled for longer says too little about the sender's clock. */
+  private static final long MAX_CLOCK_ERROR_NANOS = 1_000_000_000;
+
   /** The state of the heartbeats between this replica and another one. */
   private final class Peer {
     final Echoes echoes = new Echoes(incarnation, timing.heartbeat());
@@ -69,6 +72,7 @@ final class Heartbeats {
     final AtomicLong missedEchoes = new AtomicLong(MAX_MISSED_ECHOES);
 
     volatile Heartbeat.Stamp lastEchoed = new Heartbeat.Stamp(0, 0);
+    volatile long clockOffsetMillis;
   }
 
   final ConnectivityMonitor connectivity;
@@ -195,6 +199,7 @@ final class Heartbeats {
     return new Heartbeat(
         stamp,
         peer.echoes.nextEcho(dueNanos + TIMER_SLACK_NANOS),
+        System.currentTimeMillis(),
         flushMillis,
         statuses,
         sentReport.encode(connectivity.report),
@@ -220,6 +225,9 @@ final class Heartbeats {
     Peer peer = peer(from);
     OptionalLong roundTrip = heartbeat.echo().map(peer.echoes::onEcho).orElse(OptionalLong.empty());
     roundTrip.ifPresent(nanos -> messaging.distances.record(from, nanos));
+    if (roundTrip.orElse(Long.MAX_VALUE) < MAX_CLOCK_ERROR_NANOS) {
+      peer.clockOffsetMillis = heartbeat.epochMillis() - System.currentTimeMillis();
+    }
     messaging.slowDisks.record(from, heartbeat.flushMillis());
     connectivity.receive(from, peer.receivedReport.decode(heartbeat.connectivity()));
     Iterator<PartitionStatus> statuses = heartbeat.partitions().iterator();
@@ -232,6 +240,11 @@ final class Heartbeats {
   }
 
   // ---- queries
+
+  /** See {@link Cluster#clockOffset}. */
+  Duration clockOffset(ReplicaId other) {
+    return Duration.ofMillis(reaches(other) ? peer(other).clockOffsetMillis : 0);
+  }
 
   /** See {@link Cluster#reaches}. */
   boolean reaches(ReplicaId other) {

@@ -28,12 +28,19 @@ sealed interface PeerFrame {
   int MAGIC = 0x56414E54;
 
   /** The version of these frames and of all messages in them. */
-  byte VERSION = 17;
+  byte VERSION = 18;
 
   int MAX_NAME_BYTES = 255;
 
-  /** The first frame on every connection, from the replica that opened it. */
-  record Hello(String from, String to) implements PeerFrame {}
+  /**
+   * The first frame on every connection, from the replica that opened it. Its layout must never
+   * change, so that each version can name the other.
+   */
+  record Hello(byte version, String from, String to) implements PeerFrame {
+    Hello(String from, String to) {
+      this(VERSION, from, to);
+    }
+  }
 
   record Request(long id, String subject, byte[] payload) implements PeerFrame {}
 
@@ -49,7 +56,7 @@ sealed interface PeerFrame {
     ByteBuf out = allocator.buffer();
     out.writeInt(0);
     if (frame instanceof Hello hello) {
-      out.writeByte('H').writeInt(MAGIC).writeByte(VERSION);
+      out.writeByte('H').writeInt(MAGIC).writeByte(hello.version());
       writeName(out, hello.from());
       writeName(out, hello.to());
     } else if (frame instanceof Request request) {
@@ -97,10 +104,10 @@ sealed interface PeerFrame {
   }
 
   private static Hello readHello(ByteBuf in) {
-    if (in.readInt() != MAGIC || in.readByte() != VERSION) {
-      throw new CorruptedFrameException("not a replica of this version");
+    if (in.readInt() != MAGIC) {
+      throw new CorruptedFrameException("not a replica");
     }
-    return new Hello(readName(in), readName(in));
+    return new Hello(in.readByte(), readName(in), readName(in));
   }
 
   private static String readName(ByteBuf in) {

@@ -215,6 +215,13 @@ final class PeerServer extends ChannelInitializer<Channel> {
       ReplicaId client = new ReplicaId(hello.from());
       tls.identify(client, channel);
       checkState(hello.to().equals(local.name()), "%s calls %s", client, hello.to());
+      if (hello.version() != PeerFrame.VERSION) {
+        String problem =
+            "%s speaks version %d of the protocol between replicas, but %s version %d. Install the same release on both"
+                .formatted(client, hello.version(), local, PeerFrame.VERSION);
+        receiver.incompatible(client, problem);
+        throw new CorruptedFrameException(problem);
+      }
       from = client;
 
       connectionPermit.close();

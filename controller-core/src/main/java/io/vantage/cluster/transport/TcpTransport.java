@@ -91,7 +91,7 @@ public final class TcpTransport implements Transport {
     }
   }
 
-  private final class TcpEndpoint implements Endpoint {
+  private final class TcpEndpoint implements Endpoint, Receiver {
     private final ReplicaId local;
     private final Receiver receiver;
     private final EventLoopGroup loops;
@@ -154,15 +154,21 @@ public final class TcpTransport implements Transport {
      * Handles a request on the loop for its kind. {@link PeerServer} limits the number of
      * unanswered ones.
      */
-    private CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
+    @Override
+    public CompletableFuture<byte[]> receive(ReplicaId from, String subject, byte[] payload) {
       return subject.startsWith(USER_PREFIX)
           ? CompletableFuture.completedFuture(payload)
               .thenComposeAsync(same -> receiver.receive(from, subject, same), userLoop)
           : receiver.receive(from, subject, payload);
     }
 
+    @Override
+    public void incompatible(ReplicaId replica, String problem) {
+      receiver.incompatible(replica, problem);
+    }
+
     void listen(Replica self) {
-      PeerServer port = new PeerServer(local, tls, this::receive, this::onInboundClosed);
+      PeerServer port = new PeerServer(local, tls, this, this::onInboundClosed);
       ServerBootstrap server =
           new ServerBootstrap()
               .group(raftLoop)

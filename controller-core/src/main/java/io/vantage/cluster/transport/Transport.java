@@ -66,5 +66,8 @@ public interface Transport {
      * a new one was refused. It is not called for a replica that merely stops responding.
      */
     default void processEnded(ReplicaId replica) {}
+
+    /** Reports that a connection was refused for its version, which a sentence describes. */
+    default void incompatible(ReplicaId replica, String problem) {}
   }
 }

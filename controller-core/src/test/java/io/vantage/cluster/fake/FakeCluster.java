@@ -330,6 +330,16 @@ public final class FakeCluster implements Cluster {
   public void onConnectivity(Runnable listener) {}
 
   @Override
+  public Optional<String> incompatibility(ReplicaId other) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Duration clockOffset(ReplicaId other) {
+    return Duration.ZERO;
+  }
+
+  @Override
   public Map<ReplicaId, RoundTrips> takeRoundTrips() {
     return Map.of();
   }

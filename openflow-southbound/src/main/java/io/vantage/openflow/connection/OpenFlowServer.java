@@ -125,12 +125,25 @@ public final class OpenFlowServer implements AutoCloseable {
   }
 
   /**
-   * Counts a handshake as soon as its connection is accepted, because a busy event loop may start
-   * the handshake much later.
+   * Counts a connection and its handshake as soon as it is accepted, because a busy event loop may
+   * get to it much later. Connections beyond the limit would hold file descriptors until then.
    */
   private final class AcceptCounter extends ChannelInboundHandlerAdapter {
+    private final long limit = Math.min(settings.maxConnections(), FileLimit.forConnections());
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel channel = (Channel) accepted;
+      if (openConnections.get() >= limit) {
+        warnings.warn(
+            "refusing {}: {} connections is the limit{}",
+            channel.remoteAddress(),
+            limit,
+            limit < settings.maxConnections() ? ", because this process may open too few files. Raise 'ulimit -n'" : "");
+        channel.unsafe().closeForcibly(); // It has no event loop yet.
+        return;
+      }
+      openConnections.incrementAndGet();
       handshakes.incrementAndGet();
       context.fireChannelRead(accepted);
     }
@@ -147,15 +160,6 @@ public final class OpenFlowServer implements AutoCloseable {
 
   private void accept(Channel channel) {
     channel.closeFuture().addListener(closed -> openConnections.decrementAndGet());
-    if (openConnections.incrementAndGet() > settings.maxConnections()) {
-      warnings.warn(
-          "refusing {}: {} connections is the limit",
-          channel.remoteAddress(),
-          settings.maxConnections());
-      handshakes.decrementAndGet();
-      channel.close();
-      return;
-    }
     admission.add(channel, () -> begin(channel));
   }
 

@@ -68,6 +68,9 @@ public record Alarms(
     health
         .faults()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.REPLICA_FAULT, why)));
+    health
+        .wrongClocks()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.CLOCK_DIFFERS, why)));
     apps.crashed()
         .forEach(
             app ->

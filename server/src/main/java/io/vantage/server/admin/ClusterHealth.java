@@ -32,6 +32,9 @@ public final class ClusterHealth {
    */
   private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(3);
 
+  /** Link discovery tolerates twice this much. */
+  private static final Duration MAX_CLOCK_OFFSET = Duration.ofSeconds(5);
+
   private record Report(
       boolean ready, Optional<String> url, List<String> reasons, List<String> faults) {}
 
@@ -90,6 +93,7 @@ public final class ClusterHealth {
     Health health = own.get();
     List<String> warnings = new ArrayList<>(switches.warnings());
     warnings.addAll(unreachable());
+    warnings.addAll(wrongClocks());
     warnings.addAll(lostJars.get());
     if (cluster.membership().isChanging()) {
       warnings.add("the membership is changing: " + cluster.membership().change());
@@ -100,9 +104,23 @@ public final class ClusterHealth {
   /** Describes the replicas that do not answer this one, and the cuts between any two. */
   List<String> unreachable() {
     return Stream.concat(
-            cluster.others().stream().filter(isUnreachable).map(id -> id + " does not answer"),
+            cluster.others().stream().filter(isUnreachable).map(id -> cluster.incompatibility(id).orElse(id + " does not answer")),
             cluster.connectivity().cuts().stream().map(Object::toString))
         .toList();
+  }
+
+  /** Describes the replicas whose clocks differ from that of this one. */
+  List<String> wrongClocks() {
+    List<String> problems = new ArrayList<>();
+    for (ReplicaId other : cluster.others()) {
+      Duration offset = cluster.clockOffset(other);
+      if (offset.abs().compareTo(MAX_CLOCK_OFFSET) > 0) {
+        problems.add(
+            "the clock of %s is %d s %s that of %s, so new links may stay unknown. Synchronise them, for example with NTP"
+                .formatted(other, Math.round(offset.abs().toMillis() / 1e3), offset.isNegative() ? "behind" : "ahead of", cluster.local()));
+      }
+    }
+    return problems;
   }
 
   /** Describes the replicas that answer, but have lost a jar or cannot apply a log. */

@@ -1,5 +1,7 @@
 package io.vantage.cluster.raft.atomix;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.Cache;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -74,6 +76,10 @@ public final class ReplicaMessaging
           handlers.put(subject, handler);
         }
       };
+
+  /** Why replicas were just refused. They try again several times a second. */
+  private final Cache<ReplicaId, String> incompatibilities =
+      CacheBuilder.newBuilder().maximumSize(100).expireAfterWrite(Duration.ofSeconds(5)).build();
 
   private volatile Transport.Endpoint endpoint;
   private volatile Optional<PartitionId> partitionBeingOpened = Optional.empty();
@@ -152,6 +158,16 @@ public final class ReplicaMessaging
   /** Registers a listener for replicas whose process has ended. It runs on a network thread. */
   public void onProcessEnded(Consumer<ReplicaId> listener) {
     endListeners.add(listener);
+  }
+
+  @Override
+  public void incompatible(ReplicaId replica, String problem) {
+    incompatibilities.put(replica, problem);
+  }
+
+  /** See {@link io.vantage.cluster.Cluster#incompatibility}. */
+  public Optional<String> incompatibility(ReplicaId other) {
+    return Optional.ofNullable(incompatibilities.getIfPresent(other));
   }
 
   @Override

@@ -23,6 +23,7 @@ public interface AlarmApi {
     BLOCKED,
     NO_MAJORITY,
     REPLICA_FAULT,
+    CLOCK_DIFFERS,
     APP_CRASHED,
     STATE_DIFFERS,
     UPDATE_SKIPPED
