@@ -19,7 +19,8 @@ import java.util.TreeSet;
 
 /**
  * Keeps the facts of all apps in the replicated state, one entry for each (ADR 62). A fact is a
- * record, whose type is known by its simple name. Thread-safe.
+ * record, whose type is known by its simple name. So neither that name nor its components may
+ * change, and a new layout needs a new type. Thread-safe.
  */
 public final class FactStore {
   private static final String APP = "core.facts";
@@ -43,21 +44,42 @@ public final class FactStore {
     return Collections.unmodifiableMap(facts);
   }
 
-  /** Returns the fact of this type that an event publishes or withdraws. */
+  /** Returns the apps that have published a fact of this type which this version cannot read. */
+  public static Set<String> unreadable(NetworkView view, Class<? extends Record> type) {
+    Set<String> publishers = new TreeSet<>();
+    view.states(APP, COLLECTION)
+        .forEach(
+            (key, entry) -> {
+              if (hasType(entry, type) && decode(entry, type).isEmpty()) {
+                publishers.add(publisher(key));
+              }
+            });
+    return publishers;
+  }
+
+  /** Returns whether an event publishes or withdraws a fact of this type, readable or not. */
+  public static boolean isChangedBy(NetworkEvent event, Class<? extends Record> type) {
+    return event instanceof NetworkEvent.StateChanged changed && hasType(changed.entry(), type);
+  }
+
+  /** Returns the readable fact of this type that an event publishes or withdraws. */
   public static <F extends Record> Optional<F> changedBy(NetworkEvent event, Class<F> type) {
     return event instanceof NetworkEvent.StateChanged changed
-            && changed.entry().key().app().equals(APP)
         ? decode(changed.entry(), type)
         : Optional.empty();
   }
 
+  private static boolean hasType(StateEntry entry, Class<?> type) {
+    return entry.key().app().equals(APP) && entry.key().key().startsWith(type.getSimpleName() + "/");
+  }
+
   private static <F> Optional<F> decode(StateEntry entry, Class<F> type) {
     try {
-      return entry.key().key().startsWith(type.getSimpleName() + "/")
+      return hasType(entry, type)
           ? Optional.of(CODECS.get(type).decode(Base64.getDecoder().decode(entry.value()), type))
           : Optional.empty();
-    } catch (IncompatibleUpdateException e) {
-      return Optional.empty(); // An older version of its app has written it.
+    } catch (IncompatibleUpdateException | IllegalArgumentException unreadable) {
+      return Optional.empty();
     }
   }
 

@@ -8,11 +8,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** The facts of one type that any app has {@linkplain FactPublisher published}. Thread-safe. */
+/**
+ * The facts of one type that any app has {@linkplain FactPublisher published}. While one of them
+ * cannot be read, the rules that have them as an input stay as they are. Thread-safe.
+ */
 public final class Facts<F extends Record> implements Input {
   private final NetworkView view;
   private final Class<F> type;
   private volatile Supplier<Set<F>> current;
+  private volatile Supplier<Boolean> isIncomplete;
 
   /** Starts to follow the facts, until the app stops. */
   public Facts(AppContext context, Class<F> type) {
@@ -29,11 +33,12 @@ public final class Facts<F extends Record> implements Input {
 
   private void forget() {
     current = Suppliers.memoize(() -> FactStore.read(view, type).keySet());
+    isIncomplete = Suppliers.memoize(() -> !FactStore.unreadable(view, type).isEmpty());
   }
 
   private boolean isChangedBy(NetworkEvent event) {
     return event instanceof NetworkEvent.PartitionRestored
-        || FactStore.changedBy(event, type).isPresent();
+        || FactStore.isChangedBy(event, type);
   }
 
   /** Returns the facts as applied on this replica. It is cheap enough for each packet. */
@@ -43,7 +48,7 @@ public final class Facts<F extends Record> implements Input {
 
   @Override
   public void watch(AppContext context, Recomputation rules) {
-    Input.events(this::isChangedBy).watch(context, rules);
+    affecting((fact, all) -> all.request()).watch(context, rules);
   }
 
   /**
@@ -51,8 +56,16 @@ public final class Facts<F extends Record> implements Input {
    * host.
    */
   public Input affecting(BiConsumer<F, Recomputation> scope) {
-    return Input.events(
-        (event, rules) ->
-            FactStore.changedBy(event, type).ifPresent(fact -> scope.accept(fact, rules)));
+    Input changes =
+        Input.events(
+            (event, rules) -> {
+              if (isChangedBy(event)) {
+                FactStore.changedBy(event, type).ifPresentOrElse(fact -> scope.accept(fact, rules), rules::request);
+              }
+            });
+    return (context, rules) -> {
+      rules.holdWhile(() -> isIncomplete.get());
+      changes.watch(context, rules);
+    };
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import java.util.function.BooleanSupplier;
 import io.vantage.model.DatapathId;
 import io.vantage.network.topology.HostKey;
 
@@ -25,6 +26,12 @@ public interface Recomputation {
   default void request(DatapathId dpid, HostKey host) {
     request();
   }
+
+  /**
+   * Keeps all rules as they are while an input is incomplete. The input must request everything when
+   * that ends. Facts are still published, so that an app can replace its own unreadable ones.
+   */
+  default void holdWhile(BooleanSupplier isIncomplete) {}
 
   /** Runs a check on the app's thread, at least once a second, for an input that has no events. */
   void poll(Runnable check);

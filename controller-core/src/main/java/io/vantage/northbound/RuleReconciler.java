@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import java.util.function.BooleanSupplier;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.vantage.model.DatapathId;
@@ -66,6 +67,7 @@ public final class RuleReconciler implements Recomputation {
   private final CoalescingTask retryTask;
   private final CoalescingTask reconcileAllTask;
   private final List<Runnable> polls = new CopyOnWriteArrayList<>();
+  private final List<BooleanSupplier> holds = new CopyOnWriteArrayList<>();
   private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
 
   private final Set<Request> requests = ConcurrentHashMap.newKeySet();
@@ -222,6 +224,11 @@ public final class RuleReconciler implements Recomputation {
     polls.add(check);
   }
 
+  @Override
+  public void holdWhile(BooleanSupplier isIncomplete) {
+    holds.add(isIncomplete);
+  }
+
   private void request(Request request) {
     requests.add(request);
     reconcileTask.request();
@@ -294,6 +301,10 @@ public final class RuleReconciler implements Recomputation {
       drain(finished, busy::remove);
       switches.clear();
       wasLeader = false;
+      return;
+    }
+    if (holds.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+      isAllOutdated = true;
       return;
     }
     Goal current = goal.get();

@@ -1,5 +1,7 @@
 package io.vantage.devtools;
 
+import io.vantage.cluster.codec.RecordCodec;
+import io.vantage.apps.facts.FactTypes;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -295,6 +297,39 @@ class ArchitectureTest {
     assertThat(actual)
         .as(
             "If you have only added a call or changed names, copy %s to %s. Any other change also needs a higher PeerFrame.VERSION, which rules out a rolling upgrade, so prefer a new call",
+            actual, pinned)
+        .hasSameTextualContentAs(pinned);
+  }
+
+  /** Another version would misread stored data if one of these changed without a new format. */
+  @ArchTest
+  static void shouldKeepTheLayoutsOfAllStoredRecords(JavaClasses classes) throws Exception {
+    assertThat(FactTypes.ALL.stream().map(Class::getName))
+        .containsExactlyInAnyOrderElementsOf(
+            classes.stream()
+                .filter(each -> each.getPackageName().equals(FactTypes.class.getPackageName()))
+                .filter(each -> each.isTopLevelClass() && each.isRecord())
+                .map(JavaClass::getName)
+                .toList());
+    Set<String> layouts = new TreeSet<>();
+    FactTypes.ALL.forEach(type -> layouts.add("fact " + describe(type, layouts)));
+    for (JavaClass each : classes) {
+      for (JavaField field : each.getFields()) {
+        if (field.getRawType().isEquivalentTo(RecordCodec.class) && field.getModifiers().contains(JavaModifier.STATIC)) {
+          Object codec = read(each.reflect(), field.getName(), null);
+          for (Object listed : (List<?>) read(RecordCodec.class, "types", codec)) {
+            RecordCodec.Type type = (RecordCodec.Type) listed;
+            layouts.add("%s %d: %s".formatted(each.getSimpleName(), type.id(), describe(type.type(), layouts)));
+          }
+        }
+      }
+    }
+    Path actual = Files.write(Path.of("target/stored-records.txt"), layouts);
+    Path pinned = Path.of("src/test/resources/stored-records.txt");
+
+    assertThat(actual)
+        .as(
+            "If you have only added a type or renamed a component, copy %s to %s. Any other change needs a new type or a new format version",
             actual, pinned)
         .hasSameTextualContentAs(pinned);
   }

@@ -1,5 +1,7 @@
 package io.vantage.server.admin;
 
+import io.vantage.network.FactStore;
+import io.vantage.apps.facts.FactTypes;
 import com.google.common.collect.Streams;
 import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionAlarm;
@@ -80,6 +82,7 @@ public record Alarms(
                         AlarmKind.APP_CRASHED,
                         "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
                             .formatted(app))));
+    unreadableFacts().forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));
@@ -98,6 +101,17 @@ public record Alarms(
       }
     }
     return alarms;
+  }
+
+  private Stream<String> unreadableFacts() {
+    return FactTypes.ALL.stream()
+        .flatMap(
+            type ->
+                FactStore.unreadable(state.view(), type).stream()
+                    .map(
+                        app ->
+                            "another version of app %s has stored a fact '%s' that cannot be read, so the rules that depend on it do not change. Start the app, or run 'vantage app stop %1$s --clear'"
+                                .formatted(app, type.getSimpleName())));
   }
 
   private Stream<AlarmResponse> ofSwitch(DatapathId dpid) {

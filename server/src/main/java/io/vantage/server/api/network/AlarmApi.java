@@ -25,6 +25,7 @@ public interface AlarmApi {
     REPLICA_FAULT,
     CLOCK_DIFFERS,
     APP_CRASHED,
+    UNREADABLE_FACT,
     STATE_DIFFERS,
     UPDATE_SKIPPED
   }
