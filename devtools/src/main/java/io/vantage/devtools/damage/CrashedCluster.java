@@ -1,5 +1,7 @@
 package io.vantage.devtools.damage;
 
+import java.util.function.Predicate;
+import com.google.common.collect.Lists;
 import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
@@ -77,7 +79,7 @@ final class CrashedCluster {
     } finally {
       stop();
     }
-    checkState(restart(files) == Outcome.REPAIRED, "the store fails even without damage");
+    checkState(restart(files, folder -> false) == Outcome.REPAIRED, "the store fails even without damage");
   }
 
   private void write(String key, String value) throws IOException {
@@ -93,12 +95,31 @@ final class CrashedCluster {
         .toList();
   }
 
-  Outcome restartWith(FileDamage damage) throws IOException {
-    return restart(damage.applyTo(files));
+  /** Returns damage to each folder with files, on one, two and all replicas. */
+  List<FolderDamage> possibleFolderDamage() {
+    Path first = store.dataDirectory(1);
+    List<Path> folders =
+        files.keySet().stream()
+            .map(Path::getParent)
+            .filter(folder -> folder.startsWith(first) && !folder.equals(first))
+            .distinct()
+            .map(first::relativize)
+            .toList();
+    List<List<Integer>> groups =
+        store.size == 1 ? List.of(List.of(1)) : List.of(List.of(1), List.of(1, 2), List.of(1, 3), List.of(1, 2, 3));
+    return FolderDamage.sweep(folders, Lists.transform(groups, group -> Lists.transform(group, store::dataDirectory)));
   }
 
-  private Outcome restart(Map<Path, byte[]> contents) throws IOException {
-    replaceFiles(contents);
+  Outcome restartWith(FileDamage damage) throws IOException {
+    return restart(damage.applyTo(files), folder -> false);
+  }
+
+  Outcome restartWith(FolderDamage damage) throws IOException {
+    return restart(damage.applyTo(files), damage::deletes);
+  }
+
+  private Outcome restart(Map<Path, byte[]> contents, Predicate<Path> isDeleted) throws IOException {
+    replaceFiles(contents, isDeleted);
     Set<Outcome> seen = EnumSet.noneOf(Outcome.class);
     try {
       store.start(1);
@@ -109,7 +130,9 @@ final class CrashedCluster {
         store.start(2);
       }
       for (int replica = 1; replica <= store.size; replica++) {
-        seen.add(awaitValues(replica, START_TIMEOUT).map(this::judge).orElse(Outcome.REFUSED));
+        // While one replica has kept us waiting, the others have had their time too.
+        Duration timeout = seen.contains(Outcome.REFUSED) ? ELECTION_TIME : START_TIMEOUT;
+        seen.add(awaitValues(replica, timeout).map(this::judge).orElse(Outcome.REFUSED));
       }
     } finally {
       stop();
@@ -117,10 +140,12 @@ final class CrashedCluster {
     return Collections.max(seen);
   }
 
-  private void replaceFiles(Map<Path, byte[]> contents) throws IOException {
+  private void replaceFiles(Map<Path, byte[]> contents, Predicate<Path> isDeleted) throws IOException {
     Scratch.delete(store.directory);
     for (Path file : files.keySet()) {
-      Files.createDirectories(file.getParent());
+      if (!isDeleted.test(file.getParent())) {
+ Files.createDirectories(file.getParent());
+}
     }
     for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
       try (RandomAccessFile out = new RandomAccessFile(file.getKey().toFile(), "rw")) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     exitCodeOnExecutionException = 2,
     description = {
       "Damages each file of a real data directory, and counts what the replicas make of it.",
-      "Each file is flipped at many places, cut short, zeroed and deleted. That takes up to 20 minutes."
+      "Each file is flipped at many places, cut short, zeroed and deleted. Each folder is deleted, emptied and swapped, on one, two and all replicas. That takes up to 20 minutes."
           + " The exit code is 1 if a result is silently wrong.",
       "Example: scripts/devtools damage-sweep --replicas 3 --places 5"
     })
@@ -94,12 +94,19 @@ public final class DamageSweepCommand implements Callable<Integer> {
   private Void sweep(CrashedCluster cluster, int share) throws IOException {
     for (List<FileDamage> ofFile : cluster.possibleDamage(places)) {
       for (int i = share; i < ofFile.size(); i += CLUSTERS) {
-        Outcome outcome = cluster.restartWith(ofFile.get(i));
-        outcomes.add(outcome);
-        spec.commandLine().getErr().println(ofFile.get(i) + ": " + text(outcome));
+        count(ofFile.get(i), cluster.restartWith(ofFile.get(i)));
       }
     }
+    List<FolderDamage> ofFolders = cluster.possibleFolderDamage();
+    for (int i = share; i < ofFolders.size(); i += CLUSTERS) {
+      count(ofFolders.get(i), cluster.restartWith(ofFolders.get(i)));
+    }
     return null;
+  }
+
+  private void count(Object damage, Outcome outcome) {
+    outcomes.add(outcome);
+    spec.commandLine().getErr().println(damage + ": " + text(outcome));
   }
 
   private static String text(Outcome outcome) {

@@ -28,7 +28,7 @@ public final class Secrets {
 
   /** Does the same for a value of the configuration, if that holds the settings of an app. */
   public static String hide(String key, String value) {
-    boolean holdsSettings = key.startsWith(Apps.KEY_PREFIX) && DesiredApp.nameIn(key).isEmpty();
+    boolean holdsSettings = key.startsWith(Apps.KEY_PREFIX) && DesiredApp.appOf(key).isEmpty();
     if (!holdsSettings || !isSecret(value)) {
       return value;
     }
