@@ -15,7 +15,7 @@ import tempfile
 import threading
 import time
 import unittest
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -97,6 +97,27 @@ def command(*words: object, check: bool = True) -> str:
     done = subprocess.run([LAUNCHER, *map(str, words)], **streams, timeout=DEADLINE_SECONDS, check=False)
     assert not check or done.returncode == 0, f"vantage {words} has failed: {done.stdout}"
     return done.stdout
+
+
+@contextlib.contextmanager
+def running(folder: Path, addresses: list[str], wrappers: Sequence[str] | None = None) -> Iterator[None]:
+    """Runs replicas with their data in a folder, and ends them with SIGKILL.
+
+    Each wrapper is the start of one replica's command line. If there are fewer of them, the last replicas stay down.
+    """
+    members = ", ".join(f"{{id = r{i}, host = {ip}, port = 5679}}" for i, ip in enumerate(addresses, 1))
+    started = dict(zip(addresses, wrappers or itertools.repeat(""), strict=False))
+    with contextlib.ExitStack() as cleanup:
+        cleanup.callback(eventually, lambda: not any(map(listening, addresses)), "the end of the replicas")
+        for i, (ip, wrapper) in enumerate(started.items(), 1):
+            own = f"replica = r{i}, data-directory = r{i}, openflow.bind = {ip}, http.bind = {ip}"
+            (config := folder / f"r{i}.conf").write_text(f"vantage {{ {own}, members = [{members}] }}")
+            line = [*wrapper.split(), LAUNCHER, "replica", "run", "--config", str(config)]
+            process = subprocess.Popen(line, start_new_session=True)
+            cleanup.callback(process.wait)
+            cleanup.callback(os.killpg, process.pid, signal.SIGKILL)
+        eventually(lambda: all(listening(ip, 8181) for ip in started), "the replicas")
+        yield
 
 
 def kill_replica(name: str) -> None:

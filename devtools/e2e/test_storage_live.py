@@ -14,28 +14,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from harness import HOME, LAUNCHER, REPLICAS, eventually, listening, vantage
+from harness import HOME, LAUNCHER, REPLICAS, eventually, running, vantage
 
 pytestmark = pytest.mark.release
 
 LARGE = "x" * 4000
 CLIENTS = 8
-
-
-@contextlib.contextmanager
-def running(folder: Path, addresses: list[str]) -> Iterator[None]:
-    """Runs replicas with their data in a folder, and ends them with SIGKILL."""
-    members = ", ".join(f"{{id = r{i}, host = {ip}, port = 5679}}" for i, ip in enumerate(addresses, 1))
-    with contextlib.ExitStack() as cleanup:
-        cleanup.callback(eventually, lambda: not any(map(listening, addresses)), "the end of the replicas")
-        for i, ip in enumerate(addresses, 1):
-            own = f"replica = r{i}, data-directory = r{i}, openflow.bind = {ip}, http.bind = {ip}"
-            (config := folder / f"r{i}.conf").write_text(f"vantage {{ {own}, members = [{members}] }}")
-            process = subprocess.Popen([LAUNCHER, "replica", "run", "--config", config], start_new_session=True)
-            cleanup.callback(process.wait)
-            cleanup.callback(os.killpg, process.pid, signal.SIGKILL)
-        eventually(lambda: all(listening(ip, 8181) for ip in addresses), "the replicas")
-        yield
 
 
 def read(path: str, at: str = REPLICAS[0]) -> tuple[int, str]:

@@ -98,6 +98,41 @@ class FactsTest {
         .isEqualTo(Map.of(new Lane(7), "publisher"));
   }
 
+  private static final class OtherVersion {
+    record Lane(int number, String colour) {}
+  }
+
+  private void publishUnreadable(String app) {
+    FactStore.nextChanges(fabric.network().view(), app, List.of(new OtherVersion.Lane(8, "red")))
+        .forEach(fabric.network()::apply);
+  }
+
+  @Test
+  void shouldKeepTheRulesWhileAFactCannotBeRead() {
+    fabric.addSwitch(1, 1);
+    publish(7, 7);
+
+    publishUnreadable("stopped");
+    fabric.configure(publisher, new Settings(9, 9));
+    fabric.advance(Duration.ofSeconds(20));
+    assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(7);
+    assertThat(fabric.pendingWork()).isNotEmpty();
+
+    FactStore.nextChanges(fabric.network().view(), "stopped", List.of()).forEach(fabric.network()::apply);
+    fabric.rest();
+    assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(9);
+  }
+
+  @Test
+  void shouldReplaceAnUnreadableFactOfARunningApp() {
+    publish(7, 7);
+
+    publishUnreadable("publisher");
+    fabric.rest();
+
+    assertThat(FactStore.unreadable(fabric.network().view(), Lane.class)).isEmpty();
+  }
+
   @Test
   void shouldPutBackAFactThatSomebodyHasRemoved() {
     publish(7, 7);

@@ -1,5 +1,9 @@
 package io.vantage.server;
 
+import io.vantage.server.cli.Run;
+import java.util.List;
+import io.vantage.network.FactStore;
+import io.vantage.cluster.tls.PeerTls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,6 +60,28 @@ class ReplicaServerTest {
           .isZero();
 
       assertThat(out.toString()).contains("configuration-changed  put ");
+    }
+  }
+
+  /** This has the name of a built-in fact, but one more component. */
+  private record RuleLimit(int rules, int groups) {}
+
+  @Test
+  void shouldRaiseAnAlarmAboutAFactOfAnotherVersionUntilItIsCleared() throws IOException {
+    ReplicaSettings settings = settings("data", "openflow.port = 0, http.port = 0");
+    try (Controller earlier = new Controller(settings, Controller.Environment.real(PeerTls.plaintext()))) {
+      earlier.start().join();
+      FactStore.nextChanges(earlier.network().view(), "limits", List.of(new RuleLimit(1, 2)))
+          .forEach(command -> earlier.network().submit(command).join());
+    }
+    try (ReplicaServer node = new ReplicaServer(settings)) {
+      node.start();
+      node.ready().join();
+      String url = "--url=127.0.0.1:" + node.httpPort();
+
+      assertThat(Run.execute("alarm", "list", url).out()).contains("app limits", "'RuleLimit'");
+      assertThat(Run.execute("app", "stop", "limits", "--clear", url).code()).isZero();
+      assertThat(Run.execute("alarm", "list", url).out()).doesNotContain("RuleLimit");
     }
   }
 

@@ -200,6 +200,11 @@ public final class FakeCluster implements Cluster {
     logs.get(partition).fault = Optional.of(fault);
   }
 
+  /** Makes all partitions of this replica report that they have had no leader for some time. */
+  public void setAge(Duration age) {
+    logs.values().forEach(log -> log.age = age);
+  }
+
   /** Makes a partition of this replica report that it is far behind. */
   public void lag(PartitionId partition) {
     logs.get(partition).lags = true;

@@ -97,6 +97,19 @@ class AccessTest {
         .replaceFirst(".*#login=", "");
   }
 
+  @Test
+  void shouldLetIssuedTokensOnlyReadAfterFiveSecondsWithoutALeader() {
+    String operator = token("ann", "operator", "");
+    api.cluster.setAge(Duration.ofSeconds(4));
+    assertThat(send(operator, "GET", "/api/v1/capture").status()).isEqualTo(200);
+
+    api.cluster.setAge(Duration.ofSeconds(5));
+
+    assertThat(send(operator, "GET", "/api/v1/capture").status()).isEqualTo(503);
+    assertThat(send(operator, "GET", "/api/v1/switches").status()).isEqualTo(200);
+    assertThat(api.send("GET", "/api/v1/capture", "").status()).isEqualTo(200);
+  }
+
   /** An unknown parameter ends each admitted request with 400, before it can do anything. */
   @Test
   void shouldAdmitEachOperationForItsRoleAndThoseAbove() {

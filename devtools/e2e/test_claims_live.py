@@ -1,0 +1,118 @@
+"""A replica claims only what it knows, and names the real cause of a fault. Needs root."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import socket
+import ssl
+import struct
+import urllib.error
+import urllib.request
+from pathlib import Path
+from typing import Any
+
+import pytest
+from harness import REPLICAS, command, eventually, kill_replica, running, vantage
+from vantage_sdn import App, Client
+
+pytestmark = pytest.mark.slow
+
+
+def new_token(name: str, role: str) -> str:
+    return str(vantage("tokens", "POST", {"name": name, "role": role})["token"])
+
+
+def read_as(token: str, path: str) -> tuple[int, str]:
+    """Returns the status and the body of a read."""
+    request = urllib.request.Request(f"http://127.0.0.1:8181/api/v1/{path}", headers={"Authorization": f"Bearer {token}"})
+    try:
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as answer:
+            return answer.status, answer.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+@pytest.mark.cluster(replicas=3, apps=[])
+def test_should_say_how_old_its_answers_are_and_distrust_tokens_without_a_leader() -> None:
+    client, operator = Client(url=REPLICAS[0]), new_token("stays", "operator")
+    new_token("leaves", "operator")
+    change = vantage("apps/notes/maps/all/entries", "POST", {"key": "a", "value": "1"})
+    read = f"apps/notes/maps/all/entries?minIndex={change['partition']}:{change['index']}"
+    assert vantage(read, at=REPLICAS[2])["total"] == 1
+    assert "old" not in command("switch", "list")
+
+    kill_replica("r3")
+    eventually(lambda: "r3" not in str([each["leader"] for each in vantage("partitions")["partitions"]]), "new leaders")
+    assert "r3 has not applied the revocation" in command("token", "revoke", "leaves")
+    assert read_as(operator, "capture")[0] == 200
+
+    kill_replica("r2")
+    eventually(lambda: read_as(operator, "capture")[0] == 503, "the token only reads")
+    assert read_as(operator, "switches")[0] == 200
+    assert vantage("capture")["messages"] == []
+    assert " s old, because http://127.0.0.1:8181 has had no leader" in command("switch", "list")
+    assert client.switches() == [] and client.age >= 5
+
+
+@pytest.mark.cluster(replicas=3, apps=[])
+def test_should_record_a_capture_once() -> None:
+    token = new_token("listens", "operator")
+    position = json.loads(read_as(token, "capture")[1])["next"]
+    for _ in range(5):
+        assert read_as(token, f"capture?after={position}")[0] == 200
+
+    assert [each["path"] for each in vantage("audit?user=listens")["entries"]] == ["/api/v1/capture"]
+
+
+@pytest.mark.cluster(replicas=3, apps=[])
+def test_should_hide_secret_settings_from_viewers() -> None:
+    viewer, operator = new_token("watches", "viewer"), new_token("works", "operator")
+    with App("radius", REPLICAS[0], settings={"server": "a", "shared_secret": "by default"}):
+        vantage("apps/radius/settings", "PATCH", {"server": "example", "shared_secret": "sesame"})
+        eventually(lambda: "sesame" in read_as(operator, "apps/radius/settings")[1], "the new settings")
+
+        for path in ("apps/radius/settings", "configuration", "export"):
+            assert "sesame" in read_as(operator, path)[1]
+            assert "sesame" not in read_as(viewer, path)[1]
+        assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "shared_secret": "(hidden)"}
+
+
+def greet_with_version(version: int) -> None:
+    """Opens a connection to r1, as a replica r2 of another release would."""
+    credentials = Path(vantage("local")["tokenFiles"][0]).parent
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname = False
+    context.load_verify_locations(credentials / "ca.crt")
+    context.load_cert_chain(credentials / "r2.crt", credentials / "r2.key")
+    hello = b"HVANT" + bytes([version]) + b"\2r2\2r1"
+    with context.wrap_socket(socket.create_connection((REPLICAS[0], 5679), timeout=30)) as connection:
+        connection.sendall(struct.pack("!I", len(hello)) + hello)
+        with contextlib.suppress(OSError):
+            connection.recv(1)
+
+
+def is_reported(text: str) -> bool:
+    """Returns whether both the alarms and the health check of r1 contain a text."""
+    try:
+        health: Any = vantage("health")
+    except urllib.error.HTTPError as error:
+        health = json.load(error)
+    return text in str(health["warnings"]) and text in str(vantage("alarms"))
+
+
+def test_should_name_a_wrong_clock_and_another_version_and_survive_many_connections(tmp_path: Path) -> None:
+    few_files = "prlimit --nofile=600"
+    one_minute_ahead = "env FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -f +60"
+    with running(tmp_path, REPLICAS[:2], [few_files, one_minute_ahead]), contextlib.ExitStack() as connections:
+        eventually(lambda: is_reported("the clock of r2 is 60 s ahead of that of r1"), "the wrong clock")
+
+        for _ in range(700):
+            connections.enter_context(socket.create_connection((REPLICAS[0], 6653), timeout=30))
+        vantage("partitions", "POST", {})  # This opens new files.
+        assert vantage("health")["ready"]
+
+    with running(tmp_path, REPLICAS[:2], [""]):
+        eventually(lambda: is_reported("r2 does not answer"), "the missing replica")
+        greet_with_version(99)
+        assert is_reported("r2 speaks version 99")
