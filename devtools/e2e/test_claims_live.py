@@ -25,7 +25,9 @@ def new_token(name: str, role: str) -> str:
 
 def read_as(token: str, path: str) -> tuple[int, str]:
     """Returns the status and the body of a read."""
-    request = urllib.request.Request(f"http://127.0.0.1:8181/api/v1/{path}", headers={"Authorization": f"Bearer {token}"})
+    request = urllib.request.Request(
+        f"http://127.0.0.1:8181/api/v1/{path}", headers={"Authorization": f"Bearer {token}"}
+    )
     try:
         with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=30) as answer:
             return answer.status, answer.read().decode()
@@ -68,14 +70,20 @@ def test_should_record_a_capture_once() -> None:
 @pytest.mark.cluster(replicas=3, apps=[])
 def test_should_hide_secret_settings_from_viewers() -> None:
     viewer, operator = new_token("watches", "viewer"), new_token("works", "operator")
-    with App("radius", REPLICAS[0], settings={"server": "a", "shared_secret": "by default"}):
+    app = App("radius", REPLICAS[0], settings={"server": "a", "shared_secret": "by default"})
+    with contextlib.ExitStack() as cleanup:
+        app.start()
+        cleanup.callback(app.stop)
         vantage("apps/radius/settings", "PATCH", {"server": "example", "shared_secret": "sesame"})
         eventually(lambda: "sesame" in read_as(operator, "apps/radius/settings")[1], "the new settings")
 
         for path in ("apps/radius/settings", "configuration", "export"):
             assert "sesame" in read_as(operator, path)[1]
             assert "sesame" not in read_as(viewer, path)[1]
-        assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "shared_secret": "(hidden)"}
+        assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {
+            "server": "example",
+            "shared_secret": "(hidden)",
+        }
 
 
 def greet_with_version(version: int) -> None:
@@ -109,7 +117,7 @@ def test_should_name_a_wrong_clock_and_another_version_and_survive_many_connecti
 
         for _ in range(700):
             connections.enter_context(socket.create_connection((REPLICAS[0], 6653), timeout=30))
-        vantage("partitions", "POST", {})  # This opens new files.
+        vantage("partitions", "POST", {"id": "p3"})  # This opens new files.
         assert vantage("health")["ready"]
 
     with running(tmp_path, REPLICAS[:2], [""]):

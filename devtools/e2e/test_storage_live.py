@@ -5,8 +5,6 @@ from __future__ import annotations
 import contextlib
 import http.client
 import itertools
-import os
-import signal
 import subprocess
 import urllib.error
 from collections.abc import Callable, Iterator
@@ -14,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from harness import HOME, LAUNCHER, REPLICAS, eventually, running, vantage
+from harness import HOME, REPLICAS, eventually, running, vantage
 
 pytestmark = pytest.mark.release
 

@@ -114,7 +114,9 @@ public interface Cluster extends AutoCloseable {
   /** Returns a sentence that says so if another replica runs, but has another protocol version. */
   Optional<String> incompatibility(ReplicaId other);
 
-  /** Returns how far another replica's clock is ahead, to about a second, or 0 if that is unknown. */
+  /**
+   * Returns how far another replica's clock is ahead, to about a second, or 0 if that is unknown.
+   */
   Duration clockOffset(ReplicaId other);
 
   /**

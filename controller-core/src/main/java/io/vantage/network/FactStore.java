@@ -70,7 +70,8 @@ public final class FactStore {
   }
 
   private static boolean hasType(StateEntry entry, Class<?> type) {
-    return entry.key().app().equals(APP) && entry.key().key().startsWith(type.getSimpleName() + "/");
+    return entry.key().app().equals(APP)
+        && entry.key().key().startsWith(type.getSimpleName() + "/");
   }
 
   private static <F> Optional<F> decode(StateEntry entry, Class<F> type) {

@@ -67,7 +67,8 @@ public record StateMap(Network network, String app, String name) {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<Optional<Receipt>> awaitVisible(Receipt receipt, Optional<Receipt> outcome) {
+  private CompletableFuture<Optional<Receipt>> awaitVisible(
+      Receipt receipt, Optional<Receipt> outcome) {
     return network.await(receipt, Network.VIEW_TIMEOUT).thenApply(done -> outcome);
   }
 }

@@ -37,8 +37,7 @@ public final class Facts<F extends Record> implements Input {
   }
 
   private boolean isChangedBy(NetworkEvent event) {
-    return event instanceof NetworkEvent.PartitionRestored
-        || FactStore.isChangedBy(event, type);
+    return event instanceof NetworkEvent.PartitionRestored || FactStore.isChangedBy(event, type);
   }
 
   /** Returns the facts as applied on this replica. It is cheap enough for each packet. */
@@ -60,7 +59,8 @@ public final class Facts<F extends Record> implements Input {
         Input.events(
             (event, rules) -> {
               if (isChangedBy(event)) {
-                FactStore.changedBy(event, type).ifPresentOrElse(fact -> scope.accept(fact, rules), rules::request);
+                FactStore.changedBy(event, type)
+                    .ifPresentOrElse(fact -> scope.accept(fact, rules), rules::request);
               }
             });
     return (context, rules) -> {

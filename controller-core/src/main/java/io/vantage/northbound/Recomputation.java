@@ -1,8 +1,8 @@
 package io.vantage.northbound;
 
-import java.util.function.BooleanSupplier;
 import io.vantage.model.DatapathId;
 import io.vantage.network.topology.HostKey;
+import java.util.function.BooleanSupplier;
 
 /**
  * Lets an {@link Input} say which results its change affects. Computing everything again is always
@@ -28,8 +28,8 @@ public interface Recomputation {
   }
 
   /**
-   * Keeps all rules as they are while an input is incomplete. The input must request everything when
-   * that ends. Facts are still published, so that an app can replace its own unreadable ones.
+   * Keeps all rules as they are while an input is incomplete. The input must request everything
+   * when that ends. Facts are still published, so that an app can replace its own unreadable ones.
    */
   default void holdWhile(BooleanSupplier isIncomplete) {}
 

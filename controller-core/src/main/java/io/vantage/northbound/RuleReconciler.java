@@ -1,6 +1,5 @@
 package io.vantage.northbound;
 
-import java.util.function.BooleanSupplier;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import io.vantage.model.DatapathId;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;

@@ -118,7 +118,8 @@ class FactsTest {
     assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(7);
     assertThat(fabric.pendingWork()).isNotEmpty();
 
-    FactStore.nextChanges(fabric.network().view(), "stopped", List.of()).forEach(fabric.network()::apply);
+    FactStore.nextChanges(fabric.network().view(), "stopped", List.of())
+        .forEach(fabric.network()::apply);
     fabric.rest();
     assertThat(fabric.rules(1)).extracting(FlowRule::priority).containsOnly(9);
   }

@@ -1,7 +1,5 @@
 package io.vantage.devtools;
 
-import io.vantage.cluster.codec.RecordCodec;
-import io.vantage.apps.facts.FactTypes;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -29,10 +27,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.vantage.apps.facts.FactTypes;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.RuleConflicts;
 import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
+import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.WireFormat;
 import io.vantage.openflow.capture.CapturedMessage;
 import io.vantage.openflow.capture.Captures;
@@ -315,11 +315,14 @@ class ArchitectureTest {
     FactTypes.ALL.forEach(type -> layouts.add("fact " + describe(type, layouts)));
     for (JavaClass each : classes) {
       for (JavaField field : each.getFields()) {
-        if (field.getRawType().isEquivalentTo(RecordCodec.class) && field.getModifiers().contains(JavaModifier.STATIC)) {
+        if (field.getRawType().isEquivalentTo(RecordCodec.class)
+            && field.getModifiers().contains(JavaModifier.STATIC)) {
           Object codec = read(each.reflect(), field.getName(), null);
           for (Object listed : (List<?>) read(RecordCodec.class, "types", codec)) {
             RecordCodec.Type type = (RecordCodec.Type) listed;
-            layouts.add("%s %d: %s".formatted(each.getSimpleName(), type.id(), describe(type.type(), layouts)));
+            layouts.add(
+                "%s %d: %s"
+                    .formatted(each.getSimpleName(), type.id(), describe(type.type(), layouts)));
           }
         }
       }

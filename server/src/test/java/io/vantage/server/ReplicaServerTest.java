@@ -1,14 +1,13 @@
 package io.vantage.server;
 
-import io.vantage.server.cli.Run;
-import java.util.List;
-import io.vantage.network.FactStore;
-import io.vantage.cluster.tls.PeerTls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vantage.cluster.tls.PeerTls;
+import io.vantage.network.FactStore;
 import io.vantage.server.cli.Main;
+import io.vantage.server.cli.Run;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.SettingsReader;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +69,8 @@ class ReplicaServerTest {
   @Test
   void shouldRaiseAnAlarmAboutAFactOfAnotherVersionUntilItIsCleared() throws IOException {
     ReplicaSettings settings = settings("data", "openflow.port = 0, http.port = 0");
-    try (Controller earlier = new Controller(settings, Controller.Environment.real(PeerTls.plaintext()))) {
+    try (Controller earlier =
+        new Controller(settings, Controller.Environment.real(PeerTls.plaintext()))) {
       earlier.start().join();
       FactStore.nextChanges(earlier.network().view(), "limits", List.of(new RuleLimit(1, 2)))
           .forEach(command -> earlier.network().submit(command).join());

@@ -2,9 +2,22 @@ package io.vantage.apps.facts;
 
 import java.util.List;
 
-/** Lists the facts of the built-in apps. They are stored, so a test pins their names and layouts. */
+/**
+ * Lists the facts of the built-in apps. They are stored, so a test pins their names and layouts.
+ */
 public final class FactTypes {
-  public static final List<Class<? extends Record>> ALL = List.of(Detour.class, FilteredPort.class, Gateway.class, GuardInPlace.class, GuardedHost.class, RuleLimit.class, SegmentVlan.class, ServiceAddress.class, VirtualAddress.class, VlanChange.class);
+  public static final List<Class<? extends Record>> ALL =
+      List.of(
+          Detour.class,
+          FilteredPort.class,
+          Gateway.class,
+          GuardInPlace.class,
+          GuardedHost.class,
+          RuleLimit.class,
+          SegmentVlan.class,
+          ServiceAddress.class,
+          VirtualAddress.class,
+          VlanChange.class);
 
   private FactTypes() {}
 }

@@ -1,13 +1,12 @@
 package io.vantage.cluster.raft;
 
-import org.junit.jupiter.params.provider.MethodSource;
-import com.google.common.collect.Maps;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static io.vantage.cluster.contract.TestCluster.id;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Bytes;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -29,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After damage to its files, a replica has every confirmed update, or says that it has not. */
@@ -171,7 +171,8 @@ class DamagedDiskTest {
     Path data = directory.resolve("r" + replica);
     disk.restore(
         data,
-        Maps.filterKeys(disk.contents(data), file -> !data.relativize(file).toString().matches(pattern)));
+        Maps.filterKeys(
+            disk.contents(data), file -> !data.relativize(file).toString().matches(pattern)));
   }
 
   static Stream<String> deletions() {

@@ -1,10 +1,9 @@
 package io.vantage.devtools.damage;
 
-import java.util.function.Predicate;
-import com.google.common.collect.Lists;
 import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 
+import com.google.common.collect.Lists;
 import io.vantage.server.local.Scratch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -79,7 +79,8 @@ final class CrashedCluster {
     } finally {
       stop();
     }
-    checkState(restart(files, folder -> false) == Outcome.REPAIRED, "the store fails even without damage");
+    checkState(
+        restart(files, folder -> false) == Outcome.REPAIRED, "the store fails even without damage");
   }
 
   private void write(String key, String value) throws IOException {
@@ -106,8 +107,11 @@ final class CrashedCluster {
             .map(first::relativize)
             .toList();
     List<List<Integer>> groups =
-        store.size == 1 ? List.of(List.of(1)) : List.of(List.of(1), List.of(1, 2), List.of(1, 3), List.of(1, 2, 3));
-    return FolderDamage.sweep(folders, Lists.transform(groups, group -> Lists.transform(group, store::dataDirectory)));
+        store.size == 1
+            ? List.of(List.of(1))
+            : List.of(List.of(1), List.of(1, 2), List.of(1, 3), List.of(1, 2, 3));
+    return FolderDamage.sweep(
+        folders, Lists.transform(groups, group -> Lists.transform(group, store::dataDirectory)));
   }
 
   Outcome restartWith(FileDamage damage) throws IOException {
@@ -118,7 +122,8 @@ final class CrashedCluster {
     return restart(damage.applyTo(files), damage::deletes);
   }
 
-  private Outcome restart(Map<Path, byte[]> contents, Predicate<Path> isDeleted) throws IOException {
+  private Outcome restart(Map<Path, byte[]> contents, Predicate<Path> isDeleted)
+      throws IOException {
     replaceFiles(contents, isDeleted);
     Set<Outcome> seen = EnumSet.noneOf(Outcome.class);
     try {
@@ -140,12 +145,13 @@ final class CrashedCluster {
     return Collections.max(seen);
   }
 
-  private void replaceFiles(Map<Path, byte[]> contents, Predicate<Path> isDeleted) throws IOException {
+  private void replaceFiles(Map<Path, byte[]> contents, Predicate<Path> isDeleted)
+      throws IOException {
     Scratch.delete(store.directory);
     for (Path file : files.keySet()) {
       if (!isDeleted.test(file.getParent())) {
- Files.createDirectories(file.getParent());
-}
+        Files.createDirectories(file.getParent());
+      }
     }
     for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
       try (RandomAccessFile out = new RandomAccessFile(file.getKey().toFile(), "rw")) {

@@ -47,7 +47,9 @@ record FolderDamage(Kind kind, Path folder, Path sibling, List<Path> replicas) {
   Map<Path, byte[]> applyTo(Map<Path, byte[]> files) {
     Map<Path, byte[]> damaged = new TreeMap<>();
     files.forEach(
-        (file, bytes) -> newPlaceOf(file.getParent()).ifPresent(place -> damaged.put(place.resolve(file.getFileName()), bytes)));
+        (file, bytes) ->
+            newPlaceOf(file.getParent())
+                .ifPresent(place -> damaged.put(place.resolve(file.getFileName()), bytes)));
     return damaged;
   }
 
@@ -75,6 +77,9 @@ record FolderDamage(Kind kind, Path folder, Path sibling, List<Path> replicas) {
   @Override
   public String toString() {
     return "%s is %s on %s"
-        .formatted(folder, kind.name().toLowerCase(Locale.ROOT), replicas.stream().map(Path::getFileName).toList());
+        .formatted(
+            folder,
+            kind.name().toLowerCase(Locale.ROOT),
+            replicas.stream().map(Path::getFileName).toList());
   }
 }

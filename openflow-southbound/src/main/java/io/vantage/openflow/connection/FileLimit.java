@@ -3,7 +3,10 @@ package io.vantage.openflow.connection;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Keeps enough file descriptors from the switches, because a replica stops if it cannot open its log. */
+/**
+ * Keeps enough file descriptors from the switches, because a replica stops if it cannot open its
+ * log.
+ */
 final class FileLimit {
   /** This covers the logs, and all connections that the API and the other replicas may have. */
   private static final long RESERVED = 2048;

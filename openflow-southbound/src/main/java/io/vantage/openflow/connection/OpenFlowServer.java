@@ -139,7 +139,9 @@ public final class OpenFlowServer implements AutoCloseable {
             "refusing {}: {} connections is the limit{}",
             channel.remoteAddress(),
             limit,
-            limit < settings.maxConnections() ? ", because this process may open too few files. Raise 'ulimit -n'" : "");
+            limit < settings.maxConnections()
+                ? ", because this process may open too few files. Raise 'ulimit -n'"
+                : "");
         channel.unsafe().closeForcibly(); // It has no event loop yet.
         return;
       }

@@ -1,8 +1,7 @@
 package io.vantage.server.admin;
 
-import io.vantage.network.FactStore;
-import io.vantage.apps.facts.FactTypes;
 import com.google.common.collect.Streams;
+import io.vantage.apps.facts.FactTypes;
 import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
@@ -11,6 +10,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
+import io.vantage.network.FactStore;
 import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.names.Names;
@@ -82,7 +82,8 @@ public record Alarms(
                         AlarmKind.APP_CRASHED,
                         "app %s does not run, but its rules stay in force. Start it again, or remove them with 'vantage app stop %1$s'"
                             .formatted(app))));
-    unreadableFacts().forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
+    unreadableFacts()
+        .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNREADABLE_FACT, why)));
     versionAlarms
         .get()
         .forEach(why -> alarms.add(alarm(Optional.empty(), AlarmKind.UNSUPPORTED_VERSION, why)));

@@ -1,10 +1,10 @@
 package io.vantage.server.admin;
 
-import io.vantage.cluster.PartitionId;
-import io.vantage.server.api.Commit;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
+import io.vantage.server.api.Commit;
 import io.vantage.server.api.Json;
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
 import io.vantage.server.api.cluster.ReplicaApi.ReplicaHealth;
@@ -66,7 +66,10 @@ public final class ClusterHealth {
     HAS_APPLIED.serve(
         cluster.messaging(),
         (from, commit) ->
-            cluster.partition(commit.partition()).awaitApplied(commit.index(), TIMEOUT).thenApply(done -> true));
+            cluster
+                .partition(commit.partition())
+                .awaitApplied(commit.index(), TIMEOUT)
+                .thenApply(done -> true));
   }
 
   /** Sets the URL of the API of this replica, which the others then learn with its health. */
@@ -104,7 +107,9 @@ public final class ClusterHealth {
   /** Describes the replicas that do not answer this one, and the cuts between any two. */
   List<String> unreachable() {
     return Stream.concat(
-            cluster.others().stream().filter(isUnreachable).map(id -> cluster.incompatibility(id).orElse(id + " does not answer")),
+            cluster.others().stream()
+                .filter(isUnreachable)
+                .map(id -> cluster.incompatibility(id).orElse(id + " does not answer")),
             cluster.connectivity().cuts().stream().map(Object::toString))
         .toList();
   }
@@ -117,7 +122,11 @@ public final class ClusterHealth {
       if (offset.abs().compareTo(MAX_CLOCK_OFFSET) > 0) {
         problems.add(
             "the clock of %s is %d s %s that of %s, so new links may stay unknown. Synchronise them, for example with NTP"
-                .formatted(other, Math.round(offset.abs().toMillis() / 1e3), offset.isNegative() ? "behind" : "ahead of", cluster.local()));
+                .formatted(
+                    other,
+                    Math.round(offset.abs().toMillis() / 1e3),
+                    offset.isNegative() ? "behind" : "ahead of",
+                    cluster.local()));
       }
     }
     return problems;
@@ -139,7 +148,8 @@ public final class ClusterHealth {
   /** Returns the replicas that do not confirm within two seconds that they have caught up. */
   public List<ReplicaId> behind(PartitionId partition) {
     Commit applied = new Commit(partition, cluster.partition(partition).appliedIndex());
-    Map<ReplicaId, Boolean> confirmed = HAS_APPLIED.callAll(cluster, applied, TIMEOUT.multipliedBy(2)).join();
+    Map<ReplicaId, Boolean> confirmed =
+        HAS_APPLIED.callAll(cluster, applied, TIMEOUT.multipliedBy(2)).join();
     return cluster.others().stream().filter(id -> !confirmed.containsKey(id)).toList();
   }
 

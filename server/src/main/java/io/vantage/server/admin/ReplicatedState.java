@@ -1,10 +1,10 @@
 package io.vantage.server.admin;
 
-import io.vantage.cluster.PartitionLog;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Maps;
 import io.vantage.cluster.Cluster;
 import io.vantage.cluster.PartitionId;
+import io.vantage.cluster.PartitionLog;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Port;

@@ -1,7 +1,5 @@
 package io.vantage.server.client;
 
-import io.vantage.server.api.schema.Route;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.Commit;
@@ -10,6 +8,7 @@ import io.vantage.server.api.ProblemDetails;
 import io.vantage.server.api.cluster.AccessApi;
 import io.vantage.server.api.cluster.HealthApi;
 import io.vantage.server.api.cluster.HealthApi.HealthResponse;
+import io.vantage.server.api.schema.Route;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 
 /**
@@ -171,7 +171,9 @@ public final class ApiClient {
       if (call.isSuccess(connection.getResponseCode())) {
         String age = connection.getHeaderField(Route.AGE_HEADER);
         if (age != null) {
-          onOldAnswer.accept("this answer may be %s s old, because %s has had no leader since then".formatted(age, url));
+          onOldAnswer.accept(
+              "this answer may be %s s old, because %s has had no leader since then"
+                  .formatted(age, url));
         }
         return call.readResponse(connection);
       }

@@ -1,11 +1,10 @@
 package io.vantage.server.http;
 
-import java.time.Duration;
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.Cache;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
@@ -14,6 +13,7 @@ import io.vantage.server.admin.AuditLog;
 import io.vantage.server.api.cluster.AccessApi.AuditEntry;
 import io.vantage.server.security.Token;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +77,10 @@ public final class Auditor {
   private boolean continuesCapture(Context context, Optional<Token> caller) {
     return context.path().endsWith("/capture")
         && context.method() == HandlerType.GET
-        && captures.asMap().putIfAbsent(caller.map(Token::name) + " " + context.queryParam("dpid"), true) != null
+        && captures
+                .asMap()
+                .putIfAbsent(caller.map(Token::name) + " " + context.queryParam("dpid"), true)
+            != null
         && context.queryParam("after") != null;
   }
 

@@ -1,18 +1,18 @@
 package io.vantage.server.http;
 
-import io.vantage.cluster.PartitionId;
-import io.vantage.cluster.Cluster;
-import java.time.Duration;
 import com.google.common.base.Strings;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.javalin.security.RouteRole;
+import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.TokenKind;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.security.Token;
 import io.vantage.server.security.Tokens;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -118,7 +118,9 @@ public final class Authenticator {
                 .formatted(cluster.local()));
       }
       DirectConnector.clientOf(context)
-          .admit(token.name(), () -> tokens.find(token.hash()).isPresent() && isTrustedAs(minimumRole, token));
+          .admit(
+              token.name(),
+              () -> tokens.find(token.hash()).isPresent() && isTrustedAs(minimumRole, token));
     } catch (ApiException error) {
       audit.refused(context, error.status());
       throw error;

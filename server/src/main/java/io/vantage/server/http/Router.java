@@ -300,7 +300,9 @@ public final class Router {
       requireCompleteState();
     }
     if (replicated && !changes) {
-      state.staleness().ifPresent(age -> context.header(Route.AGE_HEADER, Long.toString(age.toSeconds())));
+      state
+          .staleness()
+          .ifPresent(age -> context.header(Route.AGE_HEADER, Long.toString(age.toSeconds())));
     }
     if (replicated) {
       Stream.of(arguments).forEach(state::requireKnown);

@@ -1,13 +1,13 @@
 package io.vantage.server.rest;
 
-import io.vantage.cluster.PartitionId;
-import io.vantage.server.admin.ClusterHealth;
 import io.javalin.http.Context;
 import io.vantage.cluster.Cluster;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.tls.Tls;
 import io.vantage.server.admin.AuditLog;
 import io.vantage.server.admin.Await;
+import io.vantage.server.admin.ClusterHealth;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.TokenKind;
 import io.vantage.server.api.cluster.AccessApi;
@@ -73,14 +73,18 @@ record AccessResource(
     Await.commit(tokens().revoke(revoked));
     List<String> warnings = new ArrayList<>(whereNotRevoked());
     if (name.equals(Tokens.ADMIN)) {
-      warnings.add("only logins were revoked. To revoke the token, replace admin.token on every replica");
+      warnings.add(
+          "only logins were revoked. To revoke the token, replace admin.token on every replica");
     }
     return new RevocationResponse(revoked.size(), warnings);
   }
 
   private List<String> whereNotRevoked() {
     return health.behind(PartitionId.SYSTEM).stream()
-        .map(id -> id + " has not applied the revocation. Until it does, the token can still read there")
+        .map(
+            id ->
+                id
+                    + " has not applied the revocation. Until it does, the token can still read there")
         .toList();
   }
 

@@ -1,11 +1,11 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.api.Commit;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.StateMap;
 import io.vantage.server.admin.AppMaps;
 import io.vantage.server.admin.Await;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.apps.AppMapApi;
 import java.util.List;
@@ -41,6 +41,9 @@ record AppMapResource(AppMaps maps) implements AppMapApi {
       Key app, Key map, String key, long version, Optional<String> value) {
     return Await.commit(maps.forWriting(app.name(), map.name()).change(key, version, value))
         .map(receipt -> new MapChangeResponse(Commit.of(receipt), key))
-        .orElseThrow(() -> ApiException.preconditionFailed("entry " + key + " does not have version " + version));
+        .orElseThrow(
+            () ->
+                ApiException.preconditionFailed(
+                    "entry " + key + " does not have version " + version));
   }
 }

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.apps.Secrets;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
@@ -19,6 +18,7 @@ import io.vantage.server.api.apps.AppOnReplica;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.BadAppException;
 import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.Secrets;
 import io.vantage.server.apps.StoredSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Serves the operations on apps, for one request. */
-record AppResource(AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names, boolean hidesSecrets)
+record AppResource(
+    AppControl apps, AppLogs logs, SwitchAccess access, SettingNames names, boolean hidesSecrets)
     implements AppApi {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);

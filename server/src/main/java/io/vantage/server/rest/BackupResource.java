@@ -1,11 +1,11 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.apps.Secrets;
 import io.vantage.server.admin.Administration;
 import io.vantage.server.api.ApiException;
 import io.vantage.server.api.cluster.BackupApi;
 import io.vantage.server.api.schema.RawResponse;
 import io.vantage.server.api.schema.Types;
+import io.vantage.server.apps.Secrets;
 import io.vantage.server.backup.BackupFile;
 import io.vantage.server.backup.Backups;
 import io.vantage.server.backup.Difference;
@@ -19,7 +19,11 @@ import java.util.List;
  * @param limit limits how many of them run at once, because each holds the whole state in memory
  */
 record BackupResource(
-    Backups backups, Exports exports, Administration admin, ConcurrencyLimit limit, boolean hidesSecrets)
+    Backups backups,
+    Exports exports,
+    Administration admin,
+    ConcurrencyLimit limit,
+    boolean hidesSecrets)
     implements BackupApi {
   static final int MAX_RUNNING = 2;
 
@@ -46,8 +50,11 @@ record BackupResource(
     // An export without the secrets would erase them when it is imported.
     if (hidesSecrets
         && admin.state.view().configuration().entrySet().stream()
-            .anyMatch(entry -> !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
-      throw ApiException.forbidden("an app has secret settings, so an export needs the role operator");
+            .anyMatch(
+                entry ->
+                    !Secrets.hide(entry.getKey(), entry.getValue()).equals(entry.getValue()))) {
+      throw ApiException.forbidden(
+          "an app has secret settings, so an export needs the role operator");
     }
     return limit.call(
         () ->

@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.apps.Secrets;
 import com.google.common.collect.Maps;
 import io.vantage.apps.fragments.Fragments;
 import io.vantage.network.GatewayMode;
@@ -20,6 +19,7 @@ import io.vantage.server.api.cluster.ConfigurationApi;
 import io.vantage.server.api.schema.Tagged;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.apps.DesiredApp;
+import io.vantage.server.apps.Secrets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,14 +33,21 @@ import java.util.stream.Collectors;
  * @param isInternal selects the keys that clients can neither see nor change
  */
 record ConfigurationResource(
-    ReplicatedState state, SeerControl seer, AppControl apps, Predicate<String> isInternal, boolean hidesSecrets)
+    ReplicatedState state,
+    SeerControl seer,
+    AppControl apps,
+    Predicate<String> isInternal,
+    boolean hidesSecrets)
     implements ConfigurationApi {
 
   @Override
   public List<ConfigurationResponse> listConfiguration() {
     return state.view().configuration().entrySet().stream()
         .filter(entry -> !isInternal.test(entry.getKey()))
-        .map(entry -> new ConfigurationResponse(entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
+        .map(
+            entry ->
+                new ConfigurationResponse(
+                    entry.getKey(), visibleValue(entry.getKey(), entry.getValue())))
         .toList();
   }
 

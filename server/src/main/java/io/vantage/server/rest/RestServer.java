@@ -1,6 +1,5 @@
 package io.vantage.server.rest;
 
-import io.vantage.server.backup.Exports;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Streams;
@@ -50,6 +49,7 @@ import io.vantage.server.api.schema.Document;
 import io.vantage.server.api.schema.Role;
 import io.vantage.server.apps.AppControl;
 import io.vantage.server.backup.Backups;
+import io.vantage.server.backup.Exports;
 import io.vantage.server.config.ReplicaSettings;
 import io.vantage.server.config.ReplicaSettings.HttpSettings;
 import io.vantage.server.events.Subscribers;
@@ -154,7 +154,8 @@ public final class RestServer implements AutoCloseable {
         "access",
         AccessApi.class,
         http ->
-            new AccessResource(settings, cluster, identity, authenticator, admin.auditLog, admin.health, http));
+            new AccessResource(
+                settings, cluster, identity, authenticator, admin.auditLog, admin.health, http));
     router.addPerRequest("health", HealthApi.class, http -> () -> reportHealth(http));
     router.add(
         "metrics",
@@ -217,12 +218,17 @@ public final class RestServer implements AutoCloseable {
     router.addPerRequest(
         "configuration",
         ConfigurationApi.class,
-        http -> new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey, isViewer(http)));
+        http ->
+            new ConfigurationResource(state, admin.seer, admin.apps, isHiddenKey, isViewer(http)));
     Exports exports = new Exports(backups, admin.seer);
     ConcurrencyLimit backupLimit =
-        ConcurrencyLimit.of(BackupResource.MAX_RUNNING, "backups, restores, exports or imports are already running");
+        ConcurrencyLimit.of(
+            BackupResource.MAX_RUNNING,
+            "backups, restores, exports or imports are already running");
     router.addPerRequest(
-        "backup", BackupApi.class, http -> new BackupResource(backups, exports, admin, backupLimit, isViewer(http)));
+        "backup",
+        BackupApi.class,
+        http -> new BackupResource(backups, exports, admin, backupLimit, isViewer(http)));
   }
 
   private static boolean isViewer(Context http) {

@@ -1,6 +1,5 @@
 package io.vantage.cluster.raft.atomix;
 
-import io.vantage.concurrent.Async;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
@@ -8,6 +7,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.Replica;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.atomix.storage.VoteGuard;
+import io.vantage.concurrent.Async;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -155,7 +155,10 @@ public final class NonVotingRejoin {
   private void allowVotingIfAlone() {
     // Without its system partition, a replica knows the members only from settings that may be old.
     boolean hasLostMembers =
-        replica.partition.isSystem() && diskLost && voters.current().version() == 0 && peers.hasHistory;
+        replica.partition.isSystem()
+            && diskLost
+            && voters.current().version() == 0
+            && peers.hasHistory;
     if (isAlone() && !hasLostMembers && !done.isDone() && !replica.isClosed()) {
       founded = replica.lastIndexOnDisk() == 0;
       allowVoting(replica.getTerm());
@@ -209,7 +212,9 @@ public final class NonVotingRejoin {
     }
     boolean isVoter = voters.ids().contains(settings.local());
     boolean isNew =
-        isVoter && !peers.hasHistory && statuses.values().stream().noneMatch(PartitionStatus::hasHistory);
+        isVoter
+            && !peers.hasHistory
+            && statuses.values().stream().noneMatch(PartitionStatus::hasHistory);
     // The only replica with data may respond last, so wait before treating the cluster as new.
     if (isNew && replica.partition.isSystem() && haveResponded(lateResponseTimeout())) {
       foundCluster();
@@ -280,7 +285,8 @@ public final class NonVotingRejoin {
           }
           founded = true;
           var unused =
-              peers.systemAdmitted.thenRunAsync(() -> done.complete(null), replica.getThreadContext());
+              peers.systemAdmitted.thenRunAsync(
+                  () -> done.complete(null), replica.getThreadContext());
         },
         replica.getThreadContext());
   }

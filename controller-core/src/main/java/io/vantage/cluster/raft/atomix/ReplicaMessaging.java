@@ -1,10 +1,10 @@
 package io.vantage.cluster.raft.atomix;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.Cache;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
 import io.vantage.cluster.ClusterMessaging;

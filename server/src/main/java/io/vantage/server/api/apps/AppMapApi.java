@@ -1,8 +1,8 @@
 package io.vantage.server.api.apps;
 
-import io.vantage.server.api.Commit;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.vantage.network.StateKey;
+import io.vantage.server.api.Commit;
 import io.vantage.server.api.Key;
 import io.vantage.server.api.schema.Body;
 import io.vantage.server.api.schema.Bounds;

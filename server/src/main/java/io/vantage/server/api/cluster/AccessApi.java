@@ -49,7 +49,8 @@ public interface AccessApi {
   @Description("What has been revoked.")
   record RevocationResponse(
       @Description("Number of tokens, links and sessions.") int revoked,
-      @Description("Says where the token is still valid, for example at a replica that is cut off.") List<String> warnings) {}
+      @Description("Says where the token is still valid, for example at a replica that is cut off.")
+          List<String> warnings) {}
 
   @Description("A link that logs a browser in, once.")
   record LoginResponse(

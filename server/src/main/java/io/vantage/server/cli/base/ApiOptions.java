@@ -68,9 +68,10 @@ public class ApiOptions {
       Suppliers.memoize(
           () ->
               new ApiClient(
-                  url.map(given -> List.of(baseUrl(given)))
-                      .orElseGet(() -> readyFirst(localUrls())),
-                  TIMEOUT).reportingOldAnswers(this::warnOfOldAnswer));
+                      url.map(given -> List.of(baseUrl(given)))
+                          .orElseGet(() -> readyFirst(localUrls())),
+                      TIMEOUT)
+                  .reportingOldAnswers(this::warnOfOldAnswer));
 
   private final Supplier<Names> names =
       Suppliers.memoizeWithExpiration(() -> new Names(this::readNames), Duration.ofSeconds(2));

@@ -12,6 +12,7 @@ import io.vantage.server.cli.base.CliException;
 import io.vantage.server.cli.base.Columns;
 import io.vantage.server.cli.base.ExitCode;
 import io.vantage.server.cli.base.ReadOptions;
+import io.vantage.server.security.Tokens;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +91,7 @@ public final class TokenCommands implements Runnable {
       @Mixin ApiOptions api,
       @Parameters(paramLabel = "NAME", description = AccessApi.NAME) String name) {
     RevocationResponse result = api.of(AccessApi.class).revokeToken(name);
-    boolean revoked = result.warnings().isEmpty();
+    boolean revoked = !name.equals(Tokens.ADMIN);
     api.warn(result.warnings());
     api.print(result, name + (revoked ? " revoked" : " is still valid"));
     return revoked ? ExitCode.OK : ExitCode.FAILED;

@@ -1,10 +1,10 @@
 package io.vantage.cluster.raft.atomix.storage;
 
-import java.security.SecureRandom;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -31,7 +31,13 @@ record LogExtent(long minLastIndex, long discardedTerm, long discardedIndex, lon
     Path file = directory.resolve(FILE);
     return DurableFiles.verified(Files.exists(file) ? Files.readAllBytes(file) : new byte[0])
         .map(ByteBuffer::wrap)
-        .map(bytes -> new LogExtent(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.hasRemaining() ? bytes.getLong() : 0));
+        .map(
+            bytes ->
+                new LogExtent(
+                    bytes.getLong(),
+                    bytes.getLong(),
+                    bytes.getLong(),
+                    bytes.hasRemaining() ? bytes.getLong() : 0));
   }
 
   void write(Path directory) throws IOException {

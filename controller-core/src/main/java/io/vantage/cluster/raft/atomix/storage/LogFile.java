@@ -60,7 +60,9 @@ final class LogFile {
     return (int) checksum.getValue();
   }
 
-  /** Sets the flush mark and the {@linkplain LogExtent#logId log's ID} in a file's mapped memory. */
+  /**
+   * Sets the flush mark and the {@linkplain LogExtent#logId log's ID} in a file's mapped memory.
+   */
   static void mark(ByteBuffer file, long logId, long flushedIndex) {
     file.putLong(LOG_ID_OFFSET, logId);
     file.putLong(MARK_OFFSET, flushedIndex);

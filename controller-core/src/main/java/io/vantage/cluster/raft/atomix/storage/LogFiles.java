@@ -110,7 +110,12 @@ public final class LogFiles {
       }
     }
     if (storedId() == 0) {
-      long id = used.stream().mapToLong(LogFile::logId).filter(each -> each != 0).findFirst().orElseGet(LogExtent::newId);
+      long id =
+          used.stream()
+              .mapToLong(LogFile::logId)
+              .filter(each -> each != 0)
+              .findFirst()
+              .orElseGet(LogExtent::newId);
       extent.orElse(LogExtent.EMPTY).withLogId(id).write(directory);
     }
     DurableFiles.flushDirectory(directory);
