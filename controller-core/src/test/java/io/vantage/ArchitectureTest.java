@@ -1,5 +1,9 @@
 package io.vantage;
 
+import java.util.Set;
+import io.vantage.cluster.Cluster;
+import com.tngtech.archunit.junit.LocationProvider;
+import com.tngtech.archunit.core.importer.Location;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -7,7 +11,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
@@ -15,8 +18,16 @@ import com.tngtech.archunit.lang.ArchRule;
 
 /** The dependency directions inside this module. */
 @ArchTag("architecture")
-@AnalyzeClasses(packages = "io.vantage", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(locations = ArchitectureTest.ThisModule.class)
 class ArchitectureTest {
+  /** The class path may also have the other modules, because all tests run from one queue. */
+  public static final class ThisModule implements LocationProvider {
+    @Override
+    public Set<Location> get(Class<?> test) {
+      return Set.of(Location.of(Cluster.class.getProtectionDomain().getCodeSource().getLocation()));
+    }
+  }
+
   @ArchTest static final ArchRule SHOULD_LET_THE_MODEL_STAND_ALONE = mayUse("model..");
 
   @ArchTest
