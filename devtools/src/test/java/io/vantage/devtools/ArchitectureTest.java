@@ -351,7 +351,9 @@ class ArchitectureTest {
               .map(each -> describe(each, layouts))
               .toList();
     }
-    Class<?> type = (Class<?>) declared;
+    if (!(declared instanceof Class<?> type)) {
+      return declared.getTypeName(); // This is a type variable, whose user names the real type.
+    }
     if (type.isEnum()
         && type != io.vantage.model.rule.Field.class) { // a new one changes no message
       layouts.add(
