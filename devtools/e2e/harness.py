@@ -8,6 +8,7 @@ import json
 import os
 import re
 import shutil
+import shlex
 import signal
 import socket
 import subprocess
@@ -112,7 +113,7 @@ def running(folder: Path, addresses: list[str], wrappers: Sequence[str] | None =
         for i, (ip, wrapper) in enumerate(started.items(), 1):
             own = f"replica = r{i}, data-directory = r{i}, openflow.bind = {ip}, http.bind = {ip}"
             (config := folder / f"r{i}.conf").write_text(f"vantage {{ {own}, members = [{members}] }}")
-            line = [*wrapper.split(), LAUNCHER, "replica", "run", "--config", str(config)]
+            line = [*shlex.split(wrapper), LAUNCHER, "replica", "run", "--config", str(config)]
             process = subprocess.Popen(line, start_new_session=True)
             cleanup.callback(process.wait)
             cleanup.callback(os.killpg, process.pid, signal.SIGKILL)

@@ -74,12 +74,13 @@ def test_should_hide_secret_settings_from_viewers() -> None:
     with contextlib.ExitStack() as cleanup:
         app.start()
         cleanup.callback(app.stop)
-        vantage("apps/radius/settings", "PATCH", {"server": "example", "shared_secret": "sesame"})
+        vantage("apps/radius/settings", "POST", {"server": "example", "shared_secret": "sesame"})
         eventually(lambda: "sesame" in read_as(operator, "apps/radius/settings")[1], "the new settings")
 
-        for path in ("apps/radius/settings", "configuration", "export"):
+        for path in ("apps/radius/settings", "configuration"):
             assert "sesame" in read_as(operator, path)[1]
             assert "sesame" not in read_as(viewer, path)[1]
+        assert (read_as(operator, "export")[0], read_as(viewer, "export")[0]) == (200, 403)
         assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {
             "server": "example",
             "shared_secret": "(hidden)",
@@ -111,7 +112,11 @@ def is_reported(text: str) -> bool:
 
 def test_should_name_a_wrong_clock_and_another_version_and_survive_many_connections(tmp_path: Path) -> None:
     few_files = "prlimit --nofile=600"
-    one_minute_ahead = "env FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -f +60"
+    # When faketime is killed, it leaves shared memory behind that would make a later run fail.
+    one_minute_ahead = (
+        """unshare --mount sh -c 'mount -t tmpfs none /dev/shm && exec "$@"' sh"""
+        " env FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -f +60"
+    )
     with running(tmp_path, REPLICAS[:2], [few_files, one_minute_ahead]), contextlib.ExitStack() as connections:
         eventually(lambda: is_reported("the clock of r2 is 60 s ahead of that of r1"), "the wrong clock")
 

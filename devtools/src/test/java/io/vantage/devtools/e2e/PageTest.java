@@ -524,6 +524,26 @@ class PageTest {
   }
 
   @Test
+  void shouldSayHowOldTheViewIsWhileItsReplicaHasNoLeader() {
+    String isShown = "document.getElementById('age').checkVisibility()";
+    openPage(0, "");
+    assertThat(browser.evaluate(isShown).asBoolean()).isFalse();
+
+    cluster.kill(1);
+    cluster.kill(2);
+    try {
+      browser.await("the notice", TIMEOUT, isShown);
+      assertThat(browser.evaluate("document.getElementById('age').textContent").asText())
+          .matches("No leader: this view may be \\d+ s old");
+    } finally {
+      cluster.start(1);
+      cluster.restart(2);
+      cluster.awaitNetwork(network.size());
+    }
+    browser.await("the end of the notice", TIMEOUT, "!" + isShown);
+  }
+
+  @Test
   void shouldWarnOfSettingsThatDoNotFitTheNetwork() {
     ObjectNode settings = JsonNodeFactory.instance.objectNode();
     settings.putArray("mirrors").add("switch=99 port=1 to=2");
