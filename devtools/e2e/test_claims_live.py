@@ -54,6 +54,7 @@ def test_should_say_how_old_its_answers_are_and_distrust_tokens_without_a_leader
     assert read_as(operator, "switches")[0] == 200
     assert vantage("capture")["messages"] == []
     assert " s old, because http://127.0.0.1:8181 has had no leader" in command("switch", "list")
+    assert "the replica on 127.0.0.1 is not ready" in command("doctor", check=False)
     assert client.switches() == [] and client.age >= 5
 
 

@@ -56,18 +56,21 @@ size() {
   fi
 }
 
-# Succeeds if a replica answers at this address.
-is_ours() {
-  { exec 3<>"/dev/tcp/$1/8181" && printf 'GET /health HTTP/1.0\r\n\r\n' >&3 &&
-    timeout 2 grep -q '"ready"' <&3; } 2>/dev/null
+# Prints the response to a health check, and fails unless a replica answers at this address.
+health_of() {
+  local response
+  response=$({ exec 3<>"/dev/tcp/$1/8181" && printf 'GET /health HTTP/1.0\r\n\r\n' >&3 && timeout 2 cat <&3; } 2>/dev/null)
+  [[ $response == *'"ready"'* ]] && echo "$response"
 }
 
 # Checks the ports of 'vantage run' and of a cluster of three replicas.
 ports() {
-  local replica port holder free=yes
+  local replica health port holder free=yes
   for replica in 127.0.0.1 127.0.0.2 127.0.0.3; do
-    if is_ours "$replica"; then
+    if health=$(health_of "$replica"); then
       finding ports good "used by Vantage, which runs on $replica"
+      [[ $health == HTTP/???' 503'* ]] &&
+        finding cluster limited "the replica on $replica is not ready" "'vantage replica list' shows why"
       return
     fi
   done

@@ -182,7 +182,7 @@ public final class SeerCommands implements Runnable {
         .print(partitions, out);
     if (partitions.stream().anyMatch(SeerCommands::isFarSlowerThanPredicted)) {
       out.println(
-          "Commits take far longer than predicted, as on a busy machine. If that slows all replicas alike, the"
+          "Some commits take far longer than predicted, as on a busy machine. If that slows all replicas alike, the"
               + " best leader is still the same.");
     }
   }
