@@ -9,6 +9,7 @@ import io.vantage.cluster.ClusterSettings;
 import io.vantage.cluster.PartitionCount;
 import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
 import io.vantage.cluster.raft.atomix.storage.DurableFiles;
+import io.vantage.cluster.raft.atomix.storage.FoundingMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -57,7 +58,7 @@ record ReplicaDirectory(FileChannel lock, long incarnation) implements AutoClose
   static ReplicaDirectory reserve(ClusterSettings settings) {
     Path path = settings.directory();
     try {
-      Files.createDirectories(path);
+      new FoundingMark(Files.createDirectories(path)).writeIfUnused();
       FileChannel lock =
           FileChannel.open(
               path.resolve("lock"),

@@ -183,7 +183,10 @@ class DamagedDiskTest {
         "system/.*|partitions",
         "(p1|system)/.*",
         "p1/(?!vote).*",
-        "p1/(?!vote|extent).*");
+        "p1/(?!vote|extent).*",
+        ".*/members|.*log",
+        "(?!.*vote).*",
+        "(?!lock).*");
   }
 
   @ParameterizedTest
@@ -265,6 +268,24 @@ class DamagedDiskTest {
 
     assertThatThrownBy(() -> cluster.launch(id(1)))
         .hasMessageContaining(log(1) + " belongs to another replica");
+  }
+
+  @Test
+  void shouldRefuseTheFolderOfAnEarlierCluster() {
+    start(1);
+    commit("of another cluster");
+    stopAll();
+    Disk disk = Simulation.current().orElseThrow().disk();
+    Path folder = directory.resolve("r1/p1");
+    Map<Path, byte[]> foreign = disk.contents(folder);
+    delete(1, ".*");
+    cluster.launch(id(1)).join();
+    commit("first");
+    stopAll();
+    disk.restore(folder, foreign);
+
+    assertThatThrownBy(() -> cluster.launch(id(1)))
+        .hasMessageContainingAll(folder.toString(), "belongs to another replica, cluster");
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.vantage.cluster.contract.LifecycleContract;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.contract.TestCluster;
 import io.vantage.cluster.raft.atomix.EngineMessages;
+import io.vantage.cluster.raft.atomix.storage.FoundingMark;
 import io.vantage.cluster.transport.InMemoryNetwork;
 import io.vantage.cluster.transport.TcpTransport;
 import java.io.IOException;
@@ -164,6 +165,7 @@ class LifecycleTest extends LifecycleContract {
   /** As if the power had failed while the engine created the file. */
   @Test
   void shouldStartWithAnEmptyLockOfTheEngine() throws IOException {
+    new FoundingMark(directory).writeIfUnused();
     Path system = Files.createDirectory(directory.resolve("system"));
     Files.createFile(system.resolve(".system.lock"));
     try (InMemoryNetwork network = new InMemoryNetwork(1);

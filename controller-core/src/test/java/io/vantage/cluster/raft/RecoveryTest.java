@@ -466,7 +466,8 @@ class RecoveryTest {
       Awaitility.await().atMost(SOON).until(() -> hasSnapshot(replica));
       cluster.stop(replica);
       // This leaves an empty log that is not damaged, as a power failure does just after a reset.
-      new LogFiles(files(replica, ".log").get(0).getParent(), "p1").setAside();
+      Path folder = files(replica, ".log").get(0).getParent();
+      new LogFiles(folder, "p1", LogFiles.storedId(folder).orElseThrow()).setAside();
       cluster.stop(leader);
       network.filter((from, to, subject, answer, payload) -> true);
 

@@ -9,6 +9,7 @@ import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.raft.atomix.storage.DamagedDataException;
 import io.vantage.cluster.raft.atomix.storage.DiskGuard;
+import io.vantage.cluster.raft.atomix.storage.FoundingMark;
 import io.vantage.cluster.raft.atomix.storage.LogEntries;
 import io.vantage.cluster.raft.atomix.storage.LogFiles;
 import io.vantage.cluster.raft.atomix.storage.SnapshotFiles;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -60,27 +62,56 @@ public record ReplicaResources(
   }
 
   /**
-   * Finds out from all files whether this disk has been used. Call this before any partition is
+   * Finds out whether this disk has belonged to a cluster. Call this before any partition is
    * opened, because that creates a missing one empty.
    *
    * @param storedCount the number of partitions, unless the disk is new or has lost that file too
    * @throws DamagedDataException if a partition is missing and there is no other replica to copy it
-   *     from
+   *     from, or if the folders come from different data directories
    */
   public void checkHistory(Optional<PartitionCount> storedCount) {
     Optional<VoterList> list =
         settings.partitions().stream().flatMap(id -> storedList(id).stream()).findFirst();
-    // The count is stored only after the system partition has got its vote.
-    messaging.peers.hasHistory =
-        list.isPresent() || (storedCount.isPresent() && !hasVoteRecord(PartitionId.SYSTEM));
+    messaging.peers.hasHistory = list.isPresent() || !foundingMark().exists();
+    requireOneOwner();
     Optional<PartitionCount> count = storedCount.or(() -> list.map(VoterList::partitions));
     List<ReplicaId> voters = list.map(VoterList::voters).orElse(settings.ids());
-    if (count.isEmpty() || !voters.equals(List.of(settings.local()))) {
+    if ((count.isEmpty() && !messaging.peers.hasHistory)
+        || !voters.equals(List.of(settings.local()))) {
       return;
     }
-    for (PartitionId partition : Iterables.concat(List.of(PartitionId.SYSTEM), count.get().ids())) {
+    List<PartitionId> data = count.map(PartitionCount::ids).orElse(List.of());
+    for (PartitionId partition : Iterables.concat(List.of(PartitionId.SYSTEM), data)) {
       if (storedList(partition).isEmpty() && !hasVoteRecord(partition)) {
         throw new DamagedDataException(directory(partition) + " is missing or empty");
+      }
+    }
+  }
+
+  FoundingMark foundingMark() {
+    return new FoundingMark(settings.directory());
+  }
+
+  /**
+   * Returns the ID of the data directory that a partition's folder comes from. The ID of each log
+   * is that ID plus the number of its partition.
+   */
+  private Optional<Long> ownerOf(PartitionId partition) {
+    return LogFiles.storedId(directory(partition)).map(logId -> logId - partition.number());
+  }
+
+  private Optional<PartitionId> firstWithOwner() {
+    return settings.partitions().stream().filter(id -> ownerOf(id).isPresent()).findFirst();
+  }
+
+  private void requireOneOwner() {
+    Optional<PartitionId> first = firstWithOwner();
+    Optional<Long> owner = first.flatMap(this::ownerOf);
+    for (PartitionId partition : settings.partitions()) {
+      if (ownerOf(partition).isPresent() && !ownerOf(partition).equals(owner)) {
+        throw new DamagedDataException(
+            "%s or %s belongs to another replica, cluster or partition"
+                .formatted(directory(partition), directory(first.orElseThrow())));
       }
     }
   }
@@ -115,7 +146,9 @@ public record ReplicaResources(
   }
 
   private void prepareFiles(PartitionId partition, Path directory) throws IOException {
-    LogFiles log = new LogFiles(directory, partition.name());
+    long owner =
+        firstWithOwner().flatMap(this::ownerOf).orElseGet(() -> new SecureRandom().nextLong());
+    LogFiles log = new LogFiles(directory, partition.name(), owner + partition.number());
     Optional<VoterList> list = storedList(partition);
     Optional<String> damage = log.damage(list.isPresent() || hasVoteRecord(partition));
     if (list.orElse(messaging.peers.system()).voters().equals(List.of(settings.local()))) {

@@ -314,7 +314,13 @@ public final class Voters {
     if (next.equals(before)) {
       return;
     }
-    replica.disk.watch(() -> file.write(next));
+    replica.disk.watch(
+        () -> {
+          if (before.version() == 0) {
+            replica.shared.foundingMark().delete();
+          }
+          file.write(next);
+        });
     current = next;
     peers.update(replica.partition, next);
     engine.update(next.voters(), peers.membership().ids(), !next.agreed());

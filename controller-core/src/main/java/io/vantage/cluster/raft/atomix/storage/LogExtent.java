@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
@@ -21,10 +20,6 @@ import java.util.Optional;
 record LogExtent(long minLastIndex, long discardedTerm, long discardedIndex, long logId) {
   static final String FILE = "extent";
   static final LogExtent EMPTY = new LogExtent(0, 0, 0, 0);
-
-  static long newId() {
-    return new SecureRandom().nextLong();
-  }
 
   /** Reads the extent of the log in a directory. It is empty if its file is missing or damaged. */
   static Optional<LogExtent> read(Path directory) throws IOException {

@@ -2,6 +2,7 @@ package io.vantage.cluster.raft.atomix.storage;
 
 import com.google.common.collect.Iterables;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  */
 public final class LogFiles {
   private final Path directory;
+  private final long id;
   private final Optional<LogExtent> extent;
 
   /** All files, oldest first. */
@@ -30,10 +32,12 @@ public final class LogFiles {
   /**
    * Reads the files of the log with this name, and changes nothing.
    *
+   * @param id the {@linkplain LogExtent#logId ID} that the log must have
    * @throws DamagedDataException if the directory is that of another partition
    */
-  public LogFiles(Path directory, String log) throws IOException {
+  public LogFiles(Path directory, String log, long id) throws IOException {
     this.directory = directory;
+    this.id = id;
     extent = LogExtent.read(directory);
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.sorted().toList()) {
@@ -60,7 +64,7 @@ public final class LogFiles {
       return Optional.of(broken.get().path + " is damaged");
     }
     for (LogFile file : used) {
-      if (file.logId() != 0 && storedId() != 0 && file.logId() != storedId()) {
+      if (file.logId() != 0 && file.logId() != id) {
         return Optional.of(file.path + " belongs to another replica, or is damaged");
       }
     }
@@ -76,8 +80,13 @@ public final class LogFiles {
         : Optional.empty();
   }
 
-  private long storedId() {
-    return extent.map(LogExtent::logId).orElse(0L);
+  /** Returns the ID of the log in a directory, unless it is new or has lost that record. */
+  public static Optional<Long> storedId(Path directory) {
+    try {
+      return LogExtent.read(directory).map(LogExtent::logId).filter(id -> id != 0);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use " + directory + ": " + e, e);
+    }
   }
 
   /** A file that was zeroed or cut to nothing looks as if it had never had an entry. */
@@ -109,13 +118,7 @@ public final class LogFiles {
         file.rewrite();
       }
     }
-    if (storedId() == 0) {
-      long id =
-          used.stream()
-              .mapToLong(LogFile::logId)
-              .filter(each -> each != 0)
-              .findFirst()
-              .orElseGet(LogExtent::newId);
+    if (extent.filter(stored -> stored.logId() == id).isEmpty()) {
       extent.orElse(LogExtent.EMPTY).withLogId(id).write(directory);
     }
     DurableFiles.flushDirectory(directory);
@@ -127,6 +130,6 @@ public final class LogFiles {
       DurableFiles.setAside(file.path);
     }
     DurableFiles.flushDirectory(directory);
-    LogExtent.EMPTY.withLogId(LogExtent.newId()).write(directory);
+    LogExtent.EMPTY.withLogId(id).write(directory);
   }
 }

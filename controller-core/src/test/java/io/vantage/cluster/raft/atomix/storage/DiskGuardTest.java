@@ -51,7 +51,7 @@ class DiskGuardTest {
 
   private RaftLog open() {
     try {
-      new LogFiles(directory, "p1").clean();
+      new LogFiles(directory, "p1", /* id= */ 1).clean();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

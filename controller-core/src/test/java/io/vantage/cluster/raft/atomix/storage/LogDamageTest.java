@@ -63,7 +63,7 @@ class LogDamageTest {
   }
 
   private Optional<String> damage() throws IOException {
-    LogFiles files = new LogFiles(directory, "p1");
+    LogFiles files = new LogFiles(directory, "p1", /* id= */ 1);
     return files.damage(/* wasOpenedBefore= */ true).or(() -> files.gapAfter(0));
   }
 
@@ -104,7 +104,7 @@ class LogDamageTest {
     fillThreeFiles();
     Files.delete(file(2));
 
-    new LogFiles(directory, "p1").setAside();
+    new LogFiles(directory, "p1", /* id= */ 1).setAside();
 
     assertThat(damage()).isEmpty();
     assertThat(directory.resolve("p1-3.log.damaged")).exists();
@@ -139,7 +139,8 @@ class LogDamageTest {
     assertThat(failures).hasSizeGreaterThan(200);
     for (Map<Path, byte[]> files : failures) {
       disk.restore(directory, files);
-      assertThat(new LogFiles(directory, "p1").damage(/* wasOpenedBefore= */ true)).isEmpty();
+      assertThat(new LogFiles(directory, "p1", /* id= */ 1).damage(/* wasOpenedBefore= */ true))
+          .isEmpty();
     }
   }
 }

@@ -47,7 +47,7 @@ class LogFilesTest {
   }
 
   private void clean() throws IOException {
-    LogFiles files = new LogFiles(directory, "p1");
+    LogFiles files = new LogFiles(directory, "p1", /* id= */ 1);
     assertThat(files.damage(/* wasOpenedBefore= */ false)).isEmpty();
     files.clean();
   }
