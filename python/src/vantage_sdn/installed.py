@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+import hmac
+import json
 import linecache
 import os
 import sys
@@ -17,6 +19,7 @@ from vantage_sdn.leftovers import Leftovers
 
 NAME, JAR, SCRIPT = sys.argv[1:]
 VERSION = hashlib.sha256(Path(JAR).read_bytes()).hexdigest()
+TOKEN = os.environ["VANTAGE_TOKEN"].encode()
 
 
 class InstalledApp(vantage_sdn.App):
@@ -32,7 +35,9 @@ class InstalledApp(vantage_sdn.App):
 
     def _find_leftovers(self, is_takeover: bool) -> Leftovers:
         """A copy inherits the rules only from a copy with the same version and settings."""
-        state, current = self.map("vantage-run"), [VERSION, self.settings]
+        # Viewers can read maps, so the entry must not reveal secret settings.
+        run = json.dumps([VERSION, self.settings], sort_keys=True).encode()
+        state, current = self.map("vantage-run"), hmac.digest(TOKEN, run, "sha256").hex()
         leftovers = super()._find_leftovers(is_takeover and state.get("last") == current)
         state["last"] = current
         return leftovers
