@@ -14,7 +14,7 @@ from typing import Any
 
 import pytest
 from harness import REPLICAS, command, eventually, kill_replica, running, vantage
-from vantage_sdn import App, Client
+from vantage_sdn import Client
 
 pytestmark = pytest.mark.slow
 
@@ -61,31 +61,33 @@ def test_should_say_how_old_its_answers_are_and_distrust_tokens_without_a_leader
 @pytest.mark.cluster(replicas=3, apps=[])
 def test_should_record_a_capture_once() -> None:
     token = new_token("listens", "operator")
-    position = json.loads(read_as(token, "capture")[1])["next"]
+    position = vantage("capture")["next"]
+    assert read_as(token, "capture?all=banana")[0] == 400
     for _ in range(5):
         assert read_as(token, f"capture?after={position}")[0] == 200
 
-    assert [each["path"] for each in vantage("audit?user=listens")["entries"]] == ["/api/v1/capture"]
+    assert sorted(each["status"] for each in vantage("audit?user=listens")["entries"]) == [200, 400]
 
 
 @pytest.mark.cluster(replicas=3, apps=[])
-def test_should_hide_secret_settings_from_viewers() -> None:
+def test_should_hide_secret_settings_from_viewers(tmp_path: Path) -> None:
     viewer, operator = new_token("watches", "viewer"), new_token("works", "operator")
-    app = App("radius", REPLICAS[0], settings={"server": "a", "shared_secret": "by default"})
-    with contextlib.ExitStack() as cleanup:
-        app.start()
-        cleanup.callback(app.stop)
-        vantage("apps/radius/settings", "POST", {"server": "example", "shared_secret": "sesame"})
-        eventually(lambda: "sesame" in read_as(operator, "apps/radius/settings")[1], "the new settings")
+    script = tmp_path / "radius.py"
+    script.write_text('import vantage_sdn\nvantage_sdn.App(settings={"server": "a", "shared_secret": "none"}).run()\n')
+    command("app", "install", str(script))
+    last_run = "apps/radius/maps/vantage-run/entries"
+    eventually(lambda: vantage(last_run)["total"] == 1, "the first run")
+    first_run = vantage(last_run)
 
-        for path in ("apps/radius/settings", "configuration"):
-            assert "sesame" in read_as(operator, path)[1]
-            assert "sesame" not in read_as(viewer, path)[1]
-        assert (read_as(operator, "export")[0], read_as(viewer, "export")[0]) == (200, 403)
-        assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {
-            "server": "example",
-            "shared_secret": "(hidden)",
-        }
+    command("app", "settings", "radius", "server=example", "shared_secret=sesame")
+    eventually(lambda: vantage(last_run) != first_run, "the run with the new settings")
+
+    for path in ("apps/radius/settings", "configuration"):
+        assert "sesame" in read_as(operator, path)[1]
+    for path in ("apps/radius/settings", "configuration", last_run):
+        assert "sesame" not in read_as(viewer, path)[1]
+    assert (read_as(operator, "export")[0], read_as(viewer, "export")[0]) == (200, 403)
+    assert json.loads(read_as(viewer, "apps/radius/settings")[1]) == {"server": "example", "shared_secret": "(hidden)"}
 
 
 def greet_with_version(version: int) -> None:

@@ -8,6 +8,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
+import io.javalin.http.HttpStatus;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.server.admin.AuditLog;
 import io.vantage.server.api.cluster.AccessApi.AuditEntry;
@@ -50,9 +51,23 @@ public final class Auditor {
    */
   public IntConsumer begin(Context context, byte[] body) {
     Optional<Token> caller = Authenticator.caller(context);
-    if (continuesCapture(context, caller)) {
-      return status -> {};
+    IntConsumer entry = entryOf(context, caller, body);
+    if (!context.path().endsWith("/capture")) {
+      return entry;
     }
+    // A capture asks many times a second, so one entry a minute stands for its later requests.
+    String capture = caller.map(Token::name) + " " + context.queryParam("dpid");
+    boolean continues = context.queryParam("after") != null;
+    return status -> {
+      if (status != HttpStatus.OK.getCode()
+          || captures.asMap().putIfAbsent(capture, true) == null
+          || !continues) {
+        entry.accept(status);
+      }
+    };
+  }
+
+  private IntConsumer entryOf(Context context, Optional<Token> caller, byte[] body) {
     String from = context.req().getRemoteAddr();
     String method = context.method().name();
     String query = context.queryString() == null ? "" : "?" + context.queryString();
@@ -71,17 +86,6 @@ public final class Auditor {
                 path,
                 quoted,
                 status));
-  }
-
-  /** A capture asks many times a second, so one entry a minute stands for its later requests. */
-  private boolean continuesCapture(Context context, Optional<Token> caller) {
-    return context.path().endsWith("/capture")
-        && context.method() == HandlerType.GET
-        && captures
-                .asMap()
-                .putIfAbsent(caller.map(Token::name) + " " + context.queryParam("dpid"), true)
-            != null
-        && context.queryParam("after") != null;
   }
 
   /** Records a refused request, unless it is a read without a token. */

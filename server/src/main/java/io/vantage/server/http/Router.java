@@ -299,7 +299,7 @@ public final class Router {
     if (replicated && !changes && !binder.operation.route.diagnostic()) {
       requireCompleteState();
     }
-    if (replicated && !changes) {
+    if (replicated ? !changes : binder.operation.route.produces().equals(Route.EVENT_STREAM)) {
       state
           .staleness()
           .ifPresent(age -> context.header(Route.AGE_HEADER, Long.toString(age.toSeconds())));
