@@ -73,6 +73,7 @@ final class Heartbeats {
 
     volatile Heartbeat.Stamp lastEchoed = new Heartbeat.Stamp(0, 0);
     volatile long clockOffsetMillis;
+    volatile long flushMillis;
   }
 
   final ConnectivityMonitor connectivity;
@@ -146,6 +147,7 @@ final class Heartbeats {
   private void runRound(long dueNanos) {
     flushMillis = cluster.flushTime().toMillis();
     messaging.slowDisks.record(cluster.local(), flushMillis);
+    cluster.others().forEach(this::updateSlowDisk);
     connectivity.tick();
     cluster.partitions.values().forEach(partition -> partition.replica.heartbeats.tick());
     if (messaging.peers.wasRemoved()) {
@@ -228,7 +230,8 @@ final class Heartbeats {
     if (roundTrip.orElse(Long.MAX_VALUE) < MAX_CLOCK_ERROR_NANOS) {
       peer.clockOffsetMillis = heartbeat.epochMillis() - System.currentTimeMillis();
     }
-    messaging.slowDisks.record(from, heartbeat.flushMillis());
+    peer.flushMillis = heartbeat.flushMillis();
+    updateSlowDisk(from);
     connectivity.receive(from, peer.receivedReport.decode(heartbeat.connectivity()));
     Iterator<PartitionStatus> statuses = heartbeat.partitions().iterator();
     for (AtomixPartition partition : cluster.partitions.values()) {
@@ -237,6 +240,11 @@ final class Heartbeats {
       }
     }
     heartbeat.attachments().forEach(attachment -> messaging.deliver(from, attachment));
+  }
+
+  /** A slow disk does not stop heartbeats, so it is no reason to wait for a silent replica. */
+  private void updateSlowDisk(ReplicaId other) {
+    messaging.slowDisks.record(other, reaches(other) ? peer(other).flushMillis : 0);
   }
 
   // ---- queries

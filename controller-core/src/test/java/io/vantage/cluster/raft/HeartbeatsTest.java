@@ -14,6 +14,8 @@ import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.contract.RecordingMachine;
 import io.vantage.cluster.transport.InMemoryNetwork;
+import io.vantage.simulator.Disk;
+import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -179,6 +181,50 @@ class HeartbeatsTest {
       assertThat(ofHung.leader()).isPresent().isNotEqualTo(Optional.of(hung));
       assertThat(ofOther.leader()).contains(hung);
     }
+  }
+
+  @Test
+  void shouldElectInTheUsualTimeAfterSlowDisksHaveRecovered() {
+    Simulation.current().orElseThrow().disk().track();
+    try (LocalCluster cluster = settled(3, 2)) {
+      ReplicaId leader = cluster.leader(P1);
+      writeToSlowDisks(cluster);
+      cluster.log(cluster.leader(P2), P2).propose(RecordingMachine.update("quick")).join();
+      pause(INTERVAL.multipliedBy(2));
+
+      network.isolate(leader, cluster.ids());
+      pause(ELECTION_TIMEOUT.multipliedBy(5));
+
+      assertThat(cluster.ids())
+          .filteredOn(id -> !id.equals(leader))
+          .anyMatch(id -> cluster.log(id, P1).leadership().isLedBy(id));
+    }
+  }
+
+  @Test
+  void shouldNotWaitForTheSlowDisksOfReplicasThatItNoLongerHears() {
+    Simulation.current().orElseThrow().disk().track();
+    try (LocalCluster cluster = settled(3, 1)) {
+      writeToSlowDisks(cluster);
+      ReplicaId leader = cluster.leader(P1);
+
+      network.isolate(leader, cluster.ids());
+      pause(Duration.ofSeconds(4));
+
+      assertThat(cluster.log(leader, P1).leadership().isLedBy(leader)).isFalse();
+    }
+  }
+
+  /** Lets each flush take 400 ms for some writes, so that the election timeout grows to 5 s. */
+  private static void writeToSlowDisks(LocalCluster cluster) {
+    Disk disk = Simulation.current().orElseThrow().disk();
+    disk.onOperation(operation -> pause(Duration.ofMillis(400)));
+    for (int i = 0; i < 6; i++) {
+      write(cluster);
+    }
+    pause(Duration.ofMillis(500));
+    assertThat(cluster.at(1).flushTime()).isEqualTo(Duration.ofMillis(400));
+    disk.onOperation(operation -> {});
   }
 
   @Test

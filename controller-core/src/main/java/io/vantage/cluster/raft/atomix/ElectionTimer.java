@@ -1,6 +1,7 @@
 package io.vantage.cluster.raft.atomix;
 
 import com.google.common.collect.Comparators;
+import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.roles.FollowerRole;
 import io.vantage.cluster.raft.atomix.storage.EngineField;
 import java.lang.reflect.Method;
@@ -20,6 +21,8 @@ final class ElectionTimer {
       EngineField.of(FollowerRole.class, "heartbeatTimer");
   private static final Method START_PRE_VOTE =
       EngineField.method(FollowerRole.class, "sendPollRequests");
+  private static final Method RESTART_ENGINE_TIMER =
+      EngineField.method(FollowerRole.class, "resetHeartbeatTimeout");
 
   private final RaftReplica replica;
   private final Random random = new Random();
@@ -29,6 +32,9 @@ final class ElectionTimer {
 
   /** The contact from which the timeout is being counted. */
   private volatile long timedContactNanos = contactNanos;
+
+  /** The longest timeout with which a running timer may have been started. */
+  private volatile long longestTimeoutNanos;
 
   ElectionTimer(RaftReplica replica) {
     this.replica = replica;
@@ -56,8 +62,17 @@ final class ElectionTimer {
     return hearsLeader();
   }
 
-  /** Returns whether heartbeats are missing, so that {@link #check} must run. Thread-safe. */
+  /** Returns whether {@link #check} must run. One thread must call this once per heartbeat. */
   boolean isDue() {
+    longestTimeoutNanos = Math.max(longestTimeoutNanos, replica.getElectionTimeout().toNanos());
+    return hasTimeoutShrunk() || areHeartbeatsMissing();
+  }
+
+  private boolean hasTimeoutShrunk() {
+    return replica.getElectionTimeout().toNanos() < longestTimeoutNanos / 2;
+  }
+
+  private boolean areHeartbeatsMissing() {
     long contact = contactNanos;
     return contact != timedContactNanos
         && System.nanoTime() - contact > replica.settings.timing().election().toNanos() / 2;
@@ -65,7 +80,10 @@ final class ElectionTimer {
 
   /** Schedules the election for a random time between one and two timeouts after the contact. */
   void check() {
-    if (!isDue()) {
+    if (hasTimeoutShrunk()) {
+      restartEngineTimer();
+    }
+    if (!areHeartbeatsMissing()) {
       return;
     }
     long contact = contactNanos;
@@ -76,6 +94,16 @@ final class ElectionTimer {
     // If the whole machine was paused, the leader needs a moment to send its next heartbeat.
     Duration delay = Comparators.max(left, replica.getHeartbeatInterval());
     replica.getThreadContext().schedule(delay, () -> expire(contact));
+  }
+
+  /** After slow disks have recovered, an old timer could put off the election for half a minute. */
+  private void restartEngineTimer() {
+    longestTimeoutNanos = 0;
+    if (replica.getRaftRole() instanceof FollowerRole follower) {
+      EngineField.invoke(follower, RESTART_ENGINE_TIMER);
+    } else if (replica.getRole() == RaftServer.Role.CANDIDATE) {
+      replica.transition(RaftServer.Role.FOLLOWER);
+    }
   }
 
   private void expire(long contact) {

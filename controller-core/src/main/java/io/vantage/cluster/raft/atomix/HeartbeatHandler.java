@@ -114,7 +114,7 @@ public final class HeartbeatHandler {
       followedNanos = System.nanoTime();
     }
     boolean isDue =
-        !unread.isEmpty() || replica.electionTimer.isDue() || replica.maintenance.isDue();
+        replica.electionTimer.isDue() || !unread.isEmpty() || replica.maintenance.isDue();
     if (isDue && willCheck.compareAndSet(false, true)) {
       replica.getThreadContext().execute(this::check);
     }
