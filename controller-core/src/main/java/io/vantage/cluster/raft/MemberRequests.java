@@ -38,7 +38,13 @@ final class MemberRequests {
 
   private sealed interface Request {}
 
-  private record ChangeMembers(MemberChange change) implements Request {}
+  /**
+   * A change of the members.
+   *
+   * @param tenure how many members with the name of the joining replica had been removed when the
+   *     change was requested
+   */
+  private record ChangeMembers(MemberChange change, int tenure) implements Request {}
 
   private record AddPartition(PartitionId partition) implements Request {}
 
@@ -65,13 +71,21 @@ final class MemberRequests {
       return failedFuture(new MemberChangeException(exclusion.get()));
     }
     ClusterMembership membership = system.messaging.peers.membership();
+    Request request = new ChangeMembers(change, tenureOfJoining(change));
     return change
         .joining()
         .filter(added -> membership.find(added.id()).isEmpty())
         .map(added -> retry(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
         .thenCompose(
-            reachable -> retry(() -> sendToLeader(new ChangeMembers(change)), System.nanoTime()));
+            reachable -> retry(() -> sendToLeader(request), System.nanoTime()));
+  }
+
+  private int tenureOfJoining(MemberChange change) {
+    return change
+        .joining()
+        .map(added -> system.messaging.peers.membership().tenureOf(added.id()))
+        .orElse(0);
   }
 
   /** Requests a new partition, and completes when a majority knows of it. */
@@ -148,13 +162,23 @@ final class MemberRequests {
             return new Response(
                 request instanceof AddPartition add
                     ? reconfiguration.addPartition(add.partition)
-                    : reconfiguration.begin(((ChangeMembers) request).change),
+                    : begin((ChangeMembers) request),
                 Optional.empty());
           } catch (MemberChangeException e) {
             return refusal(e.getMessage());
           }
         },
         system.getThreadContext());
+  }
+
+  /** A retry must not begin a change again that somebody has cancelled in the meantime. */
+  private boolean begin(ChangeMembers request) {
+    if (tenureOfJoining(request.change) > request.tenure) {
+      throw new MemberChangeException(
+          "%s was removed while this request was waiting"
+              .formatted(request.change.joining().orElseThrow().id()));
+    }
+    return reconfiguration.begin(request.change);
   }
 
   private static Response refusal(String reason) {

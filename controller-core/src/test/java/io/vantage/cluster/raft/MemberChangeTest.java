@@ -1,5 +1,6 @@
 package io.vantage.cluster.raft;
 
+import io.vantage.cluster.PartitionId;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static io.vantage.cluster.contract.TestCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,6 +78,27 @@ class MemberChangeTest extends MemberChangeContract {
     change(1, MemberChange.NONE);
     assertThat(cluster.at(1).ids()).containsExactly(id(1));
     assertRefused(MemberChange.remove(id(1)), "r1 is the last replica");
+  }
+
+  @Test
+  void shouldNotBeginACancelledAdditionAgainWhenItsRequestIsRepeated() {
+    start(3);
+    cluster.move(PartitionId.SYSTEM, id(1));
+    cluster.launch(id(4));
+    network.filter(
+        (from, to, subject, isResponse, payload) ->
+            !(to.equals(id(4)) && subject.endsWith("p1-append"))
+                && !(isResponse && subject.endsWith("change-members")));
+    var request = cluster.at(2).changeMembers(MemberChange.add(cluster.address(id(4))));
+    while (!cluster.at(1).ids().contains(id(4))) {
+      assertThat(request).isNotDone();
+      sleepUninterruptibly(Duration.ofMillis(10));
+    }
+
+    cluster.at(1).changeMembers(MemberChange.NONE).join();
+    request.exceptionally(refused -> null).join();
+
+    assertThat(cluster.at(1).ids()).containsExactly(id(1), id(2), id(3));
   }
 
   @Test
