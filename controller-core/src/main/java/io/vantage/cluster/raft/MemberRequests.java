@@ -77,8 +77,7 @@ final class MemberRequests {
         .filter(added -> membership.find(added.id()).isEmpty())
         .map(added -> retry(() -> probe(added), System.nanoTime()))
         .orElse(completedFuture(null))
-        .thenCompose(
-            reachable -> retry(() -> sendToLeader(request), System.nanoTime()));
+        .thenCompose(reachable -> retry(() -> sendToLeader(request), System.nanoTime()));
   }
 
   private int tenureOfJoining(MemberChange change) {

@@ -1,12 +1,12 @@
 package io.vantage.cluster.raft;
 
-import io.vantage.cluster.PartitionId;
 import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static io.vantage.cluster.contract.TestCluster.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vantage.cluster.MemberChange;
+import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
 import io.vantage.cluster.contract.MemberChangeContract;
 import io.vantage.cluster.raft.atomix.ForgedExchange;

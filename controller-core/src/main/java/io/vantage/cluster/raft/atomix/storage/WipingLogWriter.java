@@ -19,6 +19,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
+import java.util.List;
 import java.util.NavigableMap;
 
 /**
@@ -146,6 +147,10 @@ public final class WipingLogWriter extends RaftLogWriter {
     if (index < extent.minLastIndex()) {
       setMinLastIndex(0);
     }
+    // For each deleted file, a later reader would walk through all the others, and leave them open.
+    readers().stream()
+        .filter(reader -> reader.getNextIndex() > index + 1)
+        .forEach(reader -> disk.watch(() -> reader.reset(index + 1)));
     while (index < segment().index() && segment() != oldestSegment()) {
       disk.watch(() -> super.truncate(segment().index() - 1));
       flushDeletions();
@@ -184,10 +189,13 @@ public final class WipingLogWriter extends RaftLogWriter {
     setMinLastIndex(0);
     disk.watch(() -> super.reset(index));
     flushDeletions();
-    for (Object reader : (Collection<?>) READERS.get(JOURNAL.get(journal))) {
-      ((SegmentedJournalReader<?>) reader).reset(index);
-    }
+    readers().forEach(reader -> reader.reset(index));
     wipe();
+  }
+
+  private List<SegmentedJournalReader<?>> readers() {
+    return ((Collection<?>) READERS.get(JOURNAL.get(journal)))
+        .stream().<SegmentedJournalReader<?>>map(SegmentedJournalReader.class::cast).toList();
   }
 
   private void setMinLastIndex(long index) {

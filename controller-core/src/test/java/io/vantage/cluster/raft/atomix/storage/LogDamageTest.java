@@ -2,7 +2,9 @@ package io.vantage.cluster.raft.atomix.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.atomix.protocols.raft.storage.log.RaftLog;
+import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.RaftLogWriter;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.storage.StorageLevel;
@@ -10,6 +12,7 @@ import io.vantage.simulator.Disk;
 import io.vantage.simulator.Simulation;
 import io.vantage.simulator.junit.InVirtualTime;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +58,25 @@ class LogDamageTest {
         writer.append(new InitializeEntry(1, 1_000_000));
         writer.flush();
       }
+    }
+  }
+
+  @Test
+  void shouldNotUseUpFileDescriptorsWhenItDropsManyFiles() {
+    var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    try (RaftLog log = open()) {
+      RaftLogWriter writer = writer(log);
+      while (!Files.exists(file(60))) {
+        writer.append(new LogEntries.BatchEntry(1, 1, new byte[900]));
+      }
+      writer.flush();
+      RaftLogReader reader = log.openReader(writer.getLastIndex());
+      long before = system.getOpenFileDescriptorCount();
+
+      writer.truncate(60);
+
+      assertThat(system.getOpenFileDescriptorCount()).isLessThan(before + 60);
+      assertThat(reader.getNextIndex()).isEqualTo(61);
     }
   }
 
