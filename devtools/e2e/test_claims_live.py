@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import socket
 import ssl
 import struct
@@ -113,7 +114,7 @@ def is_reported(text: str) -> bool:
     return text in str(health["warnings"]) and text in str(vantage("alarms"))
 
 
-def test_should_name_a_wrong_clock_and_another_version_and_survive_many_connections(tmp_path: Path) -> None:
+def test_should_name_the_real_cause_of_each_fault(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
     few_files = "prlimit --nofile=600"
     # When faketime is killed, it leaves shared memory behind that would make a later run fail.
     one_minute_ahead = (
@@ -128,7 +129,9 @@ def test_should_name_a_wrong_clock_and_another_version_and_survive_many_connecti
         vantage("partitions", "POST", {"id": "p3"})  # This opens new files.
         assert vantage("health")["ready"]
 
+    foreign_log = shutil.copy(tmp_path / "r2/system/system-1.log", tmp_path / "r1/system")
     with running(tmp_path, REPLICAS[:2], [""]):
+        assert f"{foreign_log} belongs to another replica" in "".join(capfd.readouterr())
         eventually(lambda: is_reported("r2 does not answer"), "the missing replica")
         greet_with_version(99)
         assert is_reported("r2 speaks version 99")
