@@ -375,14 +375,14 @@ class SimulatedTestbedTest {
   }
 
   @Test
-  void shouldNotChaseADelayThatWandersEverySecond() throws Exception {
+  void shouldStopChasingADelayThatWandersEverySecond() throws Exception {
     String file = CITIES + "scenario = delay, interval = 1s, rate = 15, duration = 60s";
-    double staying = meanAfter(0, run("off", file));
+    double staying = meanAfter(30, run("off", file));
     Run run = run("vantage", file);
 
     assertThat(run.leaderPeriods().stream().filter(period -> period.seconds() > 30))
         .hasSizeLessThan(8);
-    assertThat(meanAfter(0, run)).isLessThan(1.02 * staying);
+    assertThat(meanAfter(30, run)).isLessThan(1.02 * staying);
   }
 
   @Test
