@@ -161,7 +161,7 @@ public final class DemoCommand extends LocalCommand {
             .collect(joining(", ")));
     LocalClusterPlan plan =
         new LocalClusterPlan(replicas, replicas, List.of("dhcp", "forwarding"), "text");
-    return new ClusterProcesses(directory, plan.throughWanEmulator(), ReplicaProcess.Jit.EAGER);
+    return new ClusterProcesses(directory, plan.throughWanEmulator(), ReplicaProcess.Jit.QUICK);
   }
 
   private LabNetwork startNetwork(

@@ -24,10 +24,7 @@ public final class ReplicaProcess {
     OPTIMIZING("local-replica"),
 
     /** Only the quick compiler, for replicas that share a machine with switches and hosts. */
-    QUICK("quick-replica"),
-
-    /** The quick compiler, which starts early, for replicas whose response times are measured. */
-    EAGER("measured-replica");
+    QUICK("quick-replica");
 
     private final String workload;
 

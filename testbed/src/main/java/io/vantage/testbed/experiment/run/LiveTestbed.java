@@ -105,7 +105,7 @@ public final class LiveTestbed implements Testbed {
     WanEmulator emulator = new WanEmulator(experiment.sites(), experiment.replicaSites());
     closer.register(emulator::close);
     wan = emulator.wan();
-    cluster = new ClusterProcesses(files.path(), plan(experiment), ReplicaProcess.Jit.EAGER);
+    cluster = new ClusterProcesses(files.path(), plan(experiment), ReplicaProcess.Jit.QUICK);
     closer.register(cluster::close);
     network = new EmulatedNetwork(HostTraffic.topology(experiment.sites()), emulator::controllers);
     closer.register(network::close);
