@@ -170,7 +170,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 def _address(text: str) -> tuple[str, int]:
     host, _, port = text.removeprefix("tcp:").rpartition(":")
     if not port.isdigit() or not 0 < int(port) < 65536:
-        raise argparse.ArgumentTypeError(f"'{text}' must be HOST:PORT or PORT, for example 127.0.0.1:6633")
+        raise argparse.ArgumentTypeError(f"'{text}' must be HOST:PORT or PORT, for example 127.0.0.1:6654")
     return host.strip("[]") or "127.0.0.1", int(port)
 
 
@@ -180,7 +180,7 @@ def main() -> None:
         prog="vantage gateway",
         description="Lets an OpenFlow controller control the switches through Vantage. To the controller, each switch "
         "appears as one OpenFlow connection. It owns the switches until you release them, even after it has stopped.",
-        epilog="Example: vantage gateway 127.0.0.1:6633",
+        epilog="Example: vantage gateway 127.0.0.1:6654",
     )
     task = parser.add_mutually_exclusive_group(required=True)
     task.add_argument("controller", nargs="?", type=_address, metavar="HOST:PORT", help="Where the controller listens.")

@@ -113,14 +113,16 @@ class Supervisor(Gateway):
 
     async def _attach(self) -> None:
         port = self._child.port
-        if self._has_url or await asyncio.to_thread(self._finds_vantage, port):
+        is_running = self._has_url or await asyncio.to_thread(self._finds_vantage, port)
+        if is_running:
             await self._await_end_of_namesake()
             if port or self._child.host:
                 log.warning("Vantage is running already, so the switches connect to its address and port")
         else:
             await self._start_vantage()
-        if not port:
-            await self._listen_at_old_port()
+        # A 'vantage run' that was started earlier listens there itself.
+        if not port and not await self._listen_at_old_port() and not is_running:
+            log.warning("another program has the port %d, so switches must use %d", OLD_OPENFLOW_PORT, OPENFLOW_PORT)
         await super().serve()
 
     @staticmethod
@@ -184,8 +186,8 @@ class Supervisor(Gateway):
         if not self._vantage_ended.done():
             self._vantage_ended.set_exception(Refused("the Vantage that this command has started has ended"))
 
-    async def _listen_at_old_port(self) -> None:
-        """Accepts switches at the port 6633 too, as Ryu and POX do, because many Mininet scripts name it."""
+    async def _listen_at_old_port(self) -> bool:
+        """Accepts switches at the port 6633 too, which many Mininet scripts name. Returns false if it is in use."""
 
         async def forward(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
             with contextlib.closing(writer), contextlib.suppress(OSError, asyncio.CancelledError):
@@ -196,4 +198,5 @@ class Supervisor(Gateway):
         try:
             self._cleanup.callback((await asyncio.start_server(forward, self._host, OLD_OPENFLOW_PORT)).close)
         except OSError:
-            log.warning("another program has the port %d, so switches must use %d", OLD_OPENFLOW_PORT, OPENFLOW_PORT)
+            return False
+        return True

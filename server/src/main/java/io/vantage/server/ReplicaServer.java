@@ -278,6 +278,16 @@ public final class ReplicaServer implements AutoCloseable {
         .allMatch(port -> !port.up() || controller.discovery.isSettled(port.connectPoint()));
   }
 
+  /** Accepts switches at a second port too. Returns false if that port is in use. */
+  public boolean listenAlsoAt(int port) {
+    try {
+      switches.listenAt(new InetSocketAddress(settings.openflow().bind(), port));
+      return true;
+    } catch (UncheckedIOException inUse) {
+      return false;
+    }
+  }
+
   /** Returns the OpenFlow port, or 0 if the replica is not listening yet. */
   public int openflowPort() {
     return openflowAddress.map(InetSocketAddress::getPort).orElse(0);

@@ -100,6 +100,11 @@ public final class OpenFlowServer implements AutoCloseable {
    */
   public InetSocketAddress start() {
     Setup.load();
+    return listenAt(settings.address());
+  }
+
+  /** Listens at a further address. It behaves like {@link #start}. */
+  public InetSocketAddress listenAt(InetSocketAddress wanted) {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(acceptor, workers)
@@ -112,10 +117,10 @@ public final class OpenFlowServer implements AutoCloseable {
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .handler(new AcceptCounter())
             .childHandler(initializer(this::accept))
-            .bind(settings.address())
+            .bind(wanted)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      String reason = settings.address() + ": " + bound.cause().getMessage();
+      String reason = wanted + ": " + bound.cause().getMessage();
       throw new UncheckedIOException(
           new IOException("cannot listen for OpenFlow switches at " + reason, bound.cause()));
     }

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,6 +37,10 @@ import picocli.CommandLine.Option;
     footer = "  vantage run --apps learning-switch")
 public final class RunCommand extends LocalCommand {
   private static final String LOOPBACK = "127.0.0.1";
+
+  /** Many Mininet scripts name this port, which OpenFlow used until 2013. */
+  private static final int OLD_OPENFLOW_PORT = 6633;
+
   private static final String DEBIAN_HOME = "/usr/share/vantage";
 
   @Option(
@@ -50,8 +55,8 @@ public final class RunCommand extends LocalCommand {
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "TCP port for switches (default: 6653).")
-  private int port = LocalReplica.OPENFLOW_PORT;
+      description = "TCP port for switches (default: 6653, and also 6633 if that is free).")
+  private Optional<Integer> chosenPort = Optional.empty();
 
   @Option(
       names = "--bind",
@@ -90,13 +95,17 @@ public final class RunCommand extends LocalCommand {
           "anything that reaches --bind %s could act as a switch. Add --insecure to accept that, or see 'vantage cluster init' for TLS",
           bind);
     }
-    PortUserFinder.requireFree(bind, port, "--port");
+    PortUserFinder.requireFree(bind, port(), "--port");
     PortUserFinder.requireFree(LOOPBACK, http, "--http");
     ReplicaSettings settings = settings(directory());
     LoggingSetup.apply(settings.replica(), settings.logging(), true);
     RunningReplica.requireNoTakeover(settings);
-    ReplicaServer.run(settings, this::printReadyMessage);
+    ReplicaServer.run(settings, this::onStarted);
     return ExitCode.OK;
+  }
+
+  private int port() {
+    return chosenPort.orElse(LocalReplica.OPENFLOW_PORT);
   }
 
   /**
@@ -105,7 +114,7 @@ public final class RunCommand extends LocalCommand {
    */
   private Path directory() throws IOException {
     Path runs = LocalCluster.defaultDirectory().resolveSibling("run");
-    Path runDirectory = runs.resolve(Integer.toString(port));
+    Path runDirectory = runs.resolve(Integer.toString(port()));
     if (Restart.ofThisProcess().count() > 0) {
       return runDirectory;
     } else if (!keep && Files.exists(runDirectory)) {
@@ -136,7 +145,7 @@ public final class RunCommand extends LocalCommand {
             "openflow.insecure",
             insecure,
             "openflow.port",
-            port,
+            port(),
             "http.bind",
             LOOPBACK,
             "http.port",
@@ -153,7 +162,8 @@ public final class RunCommand extends LocalCommand {
     return orUsageError(() -> SingleReplica.settings(directory, values));
   }
 
-  private void printReadyMessage(ReplicaServer server) {
+  private void onStarted(ReplicaServer server) {
+    boolean hasOldPort = chosenPort.isEmpty() && server.listenAlsoAt(OLD_OPENFLOW_PORT);
     server.ready().join();
     double seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1e3;
     String url = "http://%s:%d".formatted(LOOPBACK, server.httpPort());
@@ -161,7 +171,7 @@ public final class RunCommand extends LocalCommand {
         .printf(
             """
 
-            ready after %.1f s. Press Ctrl-C to stop. Switches connect to %s:%d%s.
+            ready after %.1f s. Press Ctrl-C to stop. Switches connect to %s:%d%s%s.
             Next, in another terminal:
             %s
             Map of the network: %s
@@ -170,6 +180,7 @@ public final class RunCommand extends LocalCommand {
             seconds,
             bind,
             server.openflowPort(),
+            hasOldPort ? " or " + OLD_OPENFLOW_PORT : "",
             bind.equals(LOOPBACK) ? " (from this machine only, see --bind)" : "",
             nextSteps(server.openflowPort(), url).indent(2).stripTrailing(),
             ApiClient.webUiOf(url));
