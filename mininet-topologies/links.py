@@ -20,7 +20,7 @@ from typing import Any
 
 from mininet.link import Intf, Link, TCIntf
 from mininet.log import warn
-from mininet.node import Node
+from mininet.node import Node, Switch
 
 NETEM_PARAMETERS = ("delay", "jitter", "loss")
 TC_PARAMETERS = (*NETEM_PARAMETERS, "bw", "max_queue_size")
@@ -29,6 +29,12 @@ WIRE_START_SECONDS = 60
 # All ports of the userspace datapath send through one socket, whose buffer holds about 90 packets. A longer queue at
 # one port would make all other ports lose packets.
 USERSPACE_QUEUE_PACKETS = 40
+LIVENESS_FILTERS = (
+    "ip u32 match ip protocol 17 0xff match ip dport 3784 0xffff",
+    "0x88cc u32 match u32 0 0",
+    "0x8942 u32 match u32 0 0",
+)
+"""Select the frames that show a link to be alive: BFD, LLDP and BDDP."""
 
 
 @functools.cache
@@ -122,7 +128,12 @@ class Wire:
 
 
 class VantageIntf(TCIntf):
-    """Mininet's TCIntf, which here also limits the bandwidth and the queue on a kernel without netem."""
+    """Mininet's TCIntf, which here also limits the bandwidth and the queue on a kernel without netem.
+
+    On a switch, BFD and link probes get a queue of their own. Otherwise, a full link would drop them, and seem dead.
+    """
+
+    _has_liveness_queue = False
 
     def config(self, **params: Any) -> Any:
         """Applies the parameters. If none of them needs tc, this is as fast as for a plain interface."""
@@ -137,10 +148,25 @@ class VantageIntf(TCIntf):
             params.setdefault("txo", False)
         return super().config(**params)
 
+    def bwCmds(self, **params: Any) -> tuple[list[str], str]:
+        """Returns the tc commands for the bandwidth. The option use_tbf allows no second queue."""
+        commands, parent = super().bwCmds(**params)
+        classes = [command for command in commands if "classid 5:1" in command]
+        self._has_liveness_queue = bool(classes) and isinstance(self.node, Switch)
+        if self._has_liveness_queue:
+            commands.append(classes[0].replace("classid 5:1", "classid 5:2"))
+            for number, selector in enumerate(LIVENESS_FILTERS, 1):
+                commands.append(f"%s filter add dev %s parent 5: prio {number} protocol {selector} flowid 5:2")
+        return commands, parent
+
     def delayCmds(self, parent: str, max_queue_size: int | None = None, **netem: Any) -> tuple[list[str], str]:
         """Returns the tc commands that follow those for the bandwidth."""
         if any(netem.values()) and has_netem():
-            return super().delayCmds(parent, max_queue_size=max_queue_size, **netem)  # type: ignore[no-any-return]
+            commands, parent = super().delayCmds(parent, max_queue_size=max_queue_size, **netem)
+            if self._has_liveness_queue:  # The probes measure the delay, so they must get it too.
+                same, _ = super().delayCmds(" parent 5:2 ", **netem)
+                commands += [command.replace("handle 10:", "handle 20:") for command in same]
+            return commands, parent
         if any(netem.values()):
             warn(f"*** {self}: this kernel has no netem, so only a link that starts with a delay can get another\n")
         if max_queue_size is None and is_userspace_switch(self.node):
