@@ -3,7 +3,7 @@ package io.vantage.model;
 /**
  * A port of a switch.
  *
- * @param up false if it is configured down or has no carrier
+ * @param up false if it has no carrier, or is configured down or to drop all that it receives
  * @param speedKbps current speed, 0 if unknown
  */
 public record Port(

@@ -26,6 +26,10 @@ public final class Setup {
   private static final int MODIFIED = 2;
   private static final int DOWN = 1;
   private static final int LIVE = 4;
+
+  /** A port that drops all it receives counts as down. Its counters would hide that. */
+  private static final int NO_RECEIVE = 4;
+
   private static final int DELETED = 1;
 
   /** The length of a port in OpenFlow 1.4, with only its Ethernet property. */
@@ -192,7 +196,7 @@ public final class Setup {
             .split("\0", 2)[0];
     int configuration = in.readInt();
     int state = in.readInt();
-    boolean up = ((configuration | state) & DOWN) == 0;
+    boolean up = ((configuration | state) & DOWN) == 0 && (configuration & NO_RECEIVE) == 0;
     long speedKbps = 0;
     while (in.isReadable(4)) {
       int type = in.readUnsignedShort();
@@ -213,8 +217,12 @@ public final class Setup {
     int number = port.getPortNo().intValue();
     boolean down =
         v10
-            ? port.getConfigV10().getPortDown() || port.getStateV10().getLinkDown()
-            : port.getConfig().getPortDown() || port.getState().getLinkDown();
+            ? port.getConfigV10().getPortDown()
+                || port.getConfigV10().getNoRecv()
+                || port.getStateV10().getLinkDown()
+            : port.getConfig().getPortDown()
+                || port.getConfig().getNoRecv()
+                || port.getState().getLinkDown();
     return new Port(
         dpid,
         v10 ? PortNumbers10.fromWire(number) : number,
