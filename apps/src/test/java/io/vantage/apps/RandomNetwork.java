@@ -1,5 +1,6 @@
 package io.vantage.apps;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.vantage.apps.acl.Acl;
 import io.vantage.apps.balancer.Balancer;
@@ -11,6 +12,7 @@ import io.vantage.apps.intent.IntentId;
 import io.vantage.apps.intent.Intents;
 import io.vantage.apps.limits.Limits;
 import io.vantage.apps.mirror.Mirror;
+import io.vantage.apps.portsecurity.PortSecurity;
 import io.vantage.apps.reactive.Reactive;
 import io.vantage.apps.router.RouterApp;
 import io.vantage.apps.segments.Segments;
@@ -53,6 +55,7 @@ final class RandomNetwork implements AutoCloseable {
   final Fabric fabric;
   private final Random random;
   private final Acl acl = new Acl();
+  private final PortSecurity portSecurity = new PortSecurity();
   private final Limits limits = new Limits();
   private final Mirror mirror = new Mirror();
   private final Segments segments = new Segments();
@@ -60,6 +63,7 @@ final class RandomNetwork implements AutoCloseable {
   private final RouterApp router = new RouterApp();
   private final Forwarding forwarding = new Forwarding();
   private final boolean isReactive;
+  private final boolean hasPortSecurity;
   private final int[] usedPorts;
   private final List<FakeHost> hosts = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
@@ -70,17 +74,16 @@ final class RandomNetwork implements AutoCloseable {
   RandomNetwork(long seed) {
     random = new Random(new SplittableRandom(seed).nextLong());
     isReactive = random.nextInt(6) == 0;
-    fabric =
-        new Fabric(
-            new Fragments(),
-            acl,
-            limits,
-            mirror,
-            segments,
-            balancer,
-            router,
-            new Intents(),
-            isReactive ? new Reactive() : forwarding);
+    // It stops hosts that move or change their address, so most networks do without it.
+    hasPortSecurity = seed % 3 == 0;
+    List<App> apps =
+        Lists.newArrayList(
+            new Fragments(), acl, limits, mirror, segments, balancer, router, new Intents());
+    if (hasPortSecurity) {
+      apps.add(portSecurity);
+    }
+    apps.add(isReactive ? new Reactive() : forwarding);
+    fabric = new Fabric(apps.toArray(App[]::new));
     usedPorts = new int[2 + random.nextInt(4)];
     for (int i = 0; i < usedPorts.length; i++) {
       fabric.addSwitch(i + 1, PORTS);
@@ -209,6 +212,14 @@ final class RandomNetwork implements AutoCloseable {
   }
 
   private String changeSettings() {
+    if (hasPortSecurity && random.nextInt(5) == 0) {
+      FakeHost host = oneOf(hosts);
+      String ports = "ports=" + host.location();
+      return configure(
+          portSecurity,
+          new PortSecurity.Settings(
+              lines(1, () -> oneOf("trusted " + ports, ports + " mac=" + host.mac()))));
+    }
     return switch (random.nextInt(isReactive ? 6 : 10)) {
       case 0, 1 ->
           configure(

@@ -56,7 +56,10 @@ class SlowLearningTest {
   private static List<FakeHost> ring(Fabric fabric) {
     List<FakeHost> hosts = fabric.ring(SWITCHES);
     fabric.advance(Duration.ofSeconds(2));
-    assertThat(new SpanningTree(fabric.network().view().topology(), Set.of(), List.of()).ports)
+    assertThat(
+            new SpanningTree(
+                    fabric.network().view().topology(), Set.of(), SpanningTree.InUse.NOTHING)
+                .ports)
         .doesNotContain(Fabric.at(4, 2));
     return hosts;
   }

@@ -6,6 +6,11 @@ public record Link(ConnectPoint from, ConnectPoint to) implements Comparable<Lin
     return new Link(to, from);
   }
 
+  /** Selects one of the two directions of each link: the one that starts at the smaller port. */
+  public boolean startsAtSmallerPort() {
+    return from.compareTo(to) < 0;
+  }
+
   @Override
   public int compareTo(Link other) {
     int byFrom = from.compareTo(other.from);

@@ -18,10 +18,14 @@ public sealed interface NetworkEvent {
 
   /** Returns the switches at which this event changes a port, or the link of a port. */
   default List<DatapathId> switchesWithChangedPorts() {
-    if (this instanceof LinkChanged changed) {
-      return List.of(changed.link.from().dpid(), changed.link.to().dpid());
+    if (this instanceof PortChanged changed) {
+      return List.of(changed.port.dpid());
     }
-    return this instanceof PortChanged changed ? List.of(changed.port.dpid()) : List.of();
+    return (this instanceof LinkChanged changed
+            ? Optional.of(changed.link)
+            : KnownLinks.forgottenBy(this))
+        .map(link -> List.of(link.from().dpid(), link.to().dpid()))
+        .orElse(List.of());
   }
 
   /** Whether the value was put (added or changed) or removed. */

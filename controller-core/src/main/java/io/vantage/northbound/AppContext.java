@@ -173,8 +173,8 @@ public interface AppContext {
   void onEvent(NetworkListener listener);
 
   /**
-   * Returns whether hosts may be attached to the port: it is up, and discovery has found no link on
-   * it. Always false for switches that this replica does not lead.
+   * Returns whether hosts may be attached to the port: it is up, and has no link, not even a failed
+   * one. Always false for switches that this replica does not lead.
    */
   boolean isEdge(ConnectPoint port);
 
@@ -183,6 +183,12 @@ public interface AppContext {
    * Always false for switches that this replica does not lead.
    */
   boolean isSettled(ConnectPoint port);
+
+  /**
+   * Registers a listener for the ports that have {@linkplain #isSettled settled}. It runs on the
+   * event loop of the switch, and must not block.
+   */
+  void onSettled(Consumer<ConnectPoint> listener);
 
   /**
    * Returns whether this replica leads the switch's partition. Only the leader should act on a

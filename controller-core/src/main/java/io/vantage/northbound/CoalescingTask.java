@@ -1,5 +1,6 @@
 package io.vantage.northbound;
 
+import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkEvent;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -73,7 +74,8 @@ public final class CoalescingTask {
         || event instanceof NetworkEvent.PortChanged
         || event instanceof NetworkEvent.LinkChanged
         || event instanceof NetworkEvent.HostChanged
-        || event instanceof NetworkEvent.PartitionRestored;
+        || event instanceof NetworkEvent.PartitionRestored
+        || KnownLinks.forgottenBy(event).isPresent();
   }
 
   /**

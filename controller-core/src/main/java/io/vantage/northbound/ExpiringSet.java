@@ -1,6 +1,7 @@
 package io.vantage.northbound;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +55,12 @@ public final class ExpiringSet<K> {
   public boolean contains(K element) {
     Long expiry = expiries.get(element);
     return expiry != null && expiry - nanoTime.getAsLong() > 0;
+  }
+
+  /** Returns the time at which an element expires, or empty if it is not present. */
+  public Optional<Long> expiryOf(K element) {
+    return Optional.ofNullable(expiries.get(element))
+        .filter(expiry -> expiry - nanoTime.getAsLong() > 0);
   }
 
   public void remove(K element) {

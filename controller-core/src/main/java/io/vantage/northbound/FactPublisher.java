@@ -61,11 +61,6 @@ public final class FactPublisher implements Recomputation {
     task.request();
   }
 
-  @Override
-  public void poll(Runnable check) {
-    context.every(CHECK_INTERVAL, check);
-  }
-
   private void publish() {
     if (!context.leadsCluster()) {
       isOutdated.set(true); // If this replica takes over, it must check what it finds.

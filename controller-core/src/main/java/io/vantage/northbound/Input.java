@@ -1,15 +1,10 @@
 package io.vantage.northbound;
 
-import io.vantage.model.DatapathId;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkEvent;
 import io.vantage.network.topology.HostKey;
-import java.util.Collection;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Something that the rules or facts of an app depend on. An input knows which rules its changes
@@ -33,7 +28,7 @@ public interface Input {
   /** The {@link Egress} of a switch. A change affects the rules of that switch. */
   Input EGRESS = events((event, rules) -> Egress.changedBy(event).ifPresent(rules::request));
 
-  /** A host. A change affects its {@link HostRules}. */
+  /** A host. A change affects the rules for that host. */
   Input HOSTS =
       events(
           (event, rules) -> {
@@ -42,7 +37,7 @@ public interface Input {
             }
           });
 
-  /** The state of a host's port. A change affects its {@link HostRules}. */
+  /** The state of a host's port. A change affects the rules for that host. */
   Input PORTS_OF_HOSTS =
       (context, rules) ->
           context.onEvent(
@@ -78,32 +73,5 @@ public interface Input {
   /** Returns a shared map as an input that affects all rules. */
   static Input map(AppMap<?> map) {
     return (context, rules) -> map.onChange((key, value) -> rules.request());
-  }
-
-  /** Returns a polled value as an input that affects all rules. */
-  static Input value(Supplier<?> value) {
-    return (context, rules) -> compare(value, rules, (before, now) -> rules.request());
-  }
-
-  /**
-   * Returns a polled value as an input that affects the rules of some switches.
-   *
-   * @param switches gets the old and the new value
-   */
-  static <T> Input value(Supplier<T> value, BiFunction<T, T, Collection<DatapathId>> switches) {
-    return (context, rules) ->
-        compare(value, rules, (before, now) -> switches.apply(before, now).forEach(rules::request));
-  }
-
-  private static <T> void compare(
-      Supplier<T> value, Recomputation rules, BiConsumer<T, T> onChange) {
-    AtomicReference<T> latest = new AtomicReference<>(value.get());
-    rules.poll(
-        () -> {
-          T before = latest.getAndSet(value.get());
-          if (!before.equals(latest.get())) {
-            onChange.accept(before, latest.get());
-          }
-        });
   }
 }

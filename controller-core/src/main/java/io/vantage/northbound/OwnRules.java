@@ -70,7 +70,10 @@ public record OwnRules(AppContext context) {
     return entry.rule().owner().equals(context.name());
   }
 
-  /** Caches a value for each switch, until one of the rules that it is computed from changes. */
+  /**
+   * Caches a value for each switch, until one of its ports changes, or one of the rules that the
+   * value is computed from. Listeners that are registered afterwards see the new value.
+   */
   public <T> Function<DatapathId, T> cache(
       Predicate<FlowRule> isRead, Function<DatapathId, T> compute) {
     Map<DatapathId, T> values = new ConcurrentHashMap<>();
@@ -80,7 +83,9 @@ public record OwnRules(AppContext context) {
               .map(FlowEntry::rule)
               .filter(isRead)
               .ifPresent(rule -> values.remove(rule.dpid()));
-          if (event instanceof NetworkEvent.SwitchChanged
+          if (event instanceof NetworkEvent.PortChanged changed) {
+            values.remove(changed.port().dpid());
+          } else if (event instanceof NetworkEvent.SwitchChanged
               || event instanceof NetworkEvent.PartitionRestored
               || event instanceof NetworkEvent.MoveEnded) {
             values.clear();

@@ -32,7 +32,4 @@ public interface Recomputation {
    * when that ends. Facts are still published, so that an app can replace its own unreadable ones.
    */
   default void holdWhile(BooleanSupplier isIncomplete) {}
-
-  /** Runs a check on the app's thread, at least once a second, for an input that has no events. */
-  void poll(Runnable check);
 }

@@ -13,10 +13,12 @@ import io.vantage.network.topology.Topology;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +28,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +41,9 @@ import java.util.stream.Stream;
  *     (sw, topology) -> DesiredRules.of(List.of(FlowRule.on(sw.id()).match(telnet).build())));
  * }</pre>
  *
- * <p>If the function reads more than its switch, declare that with {@link #dependsOn}.
+ * <p>If the function reads more than its switch, declare that with {@link #dependsOn}. If the rules
+ * must change in a certain order, use {@link #setPlanner}. The app then only says what each {@link
+ * Step} waits for, and the reconciler does the waiting.
  *
  * <p>It is a work queue whose keys are the switches. A switch gets its next change only after it
  * has confirmed the previous one, because the safe order of {@link RuleChanges} holds only within
@@ -61,17 +64,15 @@ public final class RuleReconciler implements Recomputation {
 
   private final AppContext context;
   private final boolean isOnLeader;
-  private final HostRules hostRules;
   private final UpgradeGracePeriod gracePeriod;
   private final CoalescingTask reconcileTask;
   private final CoalescingTask retryTask;
   private final CoalescingTask reconcileAllTask;
-  private final List<Runnable> polls = new CopyOnWriteArrayList<>();
   private final List<BooleanSupplier> holds = new CopyOnWriteArrayList<>();
   private final Set<HostKey> changedHosts = ConcurrentHashMap.newKeySet();
 
   private final Set<Request> requests = ConcurrentHashMap.newKeySet();
-  private final Set<Request> retries = ConcurrentHashMap.newKeySet();
+  private final Set<DatapathId> retries = ConcurrentHashMap.newKeySet();
 
   /** The switches that have not confirmed their last change yet. */
   private final Set<DatapathId> busy = ConcurrentHashMap.newKeySet();
@@ -79,6 +80,10 @@ public final class RuleReconciler implements Recomputation {
   /** The switches whose change has just ended, so that the next one can start. */
   private final Set<DatapathId> finished = ConcurrentHashMap.newKeySet();
 
+  /** What has happened since the last round. It is collected only while a step may be waiting. */
+  private final Set<Wait> happened = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isWaiting;
   private volatile Optional<Goal> goal = Optional.empty();
 
   // Used on the app's thread only.
@@ -88,9 +93,22 @@ public final class RuleReconciler implements Recomputation {
   private long nextAuditNanos;
   private boolean wasLeader;
   private Topology lastTopology;
+  private OptionalLong timerNanos = OptionalLong.empty();
 
-  /** The function gets a switch, and what is stored for it. */
-  private record Goal(BiFunction<SwitchInfo, DesiredRules, DesiredRules> rules, Runnable reached) {}
+  /** Looks at the network once in each round of computations, on the app's thread. */
+  @FunctionalInterface
+  public interface Planner {
+    /**
+     * Returns the rules for the current state of the network.
+     *
+     * @param outdated gets the switches whose rules may differ from those of the previous call, for
+     *     a reason that no {@link Input} reports
+     */
+    RuleSteps plan(Consumer<DatapathId> outdated);
+  }
+
+  /** Without rules for single hosts, a changed host affects all rules. */
+  private record Goal(Planner planner, boolean hasRulesForHosts, Runnable reached) {}
 
   /** Names the rules of a switch to compute again: those for one host, or else all. */
   private record Request(DatapathId dpid, Optional<HostKey> host) {}
@@ -101,23 +119,23 @@ public final class RuleReconciler implements Recomputation {
    * rules stay as they are until {@link #setDesired} is called.
    */
   public static RuleReconciler onLeader(AppContext context) {
-    return new RuleReconciler(context, /* isOnLeader= */ true, HostRules.NONE);
+    return new RuleReconciler(context, /* isOnLeader= */ true);
   }
 
   /**
    * Returns a reconciler that works on the master of each switch. It reacts without delay, and
    * leaves the rules of a disconnected switch alone, so it suits forwarding.
    */
-  public static RuleReconciler onMasters(AppContext context, HostRules hostRules) {
-    RuleReconciler reconciler = new RuleReconciler(context, /* isOnLeader= */ false, hostRules);
+  public static RuleReconciler onMasters(AppContext context) {
+    RuleReconciler reconciler = new RuleReconciler(context, /* isOnLeader= */ false);
+    context.onSettled(port -> reconciler.report(new Wait.Discovery(port.dpid())));
     context.onMastered(reconciler::request);
     return reconciler;
   }
 
-  private RuleReconciler(AppContext context, boolean isOnLeader, HostRules hostRules) {
+  private RuleReconciler(AppContext context, boolean isOnLeader) {
     this.context = context;
     this.isOnLeader = isOnLeader;
-    this.hostRules = hostRules;
     this.gracePeriod = new UpgradeGracePeriod(context);
 
     this.reconcileTask = CoalescingTask.paced(context, Duration.ZERO, this::reconcile);
@@ -129,16 +147,29 @@ public final class RuleReconciler implements Recomputation {
     this.nextAuditNanos = context.nanoTime() + MIN_AUDIT_INTERVAL.toNanos();
     context.every(CHECK_INTERVAL, this::auditIfDue);
     context.reportPendingWork(this::hasPendingWork);
-    context.onEvent(
-        (partition, index, event) -> {
-          if (event instanceof NetworkEvent.FlowChanged changed && isRemovedByOthers(changed)) {
-            request(changed.entry().rule().dpid());
-          } else if (event instanceof NetworkEvent.SwitchChanged changed) {
-            request(changed.sw().id());
-          } else if (event instanceof NetworkEvent.PartitionRestored) {
-            request();
-          }
-        });
+    context.onEvent((partition, index, event) -> onEvent(event));
+  }
+
+  private void onEvent(NetworkEvent event) {
+    if (event instanceof NetworkEvent.FlowChanged changed) {
+      report(new Wait.Confirmation(changed.entry().rule().dpid()));
+      if (isRemovedByOthers(changed)) {
+        request(changed.entry().rule().dpid());
+      }
+    } else if (event instanceof NetworkEvent.GroupChanged changed) {
+      report(new Wait.Confirmation(changed.entry().group().dpid()));
+    } else if (event instanceof NetworkEvent.SwitchChanged changed) {
+      report(new Wait.Confirmation(changed.sw().id())); // A disconnected switch confirms nothing.
+      request(changed.sw().id());
+    } else if (event instanceof NetworkEvent.PartitionRestored) {
+      request();
+    }
+  }
+
+  private void report(Wait event) {
+    if (isWaiting && happened.add(event)) {
+      reconcileTask.request();
+    }
   }
 
   /** Declares what the rules depend on, so that they are computed again when it changes. */
@@ -155,15 +186,26 @@ public final class RuleReconciler implements Recomputation {
         && !busy.contains(rule.dpid());
   }
 
-  /**
-   * Sets the function that computes the desired rules of a switch, apart from its {@link
-   * HostRules}.
-   */
+  /** Sets the function that computes the desired rules of a switch. */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules) {
-    goal =
-        Optional.of(
-            new Goal((sw, stored) -> rules.apply(sw, context.network().topology()), () -> {}));
+    setGoal(rules, () -> {});
     request();
+  }
+
+  private void setGoal(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
+    RuleSteps steps = sw -> Step.done(rules.apply(sw, context.network().topology()));
+    goal = Optional.of(new Goal(outdated -> steps, /* hasRulesForHosts= */ false, reached));
+  }
+
+  /** Sets the function that computes the desired rules in steps. */
+  public void setPlanner(Planner planner) {
+    goal = Optional.of(new Goal(planner, /* hasRulesForHosts= */ true, () -> {}));
+    request();
+  }
+
+  /** Calls the {@link Planner} soon, so that it can find out which rules are outdated. */
+  public void replan() {
+    reconcileTask.request();
   }
 
   /**
@@ -174,9 +216,7 @@ public final class RuleReconciler implements Recomputation {
    *     have confirmed these rules, or have not done so within 30 s
    */
   public void setDesired(BiFunction<SwitchInfo, Topology, DesiredRules> rules, Runnable reached) {
-    goal =
-        Optional.of(
-            new Goal((sw, stored) -> rules.apply(sw, context.network().topology()), reached));
+    setGoal(rules, reached);
     context.schedule(Duration.ZERO, this::reconcileAll);
   }
 
@@ -185,16 +225,14 @@ public final class RuleReconciler implements Recomputation {
    * when packets arrive.
    */
   public void removeIf(Predicate<FlowRule> isOutdated) {
-    goal =
-        Optional.of(
-            new Goal(
-                (sw, stored) ->
-                    new DesiredRules(
-                        stored.rules().stream().filter(isOutdated.negate()).toList(),
-                        stored.meters(),
-                        stored.groups()),
-                () -> {}));
-    request();
+    setDesired(
+        (sw, topology) -> {
+          DesiredRules stored = SwitchRules.asRequested(context.rules().on(sw.id()));
+          return new DesiredRules(
+              stored.rules().stream().filter(isOutdated.negate()).toList(),
+              stored.meters(),
+              stored.groups());
+        });
   }
 
   @Override
@@ -218,12 +256,6 @@ public final class RuleReconciler implements Recomputation {
     request(new Request(dpid, Optional.of(host)));
   }
 
-  /** The check also runs before each round of computations. */
-  @Override
-  public void poll(Runnable check) {
-    polls.add(check);
-  }
-
   @Override
   public void holdWhile(BooleanSupplier isIncomplete) {
     holds.add(isIncomplete);
@@ -234,13 +266,9 @@ public final class RuleReconciler implements Recomputation {
     reconcileTask.request();
   }
 
-  /**
-   * Requests an update in about 50 ms, for rules that wait for something that has no event.
-   *
-   * @param host the host whose rules wait, or empty for all rules of the switch
-   */
-  public void retry(DatapathId dpid, Optional<HostKey> host) {
-    retries.add(new Request(dpid, host));
+  /** Tries a switch again soon, after a failure or while this replica cannot act on it yet. */
+  private void retry(DatapathId dpid) {
+    retries.add(dpid);
     retryTask.request();
   }
 
@@ -263,14 +291,7 @@ public final class RuleReconciler implements Recomputation {
           start
               + Longs.constrainToRange(
                   pause, MIN_AUDIT_INTERVAL.toNanos(), MAX_AUDIT_INTERVAL.toNanos());
-    } else if (isResponsible()) {
-      readInputs();
     }
-  }
-
-  private void readInputs() {
-    hostRules.prepare();
-    polls.forEach(Runnable::run);
   }
 
   private void reconcileAll() {
@@ -290,7 +311,16 @@ public final class RuleReconciler implements Recomputation {
             || !finished.isEmpty()
             || !requests.isEmpty()
             || !retries.isEmpty()
+            || reconcileTask.isRequested()
+            || waits().anyMatch(wait -> !(wait instanceof Wait.PossibleChange))
             || !Collections.disjoint(context.network().topology().connected(), busy));
+  }
+
+  private Stream<Wait> waits() {
+    return switches.entrySet().stream()
+        .filter(each -> each.getValue().isWaiting())
+        .filter(each -> isOnLeader || context.switchOf(each.getKey()).isPresent())
+        .flatMap(each -> each.getValue().waits());
   }
 
   private void reconcile() {
@@ -301,18 +331,26 @@ public final class RuleReconciler implements Recomputation {
       drain(finished, busy::remove);
       switches.clear();
       wasLeader = false;
-      return;
-    }
-    if (holds.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
-      isAllOutdated = true;
+      isWaiting = false;
       return;
     }
     Goal current = goal.get();
     isAllOutdated |= !lastGoal.equals(Optional.of(current));
     lastGoal = Optional.of(current);
-    readInputs();
+    isWaiting = true; // An event during this round may be what one of its steps waits for.
+    // The requests are taken first, so that the planner sees the changes that have caused them.
     Set<DatapathId> due = takeRequests();
-    due.forEach(dpid -> reconcile(dpid, current));
+    Set<HostKey> hosts = takeChangedHosts();
+    RuleSteps steps =
+        current.planner.plan(dpid -> markOutdated(new Request(dpid, Optional.empty()), due));
+    markHostsOutdated(hosts, current, steps, due);
+    if (holds.stream().anyMatch(BooleanSupplier::getAsBoolean)) {
+      isAllOutdated = true;
+      return;
+    }
+    due.forEach(dpid -> reconcile(dpid, steps));
+    isWaiting = waits().findAny().isPresent();
+    setTimer();
     if (isOnLeader
         && !reconcileAllTask.isRequested()
         && context.network().topology().connected().stream().allMatch(this::isUpToDate)) {
@@ -322,6 +360,21 @@ public final class RuleReconciler implements Recomputation {
 
   private boolean isUpToDate(DatapathId dpid) {
     return switches.containsKey(dpid) && !switches.get(dpid).isOutdated && !busy.contains(dpid);
+  }
+
+  private void setTimer() {
+    long now = context.nanoTime();
+    OptionalLong delay =
+        waits()
+            .filter(Wait.Deadline.class::isInstance)
+            .mapToLong(wait -> ((Wait.Deadline) wait).nanos() - now)
+            .min();
+    boolean isEarlyEnough =
+        timerNanos.stream().anyMatch(at -> at - now > 0 && at - now <= delay.orElse(0));
+    if (delay.isPresent() && !isEarlyEnough) {
+      timerNanos = OptionalLong.of(now + delay.getAsLong());
+      context.schedule(Duration.ofNanos(Math.max(0, delay.getAsLong())), reconcileTask::request);
+    }
   }
 
   /** Marks the requested rules as outdated, and returns their switches. */
@@ -335,32 +388,48 @@ public final class RuleReconciler implements Recomputation {
     }
     // On the leader, the next step of a change may depend on what the switch has confirmed.
     if (isAllOutdated || isOnLeader) {
-      due.forEach(dpid -> markOutdated(new Request(dpid, Optional.empty())));
+      List.copyOf(due).forEach(dpid -> markOutdated(new Request(dpid, Optional.empty()), due));
     }
     isAllOutdated = false;
-    drain(
-        requests,
-        request -> {
-          due.add(request.dpid);
-          markOutdated(request);
+    drain(requests, request -> markOutdated(request, due));
+    Set<Wait> events = new HashSet<>();
+    drain(happened, events::add);
+    long now = context.nanoTime();
+    switches.forEach(
+        (dpid, state) -> {
+          if (state.isWaiting() && state.wake(wait -> isOver(wait, events, now))) {
+            due.add(dpid);
+          }
         });
-    Set<HostKey> hosts = takeChangedHosts();
+    return due;
+  }
+
+  private static boolean isOver(Wait wait, Set<Wait> events, long now) {
+    if (wait instanceof Wait.Deadline deadline) {
+      return now - deadline.nanos() >= 0;
+    }
+    return events.contains(
+        wait instanceof Wait.PossibleChange change ? new Wait.Confirmation(change.dpid()) : wait);
+  }
+
+  private void markOutdated(Request request, Set<DatapathId> due) {
+    due.add(request.dpid);
+    SwitchRules state = switches.get(request.dpid);
+    if (state != null) {
+      request.host.ifPresentOrElse(state.outdatedHosts::add, () -> state.isOutdated = true);
+    }
+  }
+
+  private void markHostsOutdated(
+      Set<HostKey> hosts, Goal current, RuleSteps steps, Set<DatapathId> due) {
     if (!hosts.isEmpty()) {
-      Maps.filterKeys(switches, hostRules::mayHaveHosts)
+      Maps.filterKeys(switches, steps::mayHaveHosts)
           .forEach(
               (dpid, state) -> {
                 due.add(dpid);
                 state.outdatedHosts.addAll(hosts);
-                state.isOutdated |= hostRules == HostRules.NONE;
+                state.isOutdated |= !current.hasRulesForHosts;
               });
-    }
-    return due;
-  }
-
-  private void markOutdated(Request request) {
-    SwitchRules state = switches.get(request.dpid);
-    if (state != null) {
-      request.host.ifPresentOrElse(state.outdatedHosts::add, () -> state.isOutdated = true);
     }
   }
 
@@ -381,23 +450,23 @@ public final class RuleReconciler implements Recomputation {
     return hosts;
   }
 
-  private void reconcile(DatapathId dpid, Goal current) {
+  private void reconcile(DatapathId dpid, RuleSteps steps) {
     SwitchInfo sw = context.network().topology().switches().get(dpid);
     if (sw == null || !(isOnLeader || (sw.connected() && context.isMasterOf(dpid)))) {
       switches.remove(dpid);
       if (sw != null && context.switchOf(dpid).isPresent()) {
-        retry(dpid, Optional.empty()); // This replica is still catching up.
+        retry(dpid); // This replica is still catching up.
       }
       return;
     }
-    UnaryOperator<DesiredRules> desired = stored -> current.rules.apply(sw, stored);
-    if (!switches.containsKey(dpid) && gracePeriod.covers(dpid, desired)) {
-      retry(dpid, Optional.empty());
+    if (!switches.containsKey(dpid)
+        && gracePeriod.covers(dpid, () -> steps.forSwitch(sw).value())) {
+      retry(dpid);
       return;
     }
     SwitchRules state = switches.computeIfAbsent(dpid, this::takeOver);
     if (!busy.contains(dpid)) {
-      RuleChanges changes = state.update(context, sw, desired, hostRules);
+      RuleChanges changes = state.update(context, sw, steps);
       if (!changes.isEmpty()) {
         await(
             dpid,
@@ -427,7 +496,7 @@ public final class RuleReconciler implements Recomputation {
                 (refused, error) -> {
                   finished.add(dpid);
                   if (error != null) {
-                    retry(dpid, Optional.empty());
+                    retry(dpid);
                   }
                   reconcileTask.request();
                 });

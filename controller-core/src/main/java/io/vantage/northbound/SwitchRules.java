@@ -9,12 +9,14 @@ import io.vantage.network.RuleOwnership;
 import io.vantage.network.topology.HostKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What a {@link RuleReconciler} remembers of one switch. Confined to the app's thread. */
 final class SwitchRules {
@@ -27,32 +29,60 @@ final class SwitchRules {
 
   private final Map<HostKey, List<FlowKey>> keysByHost = new HashMap<>();
 
+  // What the latest steps wait for.
+  private Set<Wait> waitsOfSwitch = Set.of();
+  private final Map<HostKey, Set<Wait>> waitsByHost = new LinkedHashMap<>();
+
+  Stream<Wait> waits() {
+    return Stream.concat(
+        waitsOfSwitch.stream(), waitsByHost.values().stream().flatMap(Set::stream));
+  }
+
+  boolean isWaiting() {
+    return !waitsOfSwitch.isEmpty() || !waitsByHost.isEmpty();
+  }
+
+  /** Marks the rules as outdated whose wait is over, and returns whether there are any. */
+  boolean wake(Predicate<Wait> isOver) {
+    if (waitsOfSwitch.stream().anyMatch(isOver)) {
+      waitsOfSwitch = Set.of();
+      isOutdated = true;
+    }
+    waitsByHost.forEach(
+        (host, waits) -> {
+          if (waits.stream().anyMatch(isOver)) {
+            outdatedHosts.add(host);
+          }
+        });
+    outdatedHosts.forEach(waitsByHost::remove);
+    return isOutdated || !outdatedHosts.isEmpty();
+  }
+
   /** Computes the outdated rules, and returns how the replicated state differs from them. */
-  RuleChanges update(
-      AppContext context,
-      SwitchInfo sw,
-      UnaryOperator<DesiredRules> ofSwitch,
-      HostRules hostRules) {
+  RuleChanges update(AppContext context, SwitchInfo sw, RuleSteps steps) {
     boolean isComplete = isOutdated;
+    DesiredRules stored = DesiredRules.NOTHING;
+    DesiredRules common = DesiredRules.NOTHING;
     if (isComplete) {
-      outdatedHosts.addAll(hostRules.hostsOn(sw));
+      outdatedHosts.addAll(steps.hostsOn(sw));
+      keysByHost.clear();
+      waitsByHost.clear();
+      stored = asRequested(context.rules().on(sw.id()));
+      Step<DesiredRules> step = steps.forSwitch(sw);
+      common = step.value();
+      waitsOfSwitch = step.waits();
     }
     List<HostKey> hosts = List.copyOf(outdatedHosts);
     isOutdated = false;
     outdatedHosts.clear();
-    if (isComplete) {
-      keysByHost.clear();
-    }
-    DesiredRules stored =
-        isComplete ? asRequested(context.rules().on(sw.id())) : DesiredRules.NOTHING;
-    DesiredRules common = isComplete ? ofSwitch.apply(stored) : DesiredRules.NOTHING;
     List<FlowRule> rules = new ArrayList<>(common.rules());
     Set<FlowKey> affected = new LinkedHashSet<>();
     for (HostKey host : hosts) {
-      List<FlowRule> ofHost = hostRules.rulesFor(sw, host);
-      List<FlowKey> keys = ofHost.stream().map(FlowRule::key).toList();
+      Step<List<FlowRule>> step = steps.forHost(sw, host);
+      waitsByHost.compute(host, (same, old) -> step.waits().isEmpty() ? null : step.waits());
+      List<FlowKey> keys = step.value().stream().map(FlowRule::key).toList();
       List<FlowKey> before = keys.isEmpty() ? keysByHost.remove(host) : keysByHost.put(host, keys);
-      rules.addAll(ofHost);
+      rules.addAll(step.value());
       if (!isComplete) {
         affected.addAll(keys);
         affected.addAll(Objects.requireNonNullElse(before, List.of()));
@@ -66,7 +96,7 @@ final class SwitchRules {
         new DesiredRules(rules, common.meters(), common.groups()));
   }
 
-  private static DesiredRules asRequested(DesiredRules stored) {
+  static DesiredRules asRequested(DesiredRules stored) {
     return new DesiredRules(
         Lists.transform(stored.rules(), RuleOwnership::asRequested),
         stored.meters(),

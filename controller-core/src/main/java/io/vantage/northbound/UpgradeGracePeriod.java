@@ -4,7 +4,7 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.rule.Purpose;
 import java.time.Duration;
 import java.util.OptionalLong;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * Leaves an app's rules from data in format 3 alone for a while. Such data has no facts, so the
@@ -24,13 +24,11 @@ final class UpgradeGracePeriod {
   /**
    * Returns whether a switch's rules must stay as they are. The first such switch starts the
    * period. Old rules are recognised by having no purposes, although the app now states some.
-   *
-   * @param desired computes the desired rules from the stored ones
    */
-  boolean covers(DatapathId dpid, UnaryOperator<DesiredRules> desired) {
+  boolean covers(DatapathId dpid, Supplier<DesiredRules> desired) {
     if (endNanos.isEmpty()) {
       DesiredRules stored = DesiredRules.requestedBy(context.network(), dpid, context.name());
-      if (stored.rules().isEmpty() || hasPurposes(stored) || !hasPurposes(desired.apply(stored))) {
+      if (stored.rules().isEmpty() || hasPurposes(stored) || !hasPurposes(desired.get())) {
         return false;
       }
       endNanos = OptionalLong.of(context.nanoTime() + LENGTH.toNanos());

@@ -55,6 +55,14 @@ public record Constraints(
     return maxLatency.isPresent() ? Metric.LATENCY : metric;
   }
 
+  /** Returns whether any path is forbidden. The metric only chooses among the allowed ones. */
+  public boolean forbidsPaths() {
+    return !avoidSwitches.isEmpty()
+        || !avoidLinks.isEmpty()
+        || bandwidthMbps > 0
+        || maxLatency.isPresent();
+  }
+
   boolean admits(Link link) {
     return !avoidLinks.contains(link) && !avoidLinks.contains(link.reversed());
   }

@@ -1,36 +1,32 @@
 package io.vantage.path;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Maps;
 import io.vantage.model.ConnectPoint;
 import io.vantage.network.topology.Topology;
+import io.vantage.network.topology.TopologyDraft;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks the ports of the spanning tree that may carry flooded frames now, for the controller and
- * for the rules of the switches. Thread-safe.
+ * Says along which ports frames are flooded now. Thread-safe and lock-free, because each state is
+ * an immutable value.
  *
- * <p>Replicas see a change of links at slightly different times, and a mix of two trees can contain
- * a loop. So a port that leaves the tree blocks at once, but the ports that replace it open only
- * after a forward delay, as in IEEE 802.1D. A tree that only grows needs no delay.
+ * <p>If an app floods by rules, all other apps {@linkplain #follow follow} its tree. Otherwise,
+ * this class computes the tree. Replicas see a change of links at slightly different times, and a
+ * mix of two trees can contain a loop. So a port that leaves the tree blocks at once, but the ports
+ * that replace it open only after a forward delay, as in IEEE 802.1D. A tree that only grows needs
+ * no delay.
  */
 public final class FloodTree {
-  private static final Duration FORWARD_DELAY = Duration.ofSeconds(1);
-
-  /**
-   * An app that floods by rules also waits for the switches, so its delay only has to cover the
-   * commits that other masters have sent for the old tree.
-   */
-  private static final Duration FORWARD_DELAY_OF_RULES = Duration.ofMillis(200);
+  private static final long FORWARD_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
    * A link that is younger than this has not carried flooded frames yet, so its removal needs no
@@ -43,15 +39,19 @@ public final class FloodTree {
   private final Supplier<Set<ConnectPoint>> sharedPorts;
   private final BooleanSupplier allPartitionsHaveLeaders;
   private final LongSupplier nanoTime;
+  private final AtomicReference<Supplier<State>> ofRules = new AtomicReference<>();
+  private final AtomicReference<Computed> computed;
 
-  /** The open ports, with the earliest time at which each may have carried flooded frames. */
-  private final Map<ConnectPoint, Long> openSince = new HashMap<>();
+  /**
+   * A tree, and how far the ports have followed it.
+   *
+   * @param open the ports of the tree that carry flooded frames already
+   * @param stableNanos the time at which the latest change of the tree ends or has ended
+   */
+  public record State(SpanningTree tree, Set<ConnectPoint> open, long stableNanos) {}
 
-  private Optional<Function<Topology, List<ConnectPoint>>> frozenPorts = Optional.empty();
-  private Optional<SpanningTree> newest = Optional.empty();
-  private Set<ConnectPoint> target = Set.of();
-  private Set<ConnectPoint> open = target;
-  private long blockedAtNanos;
+  /** Adds the earliest time at which each open port may have carried flooded frames. */
+  private record Computed(State state, Map<ConnectPoint, Long> openSince, boolean isDelayed) {}
 
   public FloodTree(
       Supplier<Topology> topology,
@@ -63,97 +63,94 @@ public final class FloodTree {
     this.sharedPorts = sharedPorts;
     this.allPartitionsHaveLeaders = allPartitionsHaveLeaders;
     this.nanoTime = nanoTime;
-    this.blockedAtNanos = nanoTime.getAsLong() - FORWARD_DELAY.toNanos();
+    SpanningTree empty =
+        new SpanningTree(new TopologyDraft().build(0), Set.of(), SpanningTree.InUse.NOTHING);
+    this.computed =
+        new AtomicReference<>(
+            new Computed(new State(empty, Set.of(), nanoTime.getAsLong()), Map.of(), false));
   }
 
   /**
-   * Declares that an app puts this tree into rules, until the result is run. The app must open a
-   * link port only after the switches have confirmed that those outside the tree are closed.
+   * Makes all apps flood like the rules of one app, until the result is run.
    *
-   * @param frozen returns the ports that its rules may have open on disconnected switches
+   * @param rules returns the latest state, on any thread and without blocking
    */
-  public synchronized Runnable floodByRules(Function<Topology, List<ConnectPoint>> frozen) {
-    frozenPorts = Optional.of(frozen);
-    newest = Optional.empty();
-    return () -> {
-      synchronized (this) {
-        frozenPorts = frozenPorts.filter(other -> other != frozen);
-        newest = Optional.empty();
-      }
-    };
+  public Runnable follow(Supplier<State> rules) {
+    ofRules.set(rules);
+    return () -> ofRules.compareAndSet(rules, null);
   }
 
-  /** Returns the tree for the current topology, as the same instance until that changes. */
-  public synchronized SpanningTree current() {
-    Topology now = topology.get();
-    Set<ConnectPoint> shared = sharedPorts.get();
-    if (newest
-        .filter(
-            tree ->
-                tree.topology.links() == now.links()
-                    && tree.topology.switches() == now.switches()
-                    && tree.knownShared == shared)
-        .isEmpty()) {
-      newest =
-          Optional.of(
-              new SpanningTree(
-                  now, shared, frozenPorts.map(frozen -> frozen.apply(now)).orElse(List.of())));
-    }
-    return newest.orElseThrow();
+  /** Returns the ports that are known to lead to an unmanaged switch. */
+  public Set<ConnectPoint> sharedPorts() {
+    return sharedPorts.get();
+  }
+
+  /** Returns the tree, as the same instance until it changes. */
+  public SpanningTree current() {
+    return state().tree;
   }
 
   /**
-   * Returns the open ports, as the same instance until they change. Must also be called
+   * Returns the current state, as the same instance until it changes. Must also be called
    * periodically, because the forward delay starts when this method notices a change.
    */
-  public synchronized Set<ConnectPoint> openPorts() {
-    Set<ConnectPoint> latest = current().ports;
-    if (latest == target && open == target) {
-      return open;
+  public State state() {
+    Supplier<State> rules = ofRules.get();
+    if (rules != null) {
+      return rules.get();
+    }
+    Computed before = computed.get();
+    Computed next = next(before);
+    return next == before || computed.compareAndSet(before, next) ? next.state : state();
+  }
+
+  private Computed next(Computed before) {
+    SpanningTree tree = latest(before.state.tree);
+    if (tree == before.state.tree && !before.isDelayed) {
+      return before;
     }
     long now = nanoTime.getAsLong();
-    boolean wasDelayed = open != target;
-    if (latest != target) {
-      if (frozenPorts.isPresent() && !latest.containsAll(target)) {
-        blockedAtNanos = now; // Another master may have opened even a young port.
-      }
-      target = latest;
-      blockPortsThatLeft(now);
+    boolean isWaiting = now - before.state.stableNanos < 0;
+    if (tree == before.state.tree && isWaiting && allPartitionsHaveLeaders.getAsBoolean()) {
+      return before;
     }
-    if (wasDelayed && frozenPorts.isEmpty() && !allPartitionsHaveLeaders.getAsBoolean()) {
-      blockedAtNanos = now; // switches without a master may still flood along the old tree
+    Map<ConnectPoint, Long> openSince =
+        new HashMap<>(Maps.filterKeys(before.openSince, tree.ports::contains));
+    boolean blocksPortInUse =
+        Maps.filterKeys(before.openSince, port -> !tree.ports.contains(port)).values().stream()
+            .anyMatch(since -> now - since >= MIN_AGE_IN_USE.toNanos());
+    // Switches without a master may still flood along the old tree.
+    long stableNanos =
+        blocksPortInUse || (before.isDelayed && !allPartitionsHaveLeaders.getAsBoolean())
+            ? now + FORWARD_DELAY_NANOS
+            : before.state.stableNanos;
+    boolean isDelayed = now - stableNanos < 0;
+    if (!isDelayed) {
+      long since = before.isDelayed ? stableNanos - FORWARD_DELAY_NANOS : now;
+      tree.ports.forEach(port -> openSince.putIfAbsent(port, since));
     }
-    if (now - blockedAtNanos >= delayNanos()) {
-      target.forEach(port -> openSince.putIfAbsent(port, wasDelayed ? blockedAtNanos : now));
-      open = target;
-    }
-    return open;
+    State state = new State(tree, Collections.unmodifiableSet(openSince.keySet()), stableNanos);
+    return new Computed(state, openSince, isDelayed);
   }
 
-  private void blockPortsThatLeft(long now) {
-    for (ConnectPoint port : List.copyOf(Sets.difference(openSince.keySet(), target))) {
-      if (now - openSince.remove(port) >= MIN_AGE_IN_USE.toNanos()) {
-        blockedAtNanos = now;
-      }
-    }
-    open = ImmutableSet.copyOf(openSince.keySet());
+  private SpanningTree latest(SpanningTree known) {
+    Topology now = topology.get();
+    Set<ConnectPoint> shared = sharedPorts.get();
+    return known.topology.links() == now.links()
+            && known.topology.switches() == now.switches()
+            && known.knownShared == shared
+        ? known
+        : new SpanningTree(now, shared, SpanningTree.InUse.NOTHING);
   }
 
-  private long delayNanos() {
-    return (frozenPorts.isPresent() ? FORWARD_DELAY_OF_RULES : FORWARD_DELAY).toNanos();
-  }
-
-  /**
-   * Returns whether the tree was changing at any moment since the given time. A change lasts from
-   * the blocking of a port to the end of the forward delay.
-   */
-  public synchronized boolean hasChangedSince(long nanos) {
-    return blockedAtNanos + delayNanos() - nanos > 0;
+  /** Returns whether the tree was changing at any moment since the given time. */
+  public boolean hasChangedSince(long nanos) {
+    return state().stableNanos - nanos > 0;
   }
 
   /** Returns whether some ports of the tree are waiting for the forward delay. */
-  public synchronized boolean isChanging() {
-    return openPorts() != target;
+  public boolean isChanging() {
+    return hasChangedSince(nanoTime.getAsLong());
   }
 
   /**

@@ -68,10 +68,14 @@ public final class Paths {
         .min(Comparator.comparingInt(path -> path.links().size()));
   }
 
-  /** Returns whether no link starts or ends at the port. */
+  /**
+   * Returns whether no link starts or ends at the port. A failed link still counts while the port
+   * is down, because its frames may arrive over a detour. It does not count while the port is up,
+   * so that the policies apply to a host that is plugged in there.
+   */
   public boolean isEdge(ConnectPoint port) {
     Topology current = topology.get();
-    return !current.hasLinkFrom(port) && !current.hasLinkTo(port);
+    return !current.hasLink(port) && !current.isLinkDownAt(port);
   }
 
   /**

@@ -22,6 +22,7 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.Confirmations;
 import io.vantage.network.Egress;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.Masters;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkEvent;
@@ -55,6 +56,7 @@ import io.vantage.runtime.hosts.HostLearning;
 import io.vantage.runtime.hosts.HostProbes;
 import io.vantage.runtime.hosts.ProbeReplyFilter;
 import io.vantage.runtime.hosts.ReplyProbes;
+import io.vantage.runtime.hosts.ReusedPorts;
 import io.vantage.runtime.hosts.SenderFilter;
 import io.vantage.southbound.SouthboundListener;
 import io.vantage.southbound.SwitchChannel;
@@ -99,6 +101,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final LongSupplier nanoTime;
   private final Edges edges;
   private final SharedPorts sharedPorts;
+  private final KnownLinks knownLinks;
+  private final ReusedPorts reusedPorts;
   private final LoopAlarms loops;
   private final PacketRouter router;
   private final Confirmations confirmations;
@@ -112,7 +116,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
   private final Repeater ticker;
   private final DelayHistogram packetInDelays = new DelayHistogram();
   private long ticks;
-  private boolean isTreeChanging;
+  private boolean areLinksChanging;
   private final MemoryGuard memory = MemoryGuard.ofHeap();
   private final WarningLimiter log = new WarningLimiter(LOG, 1, Duration.ofMinutes(1));
 
@@ -141,6 +145,8 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             paths,
             discovery,
             new FloodTree(view::topology, sharedPorts::all, this::areAllPartitionsLed, nanoTime));
+    this.knownLinks = new KnownLinks(network);
+    this.reusedPorts = new ReusedPorts(network, edges, nanoTime);
     this.loops = new LoopAlarms(network, edges, time.clock());
     this.switches = new MasteredSwitches(new Masters(cluster, view));
 
@@ -221,12 +227,23 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
     long ticksPerTree =
         Math.min(MAX_TICKS_PER_TREE, 1 + view.assignments().size() / SWITCHES_PER_TICK);
     if (++ticks % ticksPerTree == 0) {
-      attempt("follow the spanning tree", () -> isTreeChanging = edges.floodTree().isChanging());
+      attempt("follow the links", this::followLinks);
     }
     attempt("deliver waiting packets", router::retry);
     attempt("check the memory", this::checkMemory);
     attempt("release the packets of late apps", apps::releaseLatePackets);
-    return ticks % ticksPerTree != 0 || isTreeChanging || router.hasWaiting() || apps.hasIsolated();
+    return ticks % ticksPerTree != 0
+        || areLinksChanging
+        || router.hasWaiting()
+        || apps.hasIsolated();
+  }
+
+  private void followLinks() {
+    boolean isRecording =
+        cluster.isOperational()
+            && cluster.partition(PartitionId.SYSTEM).isUpToDateLeader()
+            && knownLinks.update();
+    areLinksChanging = edges.floodTree().isChanging() || isRecording;
   }
 
   /** These tasks share one timer, because waking the thread costs more than they do. */
@@ -426,6 +443,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
    */
   private void offer(PacketIn received, SwitchHandle from) {
     PacketIn packet = from.version() == OpenFlowVersion.OF_1_0 ? withCookie(received) : received;
+    reusedPorts.inspect(packet, from);
     PacketKind kind = PacketKind.of(packet);
     if (kind != PacketKind.ORDINARY && kind != PacketKind.COPY) {
       apps.offer(packet, from);

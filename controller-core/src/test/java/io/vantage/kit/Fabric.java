@@ -22,6 +22,7 @@ import io.vantage.model.rule.Group;
 import io.vantage.network.Egress;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.TestNetwork;
 import io.vantage.network.store.ReplicatedNetwork;
 import io.vantage.northbound.App;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -72,11 +74,18 @@ public final class Fabric implements AutoCloseable {
   private final GivenSettings settings = new GivenSettings();
   private final Set<ConnectPoint> unsettled = new HashSet<>();
   private final Set<ConnectPoint> shared = new HashSet<>();
+  private final List<Consumer<ConnectPoint>> settleListeners = new ArrayList<>();
   private final DiscoveredPorts discovery =
       new DiscoveredPorts() {
         @Override
         public boolean isSettled(ConnectPoint port) {
           return !unsettled.contains(port);
+        }
+
+        @Override
+        public NetworkView.Subscription onSettled(Consumer<ConnectPoint> listener) {
+          settleListeners.add(listener);
+          return () -> settleListeners.remove(listener);
         }
 
         @Override
@@ -391,6 +400,7 @@ public final class Fabric implements AutoCloseable {
 
   public void settle(ConnectPoint port) {
     unsettled.remove(port);
+    settleListeners.forEach(listener -> listener.accept(port));
   }
 
   public Collection<FlowRule> rules(long dpid) {

@@ -15,6 +15,7 @@ import io.vantage.network.NetworkCommand.ReportFlows;
 import io.vantage.network.NetworkCommand.ReportGroups;
 import io.vantage.network.NetworkCommand.ReportMeters;
 import io.vantage.network.NetworkEvent;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -99,9 +100,12 @@ final class Programming {
         sw.program(rule, true);
       }
     }
-    for (GroupEntry entry : network.view().groups(id)) {
-      sw.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE);
-    }
+    // A group can go only when no other one refers to it any more.
+    network.view().groups(id).stream()
+        .sorted(Comparator.comparing(entry -> entry.state() == FlowState.PENDING_REMOVE))
+        .forEach(
+            entry ->
+                sw.program(now.apply(entry.group()), entry.state() != FlowState.PENDING_REMOVE));
   }
 
   private Egress egress(DatapathId id) {

@@ -38,7 +38,7 @@ class FactsTest {
           "reader",
           context -> {
             Facts<Lane> lanes = new Facts<>(context, Lane.class);
-            RuleReconciler.onMasters(context, HostRules.NONE)
+            RuleReconciler.onMasters(context)
                 .dependsOn(lanes)
                 .setDesired(
                     (sw, topology) ->

@@ -268,6 +268,6 @@ class PathsTest {
   }
 
   private static SpanningTree treeOf(Paths paths) {
-    return new SpanningTree(paths.routes().topology, Set.of(), List.of());
+    return new SpanningTree(paths.routes().topology, Set.of(), SpanningTree.InUse.NOTHING);
   }
 }

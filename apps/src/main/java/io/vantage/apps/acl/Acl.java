@@ -5,7 +5,6 @@ import static io.vantage.northbound.InvalidSettingException.checkSetting;
 import com.google.auto.service.AutoService;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
-import io.vantage.apps.facts.Detour;
 import io.vantage.apps.facts.FilteredPort;
 import io.vantage.apps.policy.Findings;
 import io.vantage.apps.policy.Policy;
@@ -134,8 +133,7 @@ public final class Acl implements App {
             event ->
                 event instanceof NetworkEvent.HostChanged changed
                     && isOrWasDenied.test(changed.host()));
-    Facts<Detour> detours = new Facts<>(context, Detour.class);
-    policy.reconciler.dependsOn(receivers, detours);
+    policy.reconciler.dependsOn(receivers);
     FactPublisher facts = new FactPublisher(context, Input.WIRING, receivers);
     context.intercept(new ReceiverGuard(context));
     context.configure(
@@ -154,13 +152,7 @@ public final class Acl implements App {
           policy.reconciler.setDesired(
               (sw, topology) ->
                   everywhere || Policy.isAtEdge(context, sw, topology, port -> true)
-                      ? new AclRules(
-                              topology,
-                              sw,
-                              rules,
-                              policy,
-                              Detour.bypassedPorts(detours.all(), sw.id(), topology).toList())
-                          .all()
+                      ? new AclRules(topology, sw, rules, policy).all()
                       : DesiredRules.NOTHING);
         });
   }

@@ -7,7 +7,6 @@ import io.vantage.apps.policy.RuleList;
 import io.vantage.apps.support.Neighbours;
 import io.vantage.apps.support.Tracking;
 import io.vantage.apps.support.Tracking.Zone;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.SwitchInfo;
@@ -27,17 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * Computes the flow rules of an access list on one switch. Runs on the app's thread.
- *
- * @param bypassed the ports that get the frames of their failed link over a detour
- */
-record AclRules(
-    Topology topology,
-    SwitchInfo sw,
-    List<AccessRule> rules,
-    Policy policy,
-    List<ConnectPoint> bypassed) {
+/** Computes the flow rules of an access list on one switch. Runs on the app's thread. */
+record AclRules(Topology topology, SwitchInfo sw, List<AccessRule> rules, Policy policy) {
   private static final int TRACK = TableLayout.TRACKING_PRIORITY;
 
   /** The priority of the rules for packets to which the list does not apply. */
@@ -118,7 +108,7 @@ record AclRules(
             .filter(
                 port ->
                     !topology.hasLinkTo(port.connectPoint())
-                        && !bypassed.contains(port.connectPoint()))
+                        && !topology.isLinkDownAt(port.connectPoint()))
             .map(
                 port ->
                     rule(
@@ -152,7 +142,11 @@ record AclRules(
   /** Selects the ports whose packets have passed another switch of ours. */
   private Stream<MatchField> fromLinks() {
 
-    return Stream.concat(topology.linksTo(sw.id()).stream().map(Link::to), bypassed.stream())
+    return Stream.concat(
+            topology.linksTo(sw.id()).stream().map(Link::to),
+            topology.failedLinksFrom(sw.id()).stream()
+                .map(Link::from)
+                .filter(topology::isLinkDownAt))
         .filter(
             end ->
                 topology.portAndNeighbours(end).stream()

@@ -26,7 +26,7 @@ public final class Balancer implements App {
   /** The MAC address of all virtual addresses. */
   static final MacAddress MAC = MacAddress.parse("02:56:4e:54:47:42");
 
-  static final String NAME = "balancer";
+  public static final String NAME = "balancer";
 
   private static final int MAX_SERVICES = 100;
 

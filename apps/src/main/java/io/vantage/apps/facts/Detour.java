@@ -1,12 +1,8 @@
 package io.vantage.apps.facts;
 
 import com.google.common.collect.Lists;
-import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.network.topology.Topology;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,17 +22,5 @@ public record Detour(int tag, Link link, List<Link> path) {
     return Stream.of(
         this,
         new Detour(tag, link.reversed(), Lists.transform(Lists.reverse(path), Link::reversed)));
-  }
-
-  /**
-   * Returns the ports of a switch that are down, but still get the frames of their link over a
-   * detour.
-   */
-  public static Stream<ConnectPoint> bypassedPorts(
-      Set<Detour> detours, DatapathId dpid, Topology topology) {
-    return detours.stream()
-        .flatMap(detour -> Stream.of(detour.link.from(), detour.link.to()))
-        .filter(port -> port.dpid().equals(dpid) && !topology.isUp(port))
-        .distinct();
   }
 }

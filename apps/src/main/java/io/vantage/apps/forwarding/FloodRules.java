@@ -1,7 +1,6 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.forwarding.protection.Protection;
-import io.vantage.model.ConnectPoint;
+import io.vantage.apps.forwarding.plan.PortRole;
 import io.vantage.model.MacAddress;
 import io.vantage.model.OpenFlowVersion;
 import io.vantage.model.PortNumbers;
@@ -19,6 +18,7 @@ import io.vantage.northbound.PacketKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
@@ -32,8 +32,7 @@ final class FloodRules {
   private static final int MAX_OUTPUTS = 500;
 
   private static final Action TO_CONTROLLER = new Action.Output(PortNumbers.CONTROLLER);
-  private static final MatchField MULTICAST =
-      Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
+  static final MatchField MULTICAST = Field.ETH_DST.parse("01:00:00:00:00:00/01:00:00:00:00:00");
   private static final MatchField BROADCAST = Field.ETH_DST.is(MacAddress.BROADCAST);
 
   private static final MatchField BPDU = Field.ETH_DST.parse("01:80:c2:00:00:00");
@@ -50,13 +49,14 @@ final class FloodRules {
    * Returns the rules of a switch.
    *
    * @param guarded the ports whose frames must pass the table of {@link Stage#RECEIVERS}
+   * @param output returns the action for any other port
    * @param mayFloodByRule tests an edge port. If one fails, the controller floods for the switch
    */
   static List<FlowRule> of(
       SwitchInfo sw,
       List<FloodPort> ports,
       Set<Integer> guarded,
-      Protection protection,
+      IntFunction<Action> output,
       IntPredicate mayFloodByRule) {
     if (ports.isEmpty()) {
       return List.of();
@@ -65,10 +65,12 @@ final class FloodRules {
     boolean isByRule =
         open.size() <= MAX_OUTPUTS
             && open.stream()
-                .allMatch(each -> each.hadLink() || mayFloodByRule.test(each.port().port()));
+                .allMatch(
+                    each ->
+                        each.role() == PortRole.TREE || mayFloodByRule.test(each.port().port()));
     List<Action> outputs =
         isByRule
-            ? open.stream().map(each -> output(each.port(), guarded, protection)).toList()
+            ? open.stream().map(each -> outputTo(each.port().port(), guarded, output)).toList()
             : List.of(TO_CONTROLLER);
     boolean hasMasks = sw.version() != OpenFlowVersion.OF_1_0;
     List<FlowRule> rules = new ArrayList<>();
@@ -95,7 +97,12 @@ final class FloodRules {
     }
     if (sw.hasAllTables()) {
       // Its priority makes it the first of a change, so a port's confirmed rule implies this one.
-      rules.add(exception(sw).table(sw.table(Stage.FLOOD)).actions(outputs).build());
+      rules.add(
+          exception(sw)
+              .table(sw.table(Stage.FLOOD))
+              .purpose(Purpose.internal("broadcasts, multicasts and unknown hosts"))
+              .actions(outputs)
+              .build());
     }
     for (FloodPort port : ports) {
       MatchField from = Field.IN_PORT.is(port.port().port());
@@ -116,7 +123,7 @@ final class FloodRules {
         rule.gotoTable(sw.table(Stage.FLOOD));
       } else if (port.isOpen()) {
         rule.actions(outputs);
-        if (isByRule && !port.hadLink()) {
+        if (isByRule && port.role() == PortRole.EDGE) {
           rules.add(copyArp(sw, from, outputs));
         }
         if (isByRule && !hasMasks) {
@@ -167,10 +174,10 @@ final class FloodRules {
         sw, Stage.FLOOD, ForwardingLayout.NOT_FLOODED, Match.of(match), Purpose.plumbing(purpose));
   }
 
-  private static Action output(ConnectPoint port, Set<Integer> guarded, Protection protection) {
-    return guarded.contains(port.port())
-        ? new Action.Resubmit(port.port(), Stage.RECEIVERS.ordinal())
-        : protection.output(port.dpid(), port.port());
+  private static Action outputTo(int port, Set<Integer> guarded, IntFunction<Action> output) {
+    return guarded.contains(port)
+        ? new Action.Resubmit(port, Stage.RECEIVERS.ordinal())
+        : output.apply(port);
   }
 
   /** A switch without a table of sources shows its hosts by a copy of each ARP request. */

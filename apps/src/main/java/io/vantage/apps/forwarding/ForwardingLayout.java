@@ -1,10 +1,8 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
-import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
@@ -14,8 +12,6 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.HostKey;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.OwnRules;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -41,7 +37,8 @@ final class ForwardingLayout {
   static final int UNKNOWN_ADDRESS = KNOWN_SOURCE + 1;
   static final int KNOWN_ADDRESS = UNKNOWN_ADDRESS + 1;
   static final int FROM_LINK = KNOWN_ADDRESS + 1;
-  static final int FROM_BLOCKED_LAN = Math.max(FROM_LINK, BPDUS) + 1;
+  static final int ADDRESS_REQUEST = FROM_LINK + 1;
+  static final int FROM_BLOCKED_LAN = Math.max(ADDRESS_REQUEST, BPDUS) + 1;
   static final int PROBES = FROM_BLOCKED_LAN + 1;
 
   private ForwardingLayout() {}
@@ -78,20 +75,5 @@ final class ForwardingLayout {
     }
     int vlan = rule.match().get(Field.VLAN_VID).map(MatchField::number).orElse(0);
     return rule.match().get(Field.ETH_DST).map(to -> new HostKey(to.mac(), vlan));
-  }
-
-  /** Returns the output ports of a rule towards a host. */
-  static List<Integer> portsOf(FlowEntry entry) {
-    List<Integer> ports = new ArrayList<>();
-    for (Action action : entry.rule().actions()) {
-      if (action instanceof Action.Bundle bundle) {
-        ports.addAll(bundle.members());
-      } else if (action instanceof Action.Output output) {
-        ports.add(output.port());
-      } else if (action instanceof Action.ToGroup group) {
-        ports.add(Protection.portOf(group));
-      }
-    }
-    return ports;
   }
 }

@@ -16,13 +16,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Reports changed hosts like {@link Input#HOSTS}, but gathers new ones, so that they share their
  * commits. The controller forwards for them meanwhile.
+ *
+ * @param recent returns the topology of the latest plan. Events may arrive on an apply thread,
+ *     which must not wait for a newer one
  */
-record GatheredHosts(RuleDemand demand) implements Input {
+record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements Input {
   /** The wait for each known host and switch. */
   private static final Duration DELAY_PER_NODE = Duration.ofMillis(3);
 
@@ -31,9 +34,6 @@ record GatheredHosts(RuleDemand demand) implements Input {
   @Override
   public void watch(AppContext context, Recomputation rules) {
     Set<HostKey> waiting = ConcurrentHashMap.newKeySet();
-    // Events may arrive on an apply thread, which must not wait for the latest topology.
-    AtomicReference<Topology> recent = new AtomicReference<>(context.network().topology());
-    rules.poll(() -> recent.set(context.network().topology()));
     CoalescingTask task =
         new CoalescingTask(
             context,

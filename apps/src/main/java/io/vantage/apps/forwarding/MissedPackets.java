@@ -1,8 +1,12 @@
 package io.vantage.apps.forwarding;
 
+import com.google.common.collect.Maps;
+import io.vantage.apps.forwarding.plan.Installed;
+import io.vantage.apps.forwarding.plan.Installed.Order;
+import io.vantage.apps.forwarding.plan.PortRole;
+import io.vantage.apps.forwarding.plan.Transition;
 import io.vantage.apps.support.HeldPackets;
 import io.vantage.model.ConnectPoint;
-import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
@@ -13,7 +17,6 @@ import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.Action;
-import io.vantage.model.rule.FlowState;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
@@ -25,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Forwards the packets for which a switch has no rule, as the rule would. A packet leaves the
@@ -41,8 +44,9 @@ final class MissedPackets {
   private static final int MAX_SEARCHES = 16_384;
 
   private final AppContext context;
-  private final CurrentGraph graph;
-  private final DestinationRules destinations;
+  private final Supplier<Transition> transition;
+  private final Installed installed;
+  private final OtherApps others;
   private final BiConsumer<ConnectPoint, Host> onMiss;
   private final HeldPackets held;
 
@@ -51,8 +55,6 @@ final class MissedPackets {
 
   private final ExpiringSet<HostKey> probed;
   private final PortRateLimiter probeLimiter;
-  private final Function<DatapathId, Map<Integer, FloodPort>> floodPorts;
-  private final Function<DatapathId, Boolean> isOpening;
 
   /**
    * Creates the handler.
@@ -61,12 +63,14 @@ final class MissedPackets {
    */
   MissedPackets(
       AppContext context,
-      CurrentGraph graph,
-      DestinationRules destinations,
+      Supplier<Transition> transition,
+      Installed installed,
+      OtherApps others,
       BiConsumer<ConnectPoint, Host> onMiss) {
     this.context = context;
-    this.graph = graph;
-    this.destinations = destinations;
+    this.transition = transition;
+    this.installed = installed;
+    this.others = others;
     this.onMiss = onMiss;
     this.held = new HeldPackets(context);
     this.silent = new ExpiringSet<>(MAX_SEARCHES, SEARCH_INTERVAL, context::nanoTime);
@@ -75,22 +79,6 @@ final class MissedPackets {
     this.probeLimiter =
         new PortRateLimiter(
             "searches for unknown receivers", 200, Duration.ofMillis(50), context::nanoTime);
-    this.floodPorts =
-        context.rules().cache(FloodPort::isStoredIn, dpid -> FloodPort.stored(context, dpid));
-    this.isOpening =
-        context
-            .rules()
-            .cache(
-                FloodPort::isStoredIn,
-                dpid ->
-                    !context
-                        .rules()
-                        .entries(
-                            dpid,
-                            entry ->
-                                FloodPort.isStoredIn(entry.rule())
-                                    && entry.state() == FlowState.PENDING_ADD)
-                        .isEmpty());
   }
 
   void handle(EthernetFrame frame, PacketIn packet, Switch from) {
@@ -111,18 +99,17 @@ final class MissedPackets {
     List<Integer> ports =
         receiver
             .filter(any -> sw != null)
-            .map(host -> destinations.firstPorts(sw, host, graph.get()))
+            .map(host -> transition.get().portsWithoutRule(sw, host))
             .orElse(List.of());
     if (ports.isEmpty()) {
       return Frames.isOwn(frame.dst()) || searchOrFlood(frame, packet, from, isUrgent);
     }
     onMiss.accept(packet.receivedAt(), receiver.get());
-    if (destinations
-        .guards
-        .packets(sw.id(), receiver.get())
+    if (others
+        .guardedPackets(sw.id(), receiver.get())
         .filter(guarded -> new PacketFields(packet).meets(guarded))
         .isPresent()) {
-      return destinations.guards.isInPlace(receiver.get())
+      return !others.awaitsGuard(sw.id(), receiver.get())
           && from.packetOut(packet, List.of(new Action.Resubmit(sw.table(Stage.DESTINATIONS))));
     }
     if (Fragment.of(frame, packet.data()).isPresent()) {
@@ -135,7 +122,9 @@ final class MissedPackets {
               .toList();
     }
     if (!ports.isEmpty()
-        && !from.packetOut(packet, List.of(DestinationRules.output(sw.id(), ports)))) {
+        && !from.packetOut(
+            packet,
+            List.of(DestinationRules.action(sw.id(), ports, port -> output(packet, port))))) {
       sendByNextMaster(packet, ports.get(0));
     }
     return true;
@@ -147,16 +136,16 @@ final class MissedPackets {
    */
   private boolean searchOrFlood(
       EthernetFrame frame, PacketIn packet, Switch from, boolean isUrgent) {
-    FloodPort ingress = floodPorts.apply(packet.dpid()).get(packet.inPort());
-    if (ingress == null || !ingress.isOpen() || Frames.isOwn(frame.src())) {
+    PortRole ingress = ingressRole(packet);
+    if (!ingress.isOpen() || Frames.isOwn(frame.src())) {
       return false;
     }
     HostKey receiver = new HostKey(frame.dst(), frame.vlan());
 
-    if (!ingress.hadLink()
+    if (ingress == PortRole.EDGE
         && frame.payload() instanceof Payload.Ip ip
         && probed.add(receiver)
-        && probeLimiter.tryAcquire(ingress.port())) {
+        && probeLimiter.tryAcquire(packet.receivedAt())) {
       search(frame, ip, packet, from);
     }
     if (!isUrgent && !silent.contains(receiver)) {
@@ -186,31 +175,33 @@ final class MissedPackets {
 
   /** Returns false if the packet must wait until the state of its port is known. */
   private boolean flood(PacketIn packet, Switch from) {
-    if (isOpening.apply(packet.dpid())) {
+    Map<Integer, Order<PortRole>> roles = installed.roles(packet.dpid());
+    if (roles.values().stream().anyMatch(role -> role.isPending() && role.value().isOpen())) {
       return false; // The switch would flood the reply without the new ports.
     }
-    Map<Integer, FloodPort> ports = floodPorts.apply(packet.dpid());
-    FloodPort ingress = ports.get(packet.inPort());
-    if (ingress != null && ingress.isOpen()) {
-      List<Integer> outputs =
-          ports.values().stream()
-              .filter(each -> each.isOpen() && !each.equals(ingress))
-              .map(each -> each.port().port())
+    PortRole ingress = ingressRole(packet);
+    if (ingress.isOpen()) {
+      List<Integer> ports =
+          Maps.filterValues(roles, role -> role.value().isOpen()).keySet().stream()
+              .filter(port -> port != packet.inPort())
               .toList();
-      if (!from.packetOut(packet, outputs.stream().<Action>map(Action.Output::new).toList())) {
-        outputs.forEach(port -> sendByNextMaster(packet, port));
+      if (!from.packetOut(packet, ports.stream().map(port -> output(packet, port)).toList())) {
+        ports.forEach(port -> sendByNextMaster(packet, port));
       }
     }
-    return ingress != null;
+    return ingress != PortRole.NONE;
+  }
+
+  private PortRole ingressRole(PacketIn packet) {
+    Order<PortRole> role = installed.roles(packet.dpid()).get(packet.inPort());
+    return role == null ? PortRole.NONE : role.value();
+  }
+
+  private Action output(PacketIn packet, int port) {
+    return transition.get().plan.graph.tree.output(new ConnectPoint(packet.dpid(), port));
   }
 
   private void sendByNextMaster(PacketIn packet, int port) {
     context.send(new ConnectPoint(packet.dpid(), port), packet.data());
-  }
-
-  /** Returns whether a port is known to drop flooded frames. */
-  boolean isClosed(ConnectPoint port) {
-    FloodPort state = floodPorts.apply(port.dpid()).get(port.port());
-    return state != null && !state.isOpen();
   }
 }

@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import static io.vantage.apps.forwarding.ForwardingLayout.ADDRESS_REQUEST;
 import static io.vantage.apps.forwarding.ForwardingLayout.FROM_BLOCKED_LAN;
 import static io.vantage.apps.forwarding.ForwardingLayout.FROM_LINK;
 import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_ADDRESS;
@@ -9,7 +10,7 @@ import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_SOURCE;
 
 import io.vantage.apps.facts.VirtualAddress;
-import io.vantage.apps.forwarding.protection.Protection;
+import io.vantage.apps.forwarding.plan.Plan;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -26,6 +27,7 @@ import io.vantage.model.rule.Purpose;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.PacketKind;
+import io.vantage.path.SpanningTree;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -48,21 +50,32 @@ record SourceRules(SwitchInfo sw) {
   };
 
   /** Returns the rules that do not depend on hosts. */
-  List<FlowRule> common(
-      Topology topology, ForwardingGraph graph, Protection protection, Set<VirtualAddress> ofApps) {
+  List<FlowRule> common(Plan plan, Set<VirtualAddress> ofApps) {
+    SpanningTree tree = plan.graph.tree;
     List<FlowRule> rules = new ArrayList<>();
     // A probe for a host must not travel on if its port turns out to have a link.
     rules.add(
         rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER)), "stray probes for hosts")
             .build());
-    for (Port port : topology.portsOf(sw.id())) {
+    boolean mayHaveSilentHost = false;
+    for (Port port : plan.topology.portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
       Match from = Match.of(Field.IN_PORT.is(port.number()));
-      if (graph.tree.isBlocked(at)) {
+      if (tree.isBlocked(at)) {
         rules.add(rule(FROM_BLOCKED_LAN, from, "blocked port to an unmanaged switch").build());
-      } else if (sw.hasAllTables() && (graph.hasLink(at) || protection.endsAt(at))) {
-        rules.add(pass(graph.tree.shared.contains(at) ? KNOWN_SOURCE : FROM_LINK, from));
+      } else if (port.up()
+          && plan.topology.awaitedLink(at).isPresent()
+          && !tree.ports.contains(at)) {
+        mayHaveSilentHost = true;
+      } else if (sw.hasAllTables() && plan.isLinkPort(at)) {
+        rules.add(pass(tree.shared.contains(at) ? KNOWN_SOURCE : FROM_LINK, from));
       }
+    }
+    if (sw.hasAllTables() && mayHaveSilentHost) {
+      // The port of a failed link gets no floods, so the controller repeats these questions there.
+      Match flooded = Match.of(FloodRules.MULTICAST);
+      rules.add(copy(ADDRESS_REQUEST, flooded.and(MatchField.ARP)));
+      rules.add(copy(ADDRESS_REQUEST, flooded.and(SOLICITATION)));
     }
     if (sw.hasAllTables()) {
       ofApps.forEach(each -> rules.add(pass(FROM_LINK, Match.of(Field.ETH_SRC.is(each.mac())))));

@@ -1,6 +1,7 @@
 package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Sets;
+import io.vantage.apps.forwarding.plan.ForwardingGraph;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.packet.Frames;
@@ -9,6 +10,7 @@ import io.vantage.northbound.CoalescingTask;
 import io.vantage.path.SpanningTree;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Shows the unmanaged switches where the hosts are after the tree has changed. They would otherwise
@@ -31,13 +33,13 @@ final class UnmanagedSwitches {
 
   private final CoalescingTask teachTask;
 
-  UnmanagedSwitches(AppContext context, CurrentGraph graph) {
+  UnmanagedSwitches(AppContext context, Supplier<ForwardingGraph> graph) {
     this.context = context;
     this.teachTask = new CoalescingTask(context, TREE_CHANGE_TIME, () -> teach(graph.get()));
   }
 
   void follow(SpanningTree before, SpanningTree now) {
-    if (!now.shared.isEmpty() && !now.differences(before).isEmpty()) {
+    if (now != before && !now.shared.isEmpty() && !now.differences(before).isEmpty()) {
       teachTask.request();
     }
   }

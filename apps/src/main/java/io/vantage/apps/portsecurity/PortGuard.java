@@ -12,26 +12,24 @@ import io.vantage.model.layout.Stage;
 import io.vantage.model.packet.EthernetFrame;
 import io.vantage.model.packet.PacketFields;
 import io.vantage.model.packet.PacketIn;
-import io.vantage.model.packet.Payload;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Purpose;
-import io.vantage.network.NetworkEvent;
-import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
-import io.vantage.northbound.Recomputation;
 import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.Step;
 import io.vantage.northbound.Switch;
-import java.net.InetAddress;
+import io.vantage.northbound.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Runs the {@link PortSecurity} app on one replica, for the switches whose master it is. */
@@ -41,6 +39,7 @@ final class PortGuard {
   private final AppContext context;
   private final Bindings bindings;
   private final RuleReconciler reconciler;
+  private final BindingUpdates updates;
   private final HeldPackets held;
   private final ExpiringSet<FlowRule> muted;
   private final ExpiringSet<ConnectPoint> reported;
@@ -56,45 +55,39 @@ final class PortGuard {
     reported = new ExpiringSet<>(MAX_PORTS, SenderRules.MUTE_TIME, context::nanoTime);
     storedRules =
         context.rules().cache(any -> true, dpid -> context.rules().entries(dpid, any -> true));
-    reconciler =
-        RuleReconciler.onMasters(context, HostRules.NONE)
-            .dependsOn(Input.PORTS, bindings, Input.events(PortGuard::switchOfHost));
+    reconciler = RuleReconciler.onMasters(context).dependsOn(Input.PORTS, bindings);
+    updates = new BindingUpdates(context, bindings);
     context.onPacketIn(PacketKind.UNCHECKED, this::hold);
-  }
-
-  private static void switchOfHost(NetworkEvent event, Recomputation rules) {
-    if (event instanceof NetworkEvent.HostChanged changed) {
-      rules.request(changed.host().location().dpid());
-    }
   }
 
   void configure(List<PortLine> lines) {
     bindings.lines = lines;
-    reconciler.setDesired(this::rulesOf);
+    updates.request();
+    reconciler.setPlanner(outdated -> this::rulesOf);
   }
 
-  private DesiredRules rulesOf(SwitchInfo sw, Topology topology) {
+  private Step<DesiredRules> rulesOf(SwitchInfo sw) {
     if (!sw.hasOvsExtensions()) {
-      return Policy.block(sw, Stage.SOURCES, PortSecurity.NAME);
+      return Step.done(Policy.block(sw, Stage.SOURCES, PortSecurity.NAME));
     }
-    bindings.update(sw.id(), topology);
+    Set<Wait> waits = new HashSet<>();
     SenderRules builder = new SenderRules(sw);
     List<FlowRule> rules = new ArrayList<>(builder.common());
-    for (Port port : topology.portsOf(sw.id())) {
+    for (Port port : context.network().topology().portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
       FlowRule trust = builder.trust(port.number());
       // A link that returns must work at once, even without the controller.
       boolean awaitsLink =
           !(port.up() && context.isSettled(at)) && context.rules().get(trust.key()).isPresent();
       if (awaitsLink && port.up()) {
-        reconciler.retry(sw.id(), Optional.empty());
+        waits.add(new Wait.Discovery(sw.id()));
       }
       rules.addAll(
           bindings.isTrusted(at) || awaitsLink
               ? List.of(trust)
               : builder.of(port.number(), bindings.sendersAt(at)));
     }
-    return DesiredRules.of(rules);
+    return new Step<>(DesiredRules.of(rules), waits);
   }
 
   private boolean hold(PacketIn packet, Switch from) {
@@ -132,22 +125,15 @@ final class PortGuard {
     // The rules for a new port or a new lease may be on their way, so a rejection counts only after
     // a while.
     boolean isRefused =
-        isRejected ? hasWaited : !bindings.claim(port, frame.src(), sourceAddress(frame));
+        isRejected ? hasWaited : !bindings.claim(port, frame.src(), frame.sourceAddress());
     if (isRefused && reported.add(port.connectPoint())) {
       context.reportBlocked(
           port.connectPoint(),
           "port-security drops frames with mac=%s%s. If they are not spoofed, add a line for this port to the app's setting bindings"
               .formatted(
                   frame.src(),
-                  sourceAddress(frame).map(ip -> " ip=" + IpPrefix.of(ip)).orElse("")));
+                  frame.sourceAddress().map(ip -> " ip=" + IpPrefix.of(ip)).orElse("")));
     }
     return isRefused;
-  }
-
-  private static Optional<InetAddress> sourceAddress(EthernetFrame frame) {
-    return (frame.payload() instanceof Payload.Ip ip
-            ? Optional.of(ip.src())
-            : frame.claimedAddress())
-        .filter(address -> !address.isAnyLocalAddress() && !address.isMulticastAddress());
   }
 }

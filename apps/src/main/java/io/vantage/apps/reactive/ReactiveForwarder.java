@@ -15,7 +15,6 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
 import io.vantage.northbound.ExpiringSet;
-import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.PortRateLimiter;
@@ -59,7 +58,7 @@ final class ReactiveForwarder {
   void start() {
     context.onPacketIn(PacketKind.ORDINARY, this::handle);
     // If the path of a pair changes, its rules go, and its next packet installs the new ones.
-    RuleReconciler.onMasters(context, HostRules.NONE)
+    RuleReconciler.onMasters(context)
         .dependsOn(Input.events(ReactiveForwarder::mayChangePaths))
         .removeIf(rule -> HostPair.of(rule).filter(pair -> isOutdated(rule, pair)).isPresent());
   }

@@ -18,14 +18,17 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
+import io.vantage.northbound.DesiredRules;
 import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.FactPublisher;
 import io.vantage.northbound.Facts;
-import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.RuleReconciler;
+import io.vantage.northbound.RuleSteps;
+import io.vantage.northbound.Step;
 import io.vantage.northbound.Switch;
+import io.vantage.northbound.Wait;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,10 +37,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs the {@link RouterApp} on one replica, for the switches whose master it is. */
-final class DistributedRouter implements HostRules {
+final class DistributedRouter implements RuleSteps {
   private static final Duration REBUILD_DELAY = Duration.ofMillis(50);
   private static final int MAX_NEEDS = 16_384;
 
@@ -75,7 +79,7 @@ final class DistributedRouter implements HostRules {
             context,
             Input.HOSTS,
             Input.events(event -> context.rules().changedBy(event).isPresent()));
-    reconciler = RuleReconciler.onMasters(context, this);
+    reconciler = RuleReconciler.onMasters(context);
     failoverTask = new CoalescingTask(context, Duration.ZERO, this::followNextHops);
     neighbours = new NeighbourCache(context, () -> rules.table);
     nextHops = new NextHopMonitor(context, neighbours, failoverTask::request);
@@ -85,7 +89,12 @@ final class DistributedRouter implements HostRules {
 
   void start() {
     reconciler.dependsOn(
-        Input.HOSTS, Input.PORTS_OF_HOSTS, Input.map(neighbours.winners), ruleLimit, demand);
+        Input.HOSTS,
+        Input.PORTS_OF_HOSTS,
+        Input.map(neighbours.winners),
+        ruleLimit,
+        demand,
+        guarded.affecting((fact, outdated) -> outdated.request(fact.host())));
     context.configure(
         RouterApp.Settings.DEFAULT,
         changed -> {
@@ -113,7 +122,7 @@ final class DistributedRouter implements HostRules {
             table,
             NextHopMonitor.answering(table, context.network()),
             settings.forwards().stream().map(PortForward::parse).toList());
-    reconciler.setDesired((sw, topology) -> rules.common(sw));
+    reconciler.setPlanner(this::plan);
     publisher.setDesired(() -> table.subnets().stream().flatMap(this::factsAbout));
   }
 
@@ -166,12 +175,20 @@ final class DistributedRouter implements HostRules {
     return false;
   }
 
-  /** A restarted replica must not remove the routes that it has applied but not read yet. */
-  @Override
-  public void prepare() {
+  private RuleSteps plan(Consumer<DatapathId> outdated) {
+    // A restarted replica must not remove the routes that it has applied but not read yet.
     if (!hasAllRoutes && context.hasCaughtUp()) {
       rebuild();
     }
+    if (demand.update()) {
+      context.network().topology().switches().keySet().forEach(outdated);
+    }
+    return this;
+  }
+
+  @Override
+  public Step<DesiredRules> forSwitch(SwitchInfo sw) {
+    return Step.done(rules.common(sw));
   }
 
   private List<HostKey> ownersOf(InetAddress address) {
@@ -191,11 +208,11 @@ final class DistributedRouter implements HostRules {
   }
 
   @Override
-  public List<FlowRule> rulesFor(SwitchInfo sw, HostKey key) {
+  public Step<List<FlowRule>> forHost(SwitchInfo sw, HostKey key) {
     Topology topology = context.network().topology();
     Optional<Host> known = topology.hostSeenFrom(sw.id(), key);
     if (known.isEmpty() || !sw.hasOvsExtensions()) {
-      return List.of();
+      return Step.done(List.of());
     }
     Host host = known.get();
     Optional<Subnet> outside = rules.nat.outsideOf(host);
@@ -205,15 +222,14 @@ final class DistributedRouter implements HostRules {
     }
     outside.ifPresent(subnet -> all.addAll(rules.nat.forNeighbour(sw.id(), host, subnet)));
     if (outside.isPresent() && !isTranslated(host)) {
-      reconciler.retry(sw.id(), Optional.of(key));
-    } else {
-      host.addresses().stream()
-          .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
-          .sorted(Comparator.comparing(InetAddress::getHostAddress))
-          .flatMap(address -> neighbourRules(sw.id(), address, host))
-          .forEach(all::add);
+      return Step.waiting(all, new Wait.Confirmation(host.location().dpid()));
     }
-    return all;
+    host.addresses().stream()
+        .filter(address -> neighbours.ownerOf(address).map(HostKey::of).equals(Optional.of(key)))
+        .sorted(Comparator.comparing(InetAddress::getHostAddress))
+        .flatMap(address -> neighbourRules(sw.id(), address, host))
+        .forEach(all::add);
+    return Step.done(all);
   }
 
   private Stream<FlowRule> neighbourRules(DatapathId dpid, InetAddress address, Host host) {

@@ -1,6 +1,5 @@
 package io.vantage.apps.segments;
 
-import io.vantage.apps.facts.Detour;
 import io.vantage.apps.facts.VlanChange;
 import io.vantage.apps.segments.RolloutStore.Progress;
 import io.vantage.model.Host;
@@ -42,7 +41,6 @@ final class RolloutDriver {
   private final RolloutStore store;
   private final FactPublisher facts;
   private final Facts<VlanChange> announced;
-  private final Facts<Detour> detours;
 
   // Used on the app's thread only.
   private CompletableFuture<?> pendingStart = CompletableFuture.completedFuture(true);
@@ -54,10 +52,8 @@ final class RolloutDriver {
     guard = new SegmentGuard(context);
     facts = new FactPublisher(context);
     announced = new Facts<>(context, VlanChange.class);
-    detours = new Facts<>(context, Detour.class);
     reconciler =
-        RuleReconciler.onLeader(context)
-            .dependsOn(Input.TOPOLOGY, Input.EGRESS, announced, detours);
+        RuleReconciler.onLeader(context).dependsOn(Input.TOPOLOGY, Input.EGRESS, announced);
     store = new RolloutStore(context);
   }
 
@@ -163,7 +159,7 @@ final class RolloutDriver {
       SwitchInfo sw, Topology topology, Phase currentPhase, boolean isEnabled) {
     NetworkView view = context.network();
     if (isEnabled) {
-      return new SegmentRules(sw, currentPhase).desiredRules(context, topology, detours.all());
+      return new SegmentRules(sw, currentPhase).desiredRules(context, topology);
     }
     return view.groups(sw.id()).stream()
             .anyMatch(entry -> entry.group().owner().equals(Segments.NAME))

@@ -1,6 +1,5 @@
 package io.vantage.apps.segments;
 
-import io.vantage.apps.facts.Detour;
 import io.vantage.apps.policy.Policy;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Computes the flow rules of all {@linkplain Segment segments} (virtual layer-2 networks) on one
@@ -81,7 +79,7 @@ final class SegmentRules {
    * confirmed the previous one: the egress table, the groups that lead to it, and the rules that
    * tag frames. Until then, the ports and hosts of all segments are blocked.
    */
-  DesiredRules desiredRules(AppContext context, Topology topology, Set<Detour> detours) {
+  DesiredRules desiredRules(AppContext context, Topology topology) {
     if (!sw.hasOvsExtensions()) {
       return Policy.block(sw, Stage.SEGMENTS, Segments.NAME);
     }
@@ -94,9 +92,8 @@ final class SegmentRules {
     if (Egress.of(context.network(), sw.id()).ports().isEmpty()) {
       blockMembers(paths);
     } else {
-      Stream.concat(
-              ports.stream().filter(port -> !paths.isEdge(port)),
-              Detour.bypassedPorts(detours, sw.id(), topology))
+      ports.stream()
+          .filter(port -> !paths.isEdge(port))
           .forEach(link -> addGoto(FROM_LINK, List.of(), Field.IN_PORT.is(link.port())));
       addIngressRules();
     }

@@ -141,18 +141,10 @@ public final class Neighbours {
    * address, because all other hosts must receive such a frame.
    */
   private static Optional<InetAddress> requestedAddress(EthernetFrame frame) {
-    if (frame.payload() instanceof Arp arp) {
-      boolean isRequest =
-          arp.operation() == Arp.REQUEST
-              && !arp.senderAddress().isAnyLocalAddress()
-              && !arp.senderAddress().equals(arp.targetAddress());
-      return isRequest ? Optional.of(arp.targetAddress()) : Optional.empty();
-    }
-    return frame.payload() instanceof Ip ip
-            && ip.transport() instanceof NeighbourSolicitation solicitation
-            && !ip.src().isAnyLocalAddress()
-        ? Optional.of(solicitation.target())
-        : Optional.empty();
+    return frame
+        .requestedAddress()
+        .filter(
+            address -> frame.sourceAddress().filter(source -> !source.equals(address)).isPresent());
   }
 
   /**

@@ -41,7 +41,8 @@ public final class RuleDemand implements Input {
   private volatile boolean isTooLarge;
 
   /**
-   * Creates the demand of one app, which must declare it as an input.
+   * Creates the demand of one app, which must declare it as an input, and {@link #update} it in its
+   * planner.
    *
    * @param limit returns the value of the {@link io.vantage.apps.facts.RuleLimit}
    */
@@ -52,12 +53,6 @@ public final class RuleDemand implements Input {
 
   @Override
   public void watch(AppContext app, Recomputation rules) {
-    rules.poll(
-        () -> {
-          if (update(limit.getAsInt())) {
-            rules.request();
-          }
-        });
     app.onEvent(
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.SwitchChanged changed
@@ -74,7 +69,8 @@ public final class RuleDemand implements Input {
   }
 
   /** Counts the hosts, and returns whether other hosts are served on demand than before. */
-  private boolean update(int maxRules) {
+  public boolean update() {
+    int maxRules = limit.getAsInt();
     Topology topology = context.network().topology();
     long hosts = topology.hosts().size();
     Set<ConnectPoint> crowded = new HashSet<>();
@@ -112,8 +108,8 @@ public final class RuleDemand implements Input {
     return !isTooLarge && crowdedPorts.isEmpty() && switches * switches <= limit.getAsInt();
   }
 
-  public boolean isFull(DatapathId dpid) {
-    return fullSwitches.contains(dpid);
+  public Set<DatapathId> fullSwitches() {
+    return Set.copyOf(fullSwitches);
   }
 
   public boolean isTooLarge() {

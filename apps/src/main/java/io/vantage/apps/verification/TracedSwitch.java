@@ -190,6 +190,10 @@ final class TracedSwitch implements Pipeline.Tables {
     } else if (receiver.isPresent()) {
       traversal.end(
           Outcome.UNKNOWN, "no policy drops it, but the hosts were last seen in different VLANs");
+    } else if (receiver(frame)
+        .filter(host -> !topology.areJoined(id, host.location().dpid()))
+        .isPresent()) {
+      explainMissingPath(receiver(frame).orElseThrow().location());
     } else {
       String mistake =
           receiver(frame).isEmpty()
@@ -275,22 +279,26 @@ final class TracedSwitch implements Pipeline.Tables {
         .ifPresent(actions -> new Pipeline(this, in.port(), frame).apply(actions));
   }
 
+  private void explainMissingPath(ConnectPoint to) {
+    String explanation =
+        Stream.of(id, to.dpid())
+            .filter(dpid -> !topology.connected().contains(dpid))
+            .findFirst()
+            .map(dpid -> "switch " + dpid + " is not connected to the controller")
+            .orElse(
+                "no links lead from switch "
+                    + id
+                    + " to switch "
+                    + to.dpid()
+                    + portsOutOfUse(id, to.dpid()));
+    traversal.end(Outcome.UNKNOWN, explanation);
+  }
+
   /** Returns the first port of a shortest path, or ends the traversal if there is no path. */
   private Optional<Integer> portTowards(ConnectPoint to) {
     Optional<Path> path = paths.toHost(in, to);
     if (path.isEmpty()) {
-      String explanation =
-          Stream.of(id, to.dpid())
-              .filter(dpid -> !topology.connected().contains(dpid))
-              .findFirst()
-              .map(dpid -> "switch " + dpid + " is not connected to the controller")
-              .orElse(
-                  "no links lead from switch "
-                      + id
-                      + " to switch "
-                      + to.dpid()
-                      + portsOutOfUse(id, to.dpid()));
-      traversal.end(Outcome.UNKNOWN, explanation);
+      explainMissingPath(to);
     }
     return path.map(found -> found.firstOutput().port());
   }

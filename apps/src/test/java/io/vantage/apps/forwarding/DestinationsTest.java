@@ -143,6 +143,7 @@ class DestinationsTest {
     fabric.advance(Duration.ofMillis(1));
     fabric.move(hosts.get(1), at(3, 8));
     fabric.network().apply(TestNetwork.updatePort(TestNetwork.port(new DatapathId(3), 8, true)));
+    fabric.advance(Duration.ofMillis(1));
     hosts.get(0).sendText(hosts.get(1), "hello");
     fabric.advance(Duration.ofMillis(1));
 

@@ -125,6 +125,7 @@ class FailStaticTest {
   @Tag("slow")
   @Test
   void shouldOpenNoLinkUntilTheOldOneIsConfirmedAsClosed() {
+    fabric.configure(new Forwarding(), new Forwarding.Settings(true, "hops", 1000, false));
     List<FakeHost> hosts = announce(fabric, fabric.ring(5));
 
     fabric.confirm(false);

@@ -146,6 +146,7 @@ class ReactiveTest {
     fabric.confirm(false);
     List<FakeHost> hosts = fabric.linear(3);
     fabric.network().apply(known(hosts.get(0)), known(hosts.get(2)));
+    fabric.rest();
     long before = fabric.applied();
 
     for (int i = 0; i < 100; i++) {

@@ -57,6 +57,23 @@ public record EthernetFrame(
         : Optional.empty();
   }
 
+  /** Returns the address that an ARP request or a neighbour solicitation asks for. */
+  public Optional<InetAddress> requestedAddress() {
+    if (payload instanceof Payload.Arp arp && arp.operation() == Payload.Arp.REQUEST) {
+      return Optional.of(arp.targetAddress());
+    }
+    return payload instanceof Payload.Ip ip
+            && ip.transport() instanceof NeighbourSolicitation solicitation
+        ? Optional.of(solicitation.target())
+        : Optional.empty();
+  }
+
+  /** Returns the unicast source address of an IP packet, or that which ARP claims. */
+  public Optional<InetAddress> sourceAddress() {
+    return (payload instanceof Payload.Ip ip ? Optional.of(ip.src()) : claimedAddress())
+        .filter(address -> !address.isAnyLocalAddress() && !address.isMulticastAddress());
+  }
+
   /** Returns the address that the sender claims as its own, in ARP (RFC 826) or NDP (RFC 4861). */
   public Optional<InetAddress> claimedAddress() {
     Optional<InetAddress> claimed = Optional.empty();

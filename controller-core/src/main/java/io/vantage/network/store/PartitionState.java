@@ -13,6 +13,7 @@ import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.Meter;
 import io.vantage.model.rule.MeterEntry;
 import io.vantage.network.CommandRejectedException;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkCommand.ActivateSwitch;
 import io.vantage.network.NetworkCommand.DrainReplica;
@@ -86,7 +87,12 @@ final class PartitionState {
     this.events = events;
     system = new SystemStore(events);
     topology = new TopologyStore(copies, events);
-    states = new StateStore(events);
+    states =
+        new StateStore(
+            event -> {
+              KnownLinks.changedBy(event).ifPresent(copies::changed);
+              events.accept(event);
+            });
     flows = new DesiredStore<>(DesiredStore.Kind.FLOWS, this);
     groups = new DesiredStore<>(DesiredStore.Kind.GROUPS, this);
     meters = new DesiredStore<>(DesiredStore.Kind.METERS, this);

@@ -3,6 +3,9 @@ package io.vantage.network.store;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
+import io.vantage.model.Link;
+import io.vantage.network.KnownLinks;
+import io.vantage.network.StateKey;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.network.topology.TopologyDraft;
@@ -37,6 +40,7 @@ final class SwitchCopies {
 
   private final Set<DatapathId> changedSwitches = new ConcurrentSkipListSet<>();
   private final Set<HostKey> changedHosts = new ConcurrentSkipListSet<>();
+  private final Set<Link> changedKnownLinks = new ConcurrentSkipListSet<>();
   private final AtomicBoolean allChanged = new AtomicBoolean();
   private final ConcurrentHashMap<DatapathId, Holder> holders = new ConcurrentHashMap<>();
 
@@ -63,6 +67,12 @@ final class SwitchCopies {
 
   void changed(HostKey host) {
     changedHosts.add(host);
+    changes.incrementAndGet();
+  }
+
+  /** Marks a link as changed, after its record in {@link KnownLinks} was added or removed. */
+  void changed(Link link) {
+    changedKnownLinks.add(link);
     changes.incrementAndGet();
   }
 
@@ -108,6 +118,7 @@ final class SwitchCopies {
   private void update(Collection<NetworkStateMachine> machines) {
     Set<HostKey> hosts = drain(changedHosts);
     Set<DatapathId> switches = drain(changedSwitches);
+    Set<Link> knownLinks = drain(changedKnownLinks);
     long holderChangeCount = holderChanges.get();
     if (holderChangeCount != holderChangesApplied) {
       holderChangesApplied = holderChangeCount;
@@ -132,6 +143,15 @@ final class SwitchCopies {
           .forEach(host -> hosts.add(HostKey.of(host)));
       switches.addAll(draft.switches());
       visible(machines, store -> store.switches.keySet(), id -> id).forEach(switches::add);
+      knownLinks.addAll(draft.knownLinks());
+      machines.stream()
+          .flatMap(each -> each.state().states.of(StateKey.CORE, KnownLinks.COLLECTION).stream())
+          .forEach(entry -> knownLinks.add(KnownLinks.linkOf(entry.key())));
+    }
+    for (Link link : knownLinks) {
+      StateKey key = KnownLinks.keyOf(link);
+      draft.setKnown(
+          link, machines.stream().anyMatch(each -> each.state().states.get(key).isPresent()));
     }
     for (HostKey key : hosts) {
       draft.set(

@@ -14,12 +14,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** An immutable sorted set of links that can be searched by the switch at either end. */
 final class LinkTable extends ForwardingSortedSet<Link> {
+  /** The links that are known, but not in this set. */
+  final NavigableSet<Link> failed;
+
   private final NavigableSet<Link> links;
   private final Supplier<NavigableSet<Link>> reversed;
 
@@ -33,7 +37,9 @@ final class LinkTable extends ForwardingSortedSet<Link> {
    * @param reversed supplies the same links with their direction reversed, for searches by
    *     destination
    */
-  LinkTable(NavigableSet<Link> links, Supplier<NavigableSet<Link>> reversed) {
+  LinkTable(
+      NavigableSet<Link> links, Supplier<NavigableSet<Link>> reversed, NavigableSet<Link> failed) {
+    this.failed = failed;
     this.links = links;
     this.reversed = reversed;
   }
@@ -42,7 +48,8 @@ final class LinkTable extends ForwardingSortedSet<Link> {
     return new LinkTable(
         ImmutableSortedSet.copyOfSorted(links),
         Suppliers.memoize(
-            () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))));
+            () -> ImmutableSortedSet.copyOf(Collections2.transform(links, Link::reversed))),
+        ImmutableSortedSet.of());
   }
 
   SortedSet<Link> from(DatapathId dpid) {
@@ -79,16 +86,20 @@ final class LinkTable extends ForwardingSortedSet<Link> {
   }
 
   boolean hasLinkFrom(ConnectPoint port) {
-    return startsAt(port, links);
+    return firstAt(port, links).isPresent();
   }
 
   boolean hasLinkTo(ConnectPoint port) {
-    return startsAt(port, reversed.get());
+    return firstAt(port, reversed.get()).isPresent();
   }
 
-  private static boolean startsAt(ConnectPoint port, NavigableSet<Link> links) {
-    Link next = links.ceiling(firstFrom(port));
-    return next != null && next.from().equals(port);
+  Optional<Link> failedFrom(ConnectPoint port) {
+    return failed.isEmpty() ? Optional.empty() : firstAt(port, failed);
+  }
+
+  private static Optional<Link> firstAt(ConnectPoint port, NavigableSet<Link> links) {
+    return Optional.ofNullable(links.ceiling(firstFrom(port)))
+        .filter(next -> next.from().equals(port));
   }
 
   /** Returns the port itself, and the other ends of the links that start or end there. */
@@ -110,7 +121,7 @@ final class LinkTable extends ForwardingSortedSet<Link> {
     return new Link(port, ConnectPoint.NOWHERE);
   }
 
-  private static SortedSet<Link> from(DatapathId dpid, SortedSet<Link> links) {
+  static SortedSet<Link> from(DatapathId dpid, SortedSet<Link> links) {
     Link first = new Link(new ConnectPoint(dpid, 0), ConnectPoint.NOWHERE);
     Link beyond = new Link(new ConnectPoint(dpid, -1), ConnectPoint.NOWHERE);
     return links.subSet(first, beyond);

@@ -117,6 +117,11 @@ public record Topology(
     return ((HostTable) hosts).at(port);
   }
 
+  /** Returns whether any host sends frames with a VLAN tag, or gets one in its segment. */
+  public boolean hasTaggedHosts() {
+    return hosts.stream().anyMatch(host -> host.vlan() != 0);
+  }
+
   /** Returns the links that start at a switch. */
   public SortedSet<Link> linksFrom(DatapathId dpid) {
     return ((LinkTable) links).from(dpid);
@@ -135,6 +140,39 @@ public record Topology(
   /** Returns whether a link ends at the port. */
   public boolean hasLinkTo(ConnectPoint port) {
     return ((LinkTable) links).hasLinkTo(port);
+  }
+
+  /** Returns whether a link starts or ends at the port. */
+  public boolean hasLink(ConnectPoint port) {
+    return hasLinkFrom(port) || hasLinkTo(port);
+  }
+
+  /**
+   * Returns the directed links that have worked before, and do not work now. A link stays here
+   * until it returns or is forgotten. {@link #links} is another instance whenever this set changes.
+   */
+  public SortedSet<Link> failedLinks() {
+    return ((LinkTable) links).failed;
+  }
+
+  /** Returns the failed links that start at a switch. */
+  public SortedSet<Link> failedLinksFrom(DatapathId dpid) {
+    return LinkTable.from(dpid, failedLinks());
+  }
+
+  /**
+   * Returns the failed link that may return at a port. It is empty if a link or a host is known
+   * there. Flooding by such a port could close a loop.
+   */
+  public Optional<Link> awaitedLink(ConnectPoint port) {
+    return ((LinkTable) links)
+        .failedFrom(port)
+        .filter(any -> !hasLink(port) && hostsAt(port).isEmpty());
+  }
+
+  /** Returns whether a port is down and awaits its link, whose frames may arrive over a detour. */
+  public boolean isLinkDownAt(ConnectPoint port) {
+    return awaitedLink(port).isPresent() && !isUp(port);
   }
 
   /** Returns the port itself and all ports that it has links with, in either direction. */

@@ -15,6 +15,7 @@ import io.vantage.model.Port;
 import io.vantage.model.SwitchInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,10 +33,14 @@ public final class TopologyDraft {
   /** All links in {@link #states}, by the switch where they end, even if a port is down. */
   private final SetMultimap<DatapathId, Link> linksByDestination = HashMultimap.create();
 
+  /** Both directions of the links that are remembered after a failure. */
+  private final Set<Link> known = new HashSet<>();
+
   private TreePMap<DatapathId, SwitchInfo> switches = TreePMap.empty();
   private TreePMap<ConnectPoint, Port> ports = TreePMap.empty();
   private TreePSet<Link> links = TreePSet.empty();
   private TreePSet<Link> reversed = TreePSet.empty();
+  private TreePSet<Link> failed = TreePSet.empty();
   private LinkTable linkTable = LinkTable.of(links);
   private HostTable hosts = HostTable.EMPTY;
 
@@ -114,8 +119,24 @@ public final class TopologyDraft {
     if (visible != links.contains(link)) {
       links = visible ? links.plus(link) : links.minus(link);
       reversed = visible ? reversed.plus(link.reversed()) : reversed.minus(link.reversed());
-      linkTable = new LinkTable(links, Suppliers.ofInstance(reversed));
+      failed = !visible && known.contains(link) ? failed.plus(link) : failed.minus(link);
+      linkTable = new LinkTable(links, Suppliers.ofInstance(reversed), failed);
     }
+  }
+
+  /** Sets whether both directions of a link count as failed while they are missing. */
+  public void setKnown(Link either, boolean isKnown) {
+    for (Link link : List.of(either, either.reversed())) {
+      boolean hasChanged = isKnown ? known.add(link) : known.remove(link);
+      if (hasChanged && !links.contains(link)) {
+        failed = isKnown ? failed.plus(link) : failed.minus(link);
+        linkTable = new LinkTable(links, Suppliers.ofInstance(reversed), failed);
+      }
+    }
+  }
+
+  public Set<Link> knownLinks() {
+    return known;
   }
 
   /**

@@ -20,7 +20,6 @@ import io.vantage.network.topology.Topology;
 import io.vantage.northbound.App;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.DesiredRules;
-import io.vantage.northbound.HostRules;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.PacketKind;
 import io.vantage.northbound.Recomputation;
@@ -87,7 +86,7 @@ public final class PacketRequests implements AutoCloseable {
   }
 
   private void maintainRules() {
-    RuleReconciler rules = RuleReconciler.onMasters(context, HostRules.NONE);
+    RuleReconciler rules = RuleReconciler.onMasters(context);
     rules.setDesired(
         (sw, topology) ->
             DesiredRules.union(

@@ -259,6 +259,14 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
   }
 
   @Override
+  public void onSettled(Consumer<ConnectPoint> listener) {
+    registrations.track(
+        edges
+            .discovery()
+            .onSettled(port -> app.callSafely("an event", () -> listener.accept(port))));
+  }
+
+  @Override
   public boolean isEdge(ConnectPoint port) {
     return edges.isEdge(port);
   }
@@ -438,7 +446,7 @@ public final class RuntimeContext implements AppContext, AutoCloseable {
 
   @Override
   public void learn(Host host) {
-    if (paths().isEdge(host.location())) {
+    if (paths().isEdge(host.location()) && view.topology().awaitedLink(host.location()).isEmpty()) {
       hosts.learn(host);
     } else if (!HostProbes.isKnown(host, view.topology())) {
       // A port that leads to an unmanaged switch also receives frames from hosts that are attached

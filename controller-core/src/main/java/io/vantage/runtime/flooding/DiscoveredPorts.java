@@ -2,6 +2,8 @@ package io.vantage.runtime.flooding;
 
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.LinkMedium;
+import io.vantage.network.NetworkView;
+import java.util.function.Consumer;
 
 /**
  * Reports what link discovery knows about the ports of the switches that this replica leads.
@@ -11,6 +13,13 @@ import io.vantage.model.LinkMedium;
 public interface DiscoveredPorts {
   /** Returns whether a link on this port would have been found by now. */
   boolean isSettled(ConnectPoint port);
+
+  /**
+   * Registers a listener for ports that have settled. It runs on any thread, and must not block.
+   */
+  default NetworkView.Subscription onSettled(Consumer<ConnectPoint> listener) {
+    return () -> {};
+  }
 
   /** Returns whether the port's links cross an unmanaged switch, which may have hosts as well. */
   default boolean isShared(ConnectPoint port) {

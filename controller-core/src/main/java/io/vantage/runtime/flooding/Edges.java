@@ -26,7 +26,21 @@ public record Edges(
   public boolean isEdge(ConnectPoint port) {
     return isUp(port)
         && discovery.isSettled(port)
-        && (paths.isEdge(port) || (isShared(port) && port.equals(paths.designatedPort(port))));
+        && (paths.isEdge(port)
+            ? !awaitsLink(port)
+            : isShared(port) && port.equals(paths.designatedPort(port)));
+  }
+
+  /**
+   * Returns whether a host may have been plugged into the port of a failed link. The port does not
+   * count as an edge port until that is certain, because the link may just be slow to return.
+   */
+  public boolean mayBeReused(ConnectPoint port) {
+    return awaitsLink(port) && isUp(port) && discovery.isSettled(port);
+  }
+
+  private boolean awaitsLink(ConnectPoint port) {
+    return topology.get().awaitedLink(port).isPresent();
   }
 
   /**
@@ -46,6 +60,7 @@ public record Edges(
   public boolean isNewPortOf(MacAddress mac, int vlan, ConnectPoint port) {
     return isUndecided(port)
         && paths.isEdge(port)
+        && !awaitsLink(port)
         && topology
             .get()
             .hostSeenFrom(port.dpid(), new HostKey(mac, vlan))
@@ -73,9 +88,8 @@ public record Edges(
 
   /** Returns whether flooded frames may pass the port. */
   public boolean carriesFloods(ConnectPoint port) {
-    return isUp(port)
-        && discovery.isSettled(port)
-        && (paths.isEdge(port) || floodTree.openPorts().contains(port));
+    return (isEdge(port) && paths.isEdge(port))
+        || (floodTree.state().open().contains(port) && !isUndecided(port));
   }
 
   private boolean isUp(ConnectPoint port) {

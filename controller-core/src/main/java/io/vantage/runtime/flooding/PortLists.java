@@ -8,10 +8,10 @@ import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
 import io.vantage.network.topology.Topology;
+import io.vantage.path.FloodTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,19 +38,27 @@ public final class PortLists {
   /** Returns whether flooded frames that arrive at a port are copies from outside the tree. */
   public boolean blocksFloodsFrom(int inPort) {
     ConnectPoint ingress = new ConnectPoint(dpid, inPort);
-    return !edges.paths().isEdge(ingress) && !edges.carriesFloods(ingress);
+    return (!edges.paths().isEdge(ingress) || edges.mayBeReused(ingress))
+        && !edges.carriesFloods(ingress);
   }
 
   /** Returns outputs that flood without a loop, except to the ingress port. */
   public List<Action> floodActions(int inPort) {
-    return outputs(current().flooded.get(), new ConnectPoint(dpid, inPort));
+    Ports ports = current();
+    List<Action> outputs = new ArrayList<>();
+    for (ConnectPoint port : ports.flooded.get()) {
+      if (port.port() != inPort) {
+        outputs.add(ports.flooding.tree().output(port));
+      }
+    }
+    return outputs;
   }
 
   /**
-   * Returns outputs to all edge ports of the switch except one. Frames to unmanaged switches get
-   * the controller's source address. Otherwise the unmanaged switch would learn the sender on the
-   * wrong port. Also, the other managed switches that are attached to it could not recognise the
-   * frame as a copy.
+   * Returns outputs to all ports of the switch that may have hosts, except one. Frames to unmanaged
+   * switches get the controller's source address. Otherwise the unmanaged switch would learn the
+   * sender on the wrong port. Also, the other managed switches that are attached to it could not
+   * recognise the frame as a copy.
    */
   public List<Action> edgeActions(ConnectPoint except) {
     Map<Boolean, List<ConnectPoint>> ports = current().edgeByShared.get();
@@ -83,7 +91,7 @@ public final class PortLists {
     // Comparing references is enough, because a topology stays the same object until it changes.
     if (known == null
         || known.version != edges.discovery().version()
-        || known.tree != edges.floodTree().openPorts()
+        || known.flooding != edges.floodTree().state()
         || known.topology != edges.topology().get()) {
       known = new Ports();
       cached = known;
@@ -97,12 +105,12 @@ public final class PortLists {
     // values.
     private final long version = edges.discovery().version();
     private final Topology topology = edges.topology().get();
-    private final Set<ConnectPoint> tree = edges.floodTree().openPorts();
+    private final FloodTree.State flooding = edges.floodTree().state();
     private final List<ConnectPoint> undecided = portsWhere(edges::isUndecided);
     private final Supplier<Map<Boolean, List<ConnectPoint>>> edgeByShared =
         Suppliers.memoize(
             () ->
-                portsWhere(edges::isEdge).stream()
+                portsWhere(port -> edges.isEdge(port) || edges.mayBeReused(port)).stream()
                     .collect(Collectors.partitioningBy(edges::isShared)));
     private final Supplier<List<ConnectPoint>> flooded =
         Suppliers.memoize(() -> portsWhere(port -> edges.carriesFloods(port)));

@@ -9,6 +9,7 @@ import io.vantage.model.LinkMedium;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.ExpiringSet;
@@ -16,14 +17,17 @@ import io.vantage.openflow.session.Pacer;
 import io.vantage.runtime.flooding.DiscoveredPorts;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +76,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
   /** The number of BDDP probes that each port has received since its last direct probe. */
   private final Map<ConnectPoint, Integer> indirectProbes = new ConcurrentHashMap<>();
 
+  private final List<Consumer<ConnectPoint>> listeners = new CopyOnWriteArrayList<>();
   private final ExpiringSet<ConnectPoint> looped;
   private final AtomicLong version = new AtomicLong();
   private final ConcurrentMap<DatapathId, Long> connectedSince = new ConcurrentHashMap<>();
@@ -100,7 +105,7 @@ public final class LinkDiscovery implements DiscoveredPorts {
 
   /**
    * Returns whether this replica is the switch's master and has probed the port long enough to find
-   * a link. A settled port without a link is an edge port.
+   * a link. A settled port without a working or failed link is an edge port.
    */
   @Override
   public boolean isSettled(ConnectPoint port) {
@@ -247,7 +252,16 @@ public final class LinkDiscovery implements DiscoveredPorts {
   }
 
   void settle(ConnectPoint port) {
-    updateVersionIf(settled.add(port));
+    if (settled.add(port)) {
+      version.incrementAndGet();
+      listeners.forEach(listener -> listener.accept(port));
+    }
+  }
+
+  @Override
+  public NetworkView.Subscription onSettled(Consumer<ConnectPoint> listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
   }
 
   void unsettle(ConnectPoint port) {

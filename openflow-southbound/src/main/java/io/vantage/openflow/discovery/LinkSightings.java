@@ -4,8 +4,6 @@ import com.google.common.collect.Iterables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
-import io.vantage.model.MacAddress;
-import io.vantage.model.Port;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
@@ -63,16 +61,7 @@ final class LinkSightings {
   private final Map<Link, Integer> lastCongestedRound = new HashMap<>();
 
   private final Set<NetworkCommand> inFlight = new HashSet<>();
-  private final Map<ConnectPoint, LostNeighbour> lostNeighbours = new HashMap<>();
   private int round;
-
-  /**
-   * A switch that had no master when its link went down. No probe would show that the link has
-   * returned.
-   *
-   * @param portMac the address of this switch's port, which shows if the port has been replaced
-   */
-  private record LostNeighbour(DatapathId dpid, MacAddress portMac) {}
 
   /** The last round in which BDDP arrived over a link, and the number of such rounds. */
   private record BddpSighting(int lastRound, int rounds) {}
@@ -148,7 +137,6 @@ final class LinkSightings {
    */
   void endRound() {
     round++;
-    lostNeighbours.values().removeIf(neighbour -> !hasNoMaster(neighbour.dpid));
     for (int port : List.copyOf(lastDirectRound.keySet())) {
       if (isExpired(lastDirectRound.get(port))) {
         lastDirectRound.remove(port);
@@ -212,10 +200,7 @@ final class LinkSightings {
     bddpSightings.put(link, new BddpSighting(round, 0));
   }
 
-  /**
-   * Removes a link whose cable is still plugged in. For a while, its port counts as neither an edge
-   * port nor a link port.
-   */
+  /** Removes a link whose cable is still plugged in. */
   void withdraw(Link link, String why) {
     markUndecided(link);
     if (isKnown(link) && propose(new NetworkCommand.RemoveLink(link))) {
@@ -223,25 +208,14 @@ final class LinkSightings {
     }
   }
 
-  /**
-   * Returns whether the port has recently received probes over a link that is not accepted yet, or
-   * may lead to a {@link LostNeighbour}.
-   */
+  /** Returns whether the port has recently received probes over a link that is not accepted yet. */
   boolean isUndecided(ConnectPoint port) {
-    LostNeighbour lost = lostNeighbours.get(port);
-    Port current = topology().ports().get(port);
-    return (lost != null && current != null && lost.portMac.equals(current.mac()))
-        || bddpSightings.keySet().stream()
-            .anyMatch(link -> link.to().equals(port) && !isKnown(link));
+    return bddpSightings.keySet().stream()
+        .anyMatch(link -> link.to().equals(port) && !isKnown(link));
   }
 
   /** Removes all links that start or end at a port that has gone down. */
-  void portDown(Port down) {
-    ConnectPoint port = down.connectPoint();
-    topology().linksTo(context.dpid()).stream()
-        .filter(link -> link.to().equals(port) && hasNoMaster(link.from().dpid()))
-        .forEach(
-            link -> lostNeighbours.put(port, new LostNeighbour(link.from().dpid(), down.mac())));
+  void portDown(ConnectPoint port) {
     lastLldpRound.remove(port.port());
     lastDirectRound.remove(port.port());
     bddpSightings.keySet().removeIf(link -> link.to().equals(port));

@@ -9,6 +9,7 @@ import io.vantage.model.PortNumbers;
 import io.vantage.model.packet.EthernetHeader;
 import io.vantage.model.packet.PacketIn;
 import io.vantage.network.LinkMeasurement;
+import io.vantage.network.NetworkView;
 import io.vantage.network.topology.Topology;
 import io.vantage.openflow.session.SwitchContext;
 import io.vantage.southbound.SwitchMessage;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs link discovery on one switch while this replica is its master. It probes every port
@@ -53,12 +55,7 @@ public final class SwitchDiscovery {
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
-  /**
-   * A port whose link has gone silent does not become an edge port for this long, because the link
-   * may return.
-   */
-  private static final Duration WAIT_FOR_SILENT_LINK = Duration.ofMinutes(1);
-
+  private static final int MTU_ROUNDS = 4;
   private static final int LARGE_PROBE_BYTES =
       EthernetHeader.LENGTH + LinkMeasurement.MTU_FOR_TWO_TAGS;
 
@@ -96,11 +93,6 @@ public final class SwitchDiscovery {
      * other forever.
      */
     private boolean hasAnswered;
-
-    /**
-     * The time on the pacer's clock until which a link that has gone silent is expected to return.
-     */
-    private long awaitsLinkUntilMillis;
 
     private int roundsWithCable;
 
@@ -207,8 +199,7 @@ public final class SwitchDiscovery {
     UpPort before = ports.remove(number);
     if (context.isMaster() && before != null) {
       discovery.unsettle(before.port.connectPoint());
-      sightings.portDown(before.port);
-
+      sightings.portDown(before.port.connectPoint());
       watch.forget(link -> link.to().port() == number);
       damping.lost(number);
     }
@@ -262,7 +253,6 @@ public final class SwitchDiscovery {
         watch.heard(link, age);
       }
       discovery.heard(to, probe.kind());
-      up.awaitsLinkUntilMillis = 0;
       if (!up.hasAnswered && (probe.kind() == Probe.Kind.BDDP || !hasOutgoingLink(up))) {
         up.hasAnswered = send(up, ALL_KINDS);
       }
@@ -279,19 +269,13 @@ public final class SwitchDiscovery {
 
   private void onSilentLink(Link link, boolean wasHeard) {
     sightings.withdraw(link, "carries no traffic");
-    UpPort up = ports.get(link.to().port());
-    if (up != null && !discovery.isShared(link.to())) {
-      // A shared port leads to an unmanaged switch. Suspending it would cut off the hosts there.
-      up.awaitsLinkUntilMillis = context.pacer().millis() + WAIT_FOR_SILENT_LINK.toMillis();
-      suspend(up);
-    }
     if (wasHeard && !sightings.sharesPort(link)) {
       damping.lost(link.to().port());
     }
   }
 
   /**
-   * Takes a port out of use after its link was removed. The port must not become an edge port yet,
+   * Takes a port out of use while its link flaps. The port must not become an edge port yet,
    * because broadcasts could then loop.
    */
   private void suspend(UpPort up) {
@@ -357,18 +341,33 @@ public final class SwitchDiscovery {
     }
   }
 
-  /** Tries a large probe ever more rarely, because a switch logs each frame that is too large. */
+  /**
+   * Tries a large probe ever more rarely, because a switch logs each frame that is too large. But
+   * if tagged frames need the room, a user may be about to raise the MTU.
+   */
   private void probeMtu(UpPort up) {
     ConnectPoint port = up.port.connectPoint();
     if (mode == Mode.OWNER
         && discovery.isDirect(port)
-        && Integer.bitCount(++up.roundsWithCable) == 1) {
+        && (Integer.bitCount(++up.roundsWithCable) == 1
+            || (up.roundsWithCable % MTU_ROUNDS == 0 && needsLargerMtu(port)))) {
       Probe probe = new Probe(port, Probe.Kind.DIRECT, context.clock().millis());
       discovery
           .codec()
           .map(codec -> padded(codec.packetOut(probe, up.port.mac(), port.port())))
           .ifPresent(context.channel()::send);
     }
+  }
+
+  private boolean needsLargerMtu(ConnectPoint port) {
+    NetworkView view = context.network().view();
+    return topology().portAndNeighbours(port).stream()
+            .flatMap(
+                end ->
+                    Stream.ofNullable(
+                        LinkMeasurement.endingAt(end.dpid(), view).get(new Link(port, end))))
+            .anyMatch(measured -> !measured.fitsTwoTags())
+        && topology().hasTaggedHosts();
   }
 
   private static SwitchMessage padded(SwitchMessage.PacketOut probe) {
@@ -423,21 +422,11 @@ public final class SwitchDiscovery {
    */
   private void settle(UpPort up) {
     if (isStillUp(up)
-        && (damping.isDamped(up.port.number())
-            || hasLostItsLink(up)
-            || sightings.isUndecided(up.port.connectPoint()))) {
+        && (damping.isDamped(up.port.number()) || sightings.isUndecided(up.port.connectPoint()))) {
       context.after(RETRY_DELAY.multipliedBy(4), () -> settle(up));
     } else if (isStillUp(up)) {
       discovery.settle(up.port.connectPoint());
     }
-  }
-
-  /**
-   * Returns whether the port's link has recently gone silent. It may return at any moment, and
-   * floods would loop if its ports were edge ports by then.
-   */
-  private boolean hasLostItsLink(UpPort up) {
-    return context.pacer().millis() < up.awaitsLinkUntilMillis;
   }
 
   private boolean isStillUp(UpPort up) {

@@ -7,7 +7,6 @@ import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.NextHops;
-import io.vantage.path.SpanningTree;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +19,7 @@ import java.util.Set;
  *
  * @param shared the ports that lead to an unmanaged switch, whose hosts could forge a tag
  */
-record Cables(Topology topology, Set<ConnectPoint> shared) {
+public record Cables(Topology topology, Set<ConnectPoint> shared) {
   /** A ring needs twice its number of switches squared in rules. */
   static final int MAX_SWITCHES = 128;
 
@@ -32,15 +31,11 @@ record Cables(Topology topology, Set<ConnectPoint> shared) {
       Comparator.<List<Link>>comparingInt(List::size)
           .thenComparing(Comparators.lexicographical(Comparator.<Link>naturalOrder()));
 
-  Cables(SpanningTree tree) {
-    this(tree.topology, tree.shared);
-  }
-
-  boolean areTooMany() {
+  public boolean areTooMany() {
     return topology.connected().size() > MAX_SWITCHES || topology.links().size() > 2 * MAX_LINKS;
   }
 
-  boolean contains(Link link) {
+  public boolean contains(Link link) {
     return topology.links().contains(link)
         && topology.links().contains(link.reversed())
         && !shared.contains(link.from())
@@ -67,16 +62,11 @@ record Cables(Topology topology, Set<ConnectPoint> shared) {
         .toList();
   }
 
-  /** Selects one of the two directions of each link. */
-  static boolean isFirstDirection(Link link) {
-    return link.from().compareTo(link.to()) < 0;
-  }
-
   /**
    * Returns the path with the fewest of the usable links that avoids one of them. It is empty if
    * there is none.
    */
-  List<Link> pathAround(Link link, List<Link> usable) {
+  public List<Link> pathAround(Link link, List<Link> usable) {
     NextHops hops =
         new NextHops(Collections2.filter(usable, other -> !other.equals(link)), any -> 1);
     Set<DatapathId> end = Set.of(link.to().dpid());
@@ -93,7 +83,7 @@ record Cables(Topology topology, Set<ConnectPoint> shared) {
   }
 
   /** Returns the cable that starts at a port. */
-  Optional<Link> from(ConnectPoint port) {
+  public Optional<Link> from(ConnectPoint port) {
     return topology.linksFrom(port.dpid()).stream()
         .filter(link -> link.from().equals(port) && contains(link))
         .findFirst();

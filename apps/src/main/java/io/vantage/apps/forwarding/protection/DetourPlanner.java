@@ -12,6 +12,7 @@ import io.vantage.model.rule.Field;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.CoalescingTask;
@@ -19,6 +20,7 @@ import io.vantage.northbound.ExpiringSet;
 import io.vantage.northbound.Facts;
 import io.vantage.northbound.Input;
 import io.vantage.northbound.Recomputation;
+import io.vantage.path.SpanningTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,8 +74,7 @@ public final class DetourPlanner implements Input {
   }
 
   private boolean affectsDetours(NetworkEvent event) {
-    if (event instanceof NetworkEvent.GroupChanged changed
-        && Protection.isOwnGroup(changed.entry().group().id())) {
+    if (event instanceof NetworkEvent.GroupChanged changed && ProtectedPorts.isChangedBy(event)) {
       changedGroups.renew(changed.entry().group().key());
       return true;
     }
@@ -112,14 +113,16 @@ public final class DetourPlanner implements Input {
             Sets.filter(
                 context.network().topology().connected(),
                 dpid -> context.rules().isInstalled(DetourRules.guard(dpid).key())));
-    Cables cables = new Cables(context.floodTree().current());
+    Topology topology = context.network().topology();
+    Cables cables =
+        new Cables(topology, SpanningTree.sharedPorts(topology, context.floodTree().sharedPorts()));
     List<Link> now = cables.areTooMany() ? List.of() : cables.between(guarded);
     if (!now.equals(usable)) {
       usable = now;
       bestPaths =
           Maps.filterValues(
               Maps.toMap(
-                  Collections2.filter(now, Cables::isFirstDirection),
+                  Collections2.filter(now, Link::startsAtSmallerPort),
                   link -> cables.pathAround(link, now)),
               path -> !path.isEmpty());
     }
@@ -134,7 +137,7 @@ public final class DetourPlanner implements Input {
     Link link = detour.link();
     ConnectPoint port = link.from();
     boolean isChanging =
-        changedGroups.contains(new Group.Key(port.dpid(), DetourRules.groupId(port.port())))
+        changedGroups.contains(new Group.Key(port.dpid(), ProtectedPorts.groupId(port.port())))
             || DetourRules.groupAt(port, context.network())
                 .filter(GroupEntry::isPending)
                 .isPresent();

@@ -16,6 +16,7 @@ import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
 import io.vantage.model.rule.Purpose;
 import io.vantage.network.NetworkView;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.northbound.DesiredRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
  * <p>A tag of ours has a VLAN ID from 2048 and the priority (PCP) 2. Hosts can still use every
  * VLAN, because such a tag of theirs only loses its priority.
  */
-final class DetourRules {
+public final class DetourRules {
   static final int FIRST_TAG = 2048;
 
   /** VLAN 4095 belongs to the mirrors. */
@@ -68,7 +69,7 @@ final class DetourRules {
    *
    * @param cables the links that may bring tagged frames, each from a port of this switch
    */
-  static DesiredRules common(DatapathId dpid, List<Link> cables, String owner) {
+  public static DesiredRules common(DatapathId dpid, List<Link> cables, String owner) {
     List<FlowRule> rules = new ArrayList<>();
     // A segment may give a priority tag one of our VLAN IDs, and the router may do so with any tag.
     rules.add(clearPriority(dpid, Stage.ACCESS, Match.of(MatchField.PRIORITY_TAGGED, PCP)));
@@ -114,7 +115,7 @@ final class DetourRules {
   }
 
   /** Returns the rules of one direction of a detour, on all of its switches. */
-  static Stream<FlowRule> of(Detour detour) {
+  public static Stream<FlowRule> of(Detour detour) {
     Purpose purpose = Purpose.internal("detour around the link at " + detour.link().from());
     return Stream.concat(
         entry(detour, purpose),
@@ -156,19 +157,20 @@ final class DetourRules {
             .build();
   }
 
-  /**
-   * Returns the group that replaces the output to a port.
-   *
-   * @param hasLink false if the controller knows that the link has failed, which the switch may not
-   *     have noticed
-   */
-  static Group group(ConnectPoint port, boolean hasLink, Optional<Detour> detour, String owner) {
+  /** Returns the group that replaces the output to a port. */
+  public static Group group(Failover failover, String owner) {
+    int port = failover.port().port();
     List<Group.Bucket> buckets = new ArrayList<>();
-    if (hasLink) {
-      buckets.add(new Group.Bucket(0, port.port(), List.of(new Action.Output(port.port()))));
+    if (failover.usesLink()) {
+      buckets.add(new Group.Bucket(0, port, List.of(new Action.Output(port))));
     }
-    detour.ifPresent(spare -> buckets.add(spareBucket(spare)));
-    return new Group(port.dpid(), groupId(port.port()), Group.Type.FAST_FAILOVER, buckets, owner);
+    failover.detour().ifPresent(spare -> buckets.add(spareBucket(spare)));
+    return new Group(
+        failover.port().dpid(),
+        ProtectedPorts.groupId(port),
+        Group.Type.FAST_FAILOVER,
+        buckets,
+        owner);
   }
 
   private static Group.Bucket spareBucket(Detour detour) {
@@ -182,25 +184,21 @@ final class DetourRules {
             new Action.Resubmit(Stage.FLOOD.ordinal())));
   }
 
-  static int groupId(int port) {
-    return TableLayout.PROTECTION_GROUPS + port;
-  }
-
   /** Returns the stored group of a port, in any state. */
-  static Optional<GroupEntry> groupAt(ConnectPoint port, NetworkView view) {
+  public static Optional<GroupEntry> groupAt(ConnectPoint port, NetworkView view) {
     return view.groups(port.dpid()).stream()
-        .filter(entry -> entry.group().id() == groupId(port.port()))
+        .filter(entry -> entry.group().id() == ProtectedPorts.groupId(port.port()))
         .findFirst();
   }
 
   /** Returns the stored group that leads into one direction of a detour. */
-  static Optional<GroupEntry> groupInto(Detour detour, NetworkView view) {
+  public static Optional<GroupEntry> groupInto(Detour detour, NetworkView view) {
     return groupAt(detour.link().from(), view)
         .filter(entry -> entry.group().buckets().contains(spareBucket(detour)));
   }
 
   /** Returns whether a rule of the app is one of those that this class builds. */
-  static boolean includes(FlowRule rule) {
+  public static boolean includes(FlowRule rule) {
     return rule.priority() >= FOREIGN_TAG;
   }
 

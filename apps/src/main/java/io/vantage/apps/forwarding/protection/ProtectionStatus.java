@@ -1,6 +1,7 @@
 package io.vantage.apps.forwarding.protection;
 
 import io.vantage.apps.facts.Detour;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.model.rule.FlowState;
 import io.vantage.network.FactStore;
@@ -9,10 +10,13 @@ import io.vantage.network.NetworkView;
 import io.vantage.network.SharedPorts;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.SpanningTree;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Says whether the switches can bypass a link by themselves, in both directions.
@@ -28,7 +32,8 @@ public record ProtectionStatus(Link link, List<Link> detour, String note) {
    */
   public static List<ProtectionStatus> ofAllLinks(NetworkView view, Optional<String> whyOff) {
     Topology topology = view.topology();
-    Cables cables = new Cables(new SpanningTree(topology, SharedPorts.read(view), List.of()));
+    Cables cables =
+        new Cables(topology, SpanningTree.sharedPorts(topology, SharedPorts.read(view)));
     List<Link> usable = cables.between(topology.connected());
     Map<Link, Detour> inPlace = new HashMap<>();
     FactStore.read(view, Detour.class).keySet().stream()
@@ -38,8 +43,7 @@ public record ProtectionStatus(Link link, List<Link> detour, String note) {
                     && detour.directions().allMatch(each -> isInPlace(each, view)))
         .forEach(detour -> inPlace.put(detour.link(), detour));
     return topology.links().stream()
-        .filter(
-            link -> Cables.isFirstDirection(link) || !topology.links().contains(link.reversed()))
+        .filter(link -> link.startsAtSmallerPort() || !topology.links().contains(link.reversed()))
         .map(
             link ->
                 inPlace.containsKey(link)
@@ -70,8 +74,23 @@ public record ProtectionStatus(Link link, List<Link> detour, String note) {
     return new ProtectionStatus(detour.link(), detour.path(), note);
   }
 
+  /** Returns the ports that need a larger MTU, because they lose tagged frames on a detour. */
+  public static SortedSet<ConnectPoint> portsWithSmallMtu(NetworkView view) {
+    SortedSet<ConnectPoint> ports = new TreeSet<>();
+    if (view.topology().hasTaggedHosts()) {
+      FactStore.read(view, Detour.class).keySet().stream()
+          .flatMap(Detour::directions)
+          .flatMap(detour -> detour.path().stream())
+          .distinct()
+          .filter(view.topology().links()::contains)
+          .filter(link -> measurement(link, view).filter(each -> !each.fitsTwoTags()).isPresent())
+          .forEach(link -> Collections.addAll(ports, link.from(), link.to()));
+    }
+    return ports;
+  }
+
   /** Returns the first link of a detour that is not known to have room for a second tag. */
-  static Optional<Link> narrowLinkOf(Detour detour, NetworkView view) {
+  public static Optional<Link> narrowLinkOf(Detour detour, NetworkView view) {
     return detour.path().stream()
         .filter(link -> measurement(link, view).filter(LinkMeasurement::fitsTwoTags).isEmpty())
         .findFirst();

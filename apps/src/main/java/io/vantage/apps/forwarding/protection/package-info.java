@@ -3,7 +3,7 @@
  * 64).
  *
  * <p>{@code Cables} finds the detours, and {@code DetourPlanner} gives each a tag and publishes it.
- * On the master of each switch, {@code Protection} chooses among them, and {@code DetourRules}
- * builds their rules and groups.
+ * {@code Detours} indexes the published ones, and {@code DetourRules} builds their rules and
+ * groups.
  */
 package io.vantage.apps.forwarding.protection;

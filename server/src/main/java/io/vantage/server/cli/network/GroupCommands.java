@@ -2,8 +2,8 @@ package io.vantage.server.cli.network;
 
 import static java.util.stream.Collectors.joining;
 
-import io.vantage.apps.forwarding.protection.Protection;
 import io.vantage.model.text.ActionText;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.server.api.rules.EntryFilter;
 import io.vantage.server.api.rules.GroupApi;
 import io.vantage.server.api.rules.GroupApi.GroupBucket;
@@ -32,7 +32,7 @@ public final class GroupCommands {
         "groups",
         () ->
             api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL).stream()
-                .filter(each -> all || !Protection.isOwnGroup((int) each.id()))
+                .filter(each -> all || ProtectedPorts.portOf((int) each.id()).isEmpty())
                 .toList(),
         new Columns<GroupResponse>()
             .add("SWITCH", GroupResponse::dpid)
@@ -43,7 +43,8 @@ public final class GroupCommands {
             .add("PACKETS", GroupResponse::packets)
             .add("BYTES", GroupResponse::bytes)
             .add("BY BUCKET", GroupResponse::bucketPackets)
-            .add("OWNER", each -> each.group().owner()));
+            .add("OWNER", each -> each.group().owner())
+            .add("PURPOSE", GroupResponse::purpose));
   }
 
   /** Formats buckets. Equal ones appear once with their count, as in {@code 21*[output:1]}. */

@@ -1,7 +1,8 @@
-package io.vantage.apps.forwarding;
+package io.vantage.apps.forwarding.plan;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Sets;
+import io.vantage.apps.forwarding.protection.Cables;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
@@ -22,15 +23,25 @@ import java.util.function.Supplier;
  * must cross it in only one way. Like a bridge with STP, a port to it therefore carries no frame
  * unless it is on the tree.
  */
-final class ForwardingGraph {
+public final class ForwardingGraph {
   /** More than any path over connected switches costs. */
   private static final long DISCONNECTED_COST = 1L << 40;
 
   /** Only the switches and links of this topology are up to date. */
-  final Topology topology;
+  private final Topology topology;
 
-  final SpanningTree tree;
+  public final SpanningTree tree;
 
+  /** Whether the links form a loop, or would if a failed one returned. */
+  public final boolean hasLoops;
+
+  /** Whether the network has a loop, and is small enough for detours. */
+  final boolean isProtectable;
+
+  /** Whether a working cable between connected switches is not on the tree. */
+  final boolean hasSpareCable;
+
+  private final Map<Link, Long> costs;
   private final Supplier<NextHops> nextHops;
   private final Supplier<NextHops> nextHopsOnTree;
 
@@ -42,16 +53,21 @@ final class ForwardingGraph {
   ForwardingGraph(SpanningTree tree, Map<Link, Long> costs) {
     this.topology = tree.topology;
     this.tree = tree;
+    this.costs = costs;
+    this.hasLoops =
+        topology.links().stream()
+                .anyMatch(
+                    link -> !tree.ports.contains(link.from()) || !tree.ports.contains(link.to()))
+            || topology.failedLinks().stream()
+                .anyMatch(link -> topology.areJoined(link.from().dpid(), link.to().dpid()));
+    this.isProtectable = hasLoops && !new Cables(topology, tree.shared).areTooMany();
+    this.hasSpareCable = topology.links().stream().anyMatch(this::isSpareCable);
     this.nextHopsOnTree =
         Suppliers.memoize(
             () ->
                 new NextHops(
                     Sets.filter(
-                        topology.links(),
-                        link ->
-                            isUsable(link)
-                                && tree.ports.contains(link.from())
-                                && tree.ports.contains(link.to())),
+                        tree.links(), link -> isUsable(link) || tree.bypassed.contains(link)),
                     link -> 1));
     this.nextHops =
         Suppliers.memoize(
@@ -63,12 +79,25 @@ final class ForwardingGraph {
                             + (isConnected(link.from()) ? 0 : DISCONNECTED_COST)));
   }
 
+  private boolean isSpareCable(Link link) {
+    return !tree.ports.contains(link.from())
+        && !tree.shared.contains(link.from())
+        && topology.isInService(link.from())
+        && topology.isInService(link.to())
+        && topology.links().contains(link.reversed());
+  }
+
   private boolean isConnected(ConnectPoint port) {
     return topology.connected().contains(port.dpid());
   }
 
-  boolean hasLink(ConnectPoint port) {
-    return topology.hasLinkFrom(port) || topology.hasLinkTo(port);
+  /** Returns whether another tree and other costs would give the same paths. */
+  boolean isSameAs(SpanningTree otherTree, Map<Link, Long> otherCosts) {
+    return topology.links() == otherTree.topology.links()
+        && topology.switches() == otherTree.topology.switches()
+        && tree.bypassed.equals(otherTree.bypassed)
+        && tree.differences(otherTree).isEmpty()
+        && costs.equals(otherCosts);
   }
 
   /**
@@ -94,11 +123,11 @@ final class ForwardingGraph {
     if (tree.shared.contains(location)) {
       return topology.portAndNeighbours(location).stream().filter(tree.ports::contains).toList();
     }
-    return hasLink(location) ? List.of() : List.of(location);
+    return topology.hasLink(location) ? List.of() : List.of(location);
   }
 
   /** Returns the ports by which the shortest paths to a location leave a switch. */
-  List<Integer> ports(DatapathId from, ConnectPoint location) {
+  public List<Integer> ports(DatapathId from, ConnectPoint location) {
     return firstPorts(nextHops, from, location);
   }
 
