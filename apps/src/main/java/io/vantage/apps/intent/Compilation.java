@@ -67,7 +67,8 @@ public sealed interface Compilation {
    * switch has only lost its connection to the controller.
    *
    * @param isConflict whether the reason is that another intent has rules for the same packets
-   * @param desiredState for a multi-point intent, the rules for the ports that can still be reached
+   * @param desiredState the rules for the ports that a multi-point intent can still reach, and
+   *     those that drop the other packets of an intent with constraints
    */
   record Failed(String reason, boolean isConflict, Installable desiredState)
       implements Compilation {

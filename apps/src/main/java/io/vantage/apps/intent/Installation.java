@@ -110,6 +110,13 @@ final class Installation {
                     && rules.get(rule.key()).actions().containsAll(rule.actions()));
   }
 
+  /** Returns whether the existing rules forward all packets that the given ones would drop. */
+  boolean forwardsInPlaceOf(Collection<FlowRule> desired) {
+    return desired.stream()
+        .filter(FlowRule::drops)
+        .allMatch(rule -> rules.containsKey(rule.key()) && !rules.get(rule.key()).drops());
+  }
+
   /** Returns the keys of the rules that have been requested. */
   Set<FlowKey> keys() {
     return rules.keySet();

@@ -14,10 +14,13 @@ import io.vantage.model.layout.Stage;
 import io.vantage.model.layout.TableLayout;
 import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Field;
+import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.Match;
 import io.vantage.model.rule.MatchField;
+import io.vantage.model.rule.Purpose;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.HostKey;
 import io.vantage.network.topology.Topology;
 import io.vantage.path.ConstrainedPaths;
@@ -37,6 +40,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +49,10 @@ import java.util.stream.Stream;
  *
  * <p>Each rule also matches its ingress port. So paths that share a switch, but no link, do not
  * interfere, and no packet can loop.
+ *
+ * <p>An intent without constraints uses the detours of the app "forwarding". One with constraints
+ * never does, because a detour ignores them. For the same reason, it drops its packets while it has
+ * no path.
  */
 public final class IntentCompiler {
 
@@ -54,6 +62,7 @@ public final class IntentCompiler {
   private final Topology topology;
   private final LinkMetrics metrics;
   private final Reservations reservedByOthers;
+  private final Set<ConnectPoint> protectedPorts;
 
   // The result so far. For a host-to-host intent, the two directions are added one after the other.
   private final List<Route> routes = new ArrayList<>();
@@ -67,13 +76,15 @@ public final class IntentCompiler {
       List<Route> previousRoutes,
       Topology topology,
       LinkMetrics metrics,
-      Reservations reservedByOthers) {
+      Reservations reservedByOthers,
+      Set<ConnectPoint> protectedPorts) {
     this.name = name;
     this.intent = intent;
     this.previousRoutes = previousRoutes;
     this.topology = topology;
     this.metrics = metrics;
     this.reservedByOthers = reservedByOthers;
+    this.protectedPorts = protectedPorts;
   }
 
   /**
@@ -83,6 +94,7 @@ public final class IntentCompiler {
    * @param previousRoutes the intent's previous routes, which are kept if they still meet its
    *     constraints
    * @param reservedByOthers the bandwidth that all other intents have reserved
+   * @param protectedPorts the ports whose links have a detour
    */
   public static Compilation compile(
       String name,
@@ -90,16 +102,70 @@ public final class IntentCompiler {
       List<Route> previousRoutes,
       Topology topology,
       LinkMetrics metrics,
-      Reservations reservedByOthers) {
-    IntentCompiler compiler =
-        new IntentCompiler(name, intent, previousRoutes, topology, metrics, reservedByOthers);
+      Reservations reservedByOthers,
+      Set<ConnectPoint> protectedPorts) {
+    return new IntentCompiler(
+            name, intent, previousRoutes, topology, metrics, reservedByOthers, protectedPorts)
+        .compile();
+  }
+
+  private Compilation compile() {
+    Compilation result = findPaths();
+    if (!(result instanceof Failed failed) || !intent.constraints().forbidsPaths()) {
+      return result;
+    }
+    Installable reachable = failed.desiredState();
+    Set<FlowKey> served = reachable.rules().stream().map(FlowRule::key).collect(Collectors.toSet());
+    List<FlowRule> drops = dropRules().filter(rule -> !served.contains(rule.key())).toList();
+    List<List<FlowRule>> all = new ArrayList<>(reachable.layers());
+    if (!drops.isEmpty()) {
+      all.add(0, drops);
+    }
+    return new Failed(
+        failed.reason(),
+        /* isConflict= */ false,
+        new Installable(reachable.routes(), all, reachable.groups(), reachable.reservations()));
+  }
+
+  private Compilation findPaths() {
     if (intent instanceof Intent.PointToPoint pair) {
-      return compiler.connect(pair.ingress(), pair.egress());
+      return connect(pair.ingress(), pair.egress());
     }
     if (intent instanceof Intent.HostToHost pair) {
-      return compiler.hostToHost(pair);
+      return hostToHost(pair);
     }
-    return compiler.multiPoint((Intent.MultiPoint) intent);
+    return multiPoint((Intent.MultiPoint) intent);
+  }
+
+  /** Returns the rules that drop the intent's packets where they enter the network. */
+  private Stream<FlowRule> dropRules() {
+    if (intent instanceof Intent.HostToHost pair) {
+      return Stream.of(pair, pair.reversed())
+          .flatMap(
+              direction ->
+                  locationOf(direction.a(), topology).stream()
+                      .flatMap(location -> topology.portAndNeighbours(location).stream())
+                      .flatMap(port -> dropRules(direction.selector(), port)));
+    }
+    return (intent instanceof Intent.PointToPoint pair
+            ? Stream.of(pair.ingress())
+            : ((Intent.MultiPoint) intent).ingresses().stream())
+        .filter(port -> topology.switches().containsKey(port.dpid()))
+        .flatMap(port -> dropRules(intent.selector(), port));
+  }
+
+  private Stream<FlowRule> dropRules(Match selector, ConnectPoint ingress) {
+    FlowRule drop =
+        rule(selector, ingress, List.of()).toBuilder()
+            .purpose(
+                Purpose.rejection("the intent " + name + " has no path that meets its constraints"))
+            .build();
+    return keepsPriorityTags(drop, selector) ? Stream.of(drop, untagging(drop)) : Stream.of(drop);
+  }
+
+  /** A switch with several tables removes priority tags earlier. */
+  private static boolean keepsPriorityTags(FlowRule rule, Match selector) {
+    return rule.table() == 0 && selector.fields().contains(MatchField.UNTAGGED);
   }
 
   /** Returns a path finder that respects the bandwidth reserved so far. */
@@ -259,13 +325,15 @@ public final class IntentCompiler {
       addHops(route.path(), hops);
       route.backup().ifPresent(backup -> addBackup(route.path(), backup, selector, hops));
     }
+    boolean usesDetours =
+        !intent.constraints().forbidsPaths()
+            && added.stream().allMatch(route -> route.backup().isEmpty());
     hops.forEach(
         (in, hop) -> {
           List<FlowRule> layer = layers.computeIfAbsent(hop.linksToEgress, n -> new ArrayList<>());
-          FlowRule rule = rule(selector, in, hop);
+          FlowRule rule = rule(selector, in, actions(hop, usesDetours));
           layer.add(rule);
-          if (rule.table() == 0 // a switch with several tables removes priority tags earlier
-              && selector.fields().contains(MatchField.UNTAGGED)
+          if (keepsPriorityTags(rule, selector)
               && added.stream().anyMatch(route -> route.path().from().equals(in))) {
             layer.add(untagging(rule));
           }
@@ -352,15 +420,22 @@ public final class IntentCompiler {
     return new Group.Bucket(0, watchedPort, List.of(new Action.Output(output)));
   }
 
-  private FlowRule rule(Match selector, ConnectPoint in, Hop hop) {
+  private List<Action> actions(Hop hop, boolean usesDetours) {
+    if (hop.failoverGroup.isPresent()) {
+      return List.of(new Action.ToGroup(hop.failoverGroup.getAsInt()));
+    }
+    return hop.outputPorts.stream()
+        .map(
+            port ->
+                usesDetours && protectedPorts.contains(port)
+                    ? ProtectedPorts.output(port.port())
+                    : new Action.Output(port.port()))
+        .toList();
+  }
+
+  private FlowRule rule(Match selector, ConnectPoint in, List<Action> actions) {
     List<MatchField> fields = new ArrayList<>(selector.fields());
     fields.add(Field.IN_PORT.is(in.port()));
-    List<Action> actions = new ArrayList<>();
-    if (hop.failoverGroup.isPresent()) {
-      actions.add(new Action.ToGroup(hop.failoverGroup.getAsInt()));
-    } else {
-      hop.outputPorts.forEach(exit -> actions.add(new Action.Output(exit.port())));
-    }
     return FlowRule.on(in.dpid())
         .table(topology.table(in.dpid(), Stage.FORWARDING))
         .priority(priority())

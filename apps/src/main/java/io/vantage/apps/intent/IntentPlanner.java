@@ -1,11 +1,15 @@
 package io.vantage.apps.intent;
 
+import com.google.common.collect.Sets;
 import io.vantage.apps.intent.Compilation.Failed;
 import io.vantage.apps.intent.Compilation.Installable;
 import io.vantage.apps.intent.IntentStatus.Route;
 import io.vantage.apps.intent.IntentStatus.State;
+import io.vantage.model.ConnectPoint;
+import io.vantage.model.Link;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.network.topology.Topology;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
@@ -80,6 +84,7 @@ final class IntentPlanner {
 
   private final IntentRules rules;
   private Topology topology;
+  private Set<ConnectPoint> protectedPorts;
 
   /** Whether an intent has given up bandwidth or rules that another intent may be waiting for. */
   private boolean resourcesReleased;
@@ -106,6 +111,7 @@ final class IntentPlanner {
     this.statuses = statuses;
     this.onProgress = onProgress;
     this.topology = context.network().topology();
+    this.protectedPorts = ProtectedPorts.all(context.network());
     this.nextReviewNanos = context.nanoTime() + REVIEW_INTERVAL.toNanos();
     takeOver();
   }
@@ -177,11 +183,15 @@ final class IntentPlanner {
    * Does all work that is due.
    *
    * @param changed keys of intents that were added, changed or removed
+   * @param haveDetoursChanged whether other ports may be protected than before
    */
-  void update(Set<String> changed) {
+  void update(Set<String> changed, boolean haveDetoursChanged) {
 
     changed.forEach(key -> reloadIntent(key));
     checkTopology();
+    if (haveDetoursChanged) {
+      followDetours();
+    }
     if (resourcesReleased) {
       resourcesReleased = false;
       managedIntents.values().stream()
@@ -244,12 +254,29 @@ final class IntentPlanner {
     incomplete.forEach(this::recompileIncomplete);
   }
 
+  /** Keeps the routes of the intents, but lets their rules use the groups that exist now. */
+  private void followDetours() {
+    Set<ConnectPoint> before = protectedPorts;
+    protectedPorts = ProtectedPorts.all(context.network());
+    Set<ConnectPoint> changed = Sets.symmetricDifference(before, protectedPorts);
+    for (ManagedIntent managed : managedIntents.values()) {
+      List<Route> routes = managed.compilation().desiredState().routes();
+      if (routes.stream().flatMap(Route::links).map(Link::from).anyMatch(changed::contains)) {
+        Compilation result =
+            computeCompilation(managed, managed.compilation().isComplete() ? routes : List.of());
+        if (!result.equals(managed.compilation())) {
+          applyCompilation(managed, result);
+        }
+      }
+    }
+  }
+
   /**
    * Recompiles an intent that has failed, or that has not got the backup path that it asks for. If
    * the result is the same, its installation continues undisturbed.
    */
   private void recompileIncomplete(ManagedIntent managed) {
-    Compilation result = computeCompilation(managed);
+    Compilation result = computeCompilation(managed, List.of());
     // A failed intent is always updated, because the rules that it has kept may have become
     // useless.
     boolean mightHaveObsoleteRules = result instanceof Failed && !unfinished.contains(managed);
@@ -259,7 +286,7 @@ final class IntentPlanner {
   }
 
   private void compile(ManagedIntent managed) {
-    applyCompilation(managed, computeCompilation(managed));
+    applyCompilation(managed, computeCompilation(managed, List.of()));
   }
 
   private Compilation compileWith(ManagedIntent managed, List<Route> previousRoutes) {
@@ -269,7 +296,8 @@ final class IntentPlanner {
         previousRoutes,
         topology,
         LinkMetrics.of(context.network()),
-        bandwidthReservedByOthers(managed));
+        bandwidthReservedByOthers(managed),
+        protectedPorts);
   }
 
   /**
@@ -282,7 +310,7 @@ final class IntentPlanner {
       return;
     }
     List<Route> routes = managed.compilation().desiredState().routes();
-    Compilation best = computeCompilation(managed);
+    Compilation best = computeCompilation(managed, List.of());
     long current = cost(routes, metric);
     double minGain = Math.max(MIN_GAIN * current, metric == Metric.LATENCY ? MIN_GAIN_MICROS : 0);
     boolean isBetter =
@@ -303,8 +331,8 @@ final class IntentPlanner {
         .sum();
   }
 
-  private Compilation computeCompilation(ManagedIntent managed) {
-    Compilation result = compileWith(managed, List.of());
+  private Compilation computeCompilation(ManagedIntent managed, List<Route> previousRoutes) {
+    Compilation result = compileWith(managed, previousRoutes);
     for (FlowRule rule : result.desiredState().rules()) {
       ManagedIntent owner = ownerByRule.getOrDefault(rule.key(), managed);
       if (owner != managed) {

@@ -1,6 +1,7 @@
 package io.vantage.apps.intent;
 
 import io.vantage.network.NetworkEvent;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.northbound.AppContext;
 import io.vantage.northbound.AppMap;
 import io.vantage.northbound.CoalescingTask;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs the {@link Intents} app on one replica. While this replica leads the system partition, it
@@ -24,6 +26,7 @@ final class IntentWorker {
   private static final Duration FAILURE_BACKOFF = Duration.ofSeconds(5);
 
   private final Set<String> changedKeys = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean haveDetoursChanged = new AtomicBoolean();
   private final AppContext context;
   private final IntentRules rules;
   private final CoalescingTask planTask;
@@ -57,6 +60,13 @@ final class IntentWorker {
           changedKeys.add(key);
           planTask.request();
         });
+    context.onEvent(
+        (partition, index, event) -> {
+          if (ProtectedPorts.isChangedBy(event)
+              || event instanceof NetworkEvent.PartitionRestored) {
+            haveDetoursChanged.set(true);
+          }
+        });
     planTask.runOn(
         event ->
             (CoalescingTask.isTopologyChange(event)
@@ -86,7 +96,7 @@ final class IntentWorker {
     IntentPlanner current =
         before.orElseGet(
             () -> new IntentPlanner(context, intents, statuses, rules, planTask::request));
-    current.update(keys);
+    current.update(keys, haveDetoursChanged.getAndSet(false));
     planner = Optional.of(current);
     nextTryNanos = now;
   }

@@ -91,7 +91,8 @@ final class ManagedIntent {
       reason = failed.reason();
       if (rulesAreOfThisVersion
           && areIntact(lastRoutes, topology)
-          && oldRulesMayReachMore(topology)) {
+          && oldRulesMayReachMore(topology)
+          && installation.forwardsInPlaceOf(target().rules())) {
 
         return false;
       }

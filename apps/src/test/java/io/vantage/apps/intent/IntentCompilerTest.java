@@ -229,7 +229,8 @@ class IntentCompilerTest {
 
     assertThat(found.reservations()).isEqualTo(Reservations.on(List.of(first, second), 600));
     assertThat(compile(pointToPoint(1, 2, some), topology, found.reservations()))
-        .isEqualTo(new Failed("600 Mbit/s were requested, but at most 400 are left"));
+        .hasFieldOrPropertyWithValue(
+            "reason", "600 Mbit/s were requested, but at most 400 are left");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.vantage.path.TestConstraints.withBandwidthMbps;
 import static io.vantage.path.TestConstraints.withMaxLatency;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.vantage.apps.intent.IntentStatus.State;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
@@ -212,20 +213,20 @@ class IntentsTest {
         .contains("0000000000000005/9 is unknown or down");
   }
 
-  /** Its rules would keep the packets from the app that has a path. */
+  /** The app "forwarding" would ignore the constraints. */
   @Test
-  void shouldLeaveTrafficToOthersWhenItsPathIsGoneAndNoOtherIsAllowed() {
+  void shouldDropItsTrafficWhenItsPathIsGoneAndNoOtherIsAllowed() {
     installed("a", between(1, 1, 3, withMaxLatency(Constraints.NONE, Duration.ofMillis(2)), false));
 
     fabric.cut(at(2, 2), at(3, 1));
 
     awaitState("a", State.FAILED);
-    fabric.until("no rules to a dead port", () -> rules() == 0);
+    awaitOnlyDropRules();
   }
 
   /** Discovery misses a link whose ports stay up, as where a media converter is in between. */
   @Test
-  void shouldLeaveTrafficToOthersWhenALinkDiesWithAllPortsUpWhileAnotherReplicaTakesOver() {
+  void shouldDropItsTrafficWhenALinkDiesWithAllPortsUpWhileAnotherReplicaTakesOver() {
     installed("a", between(1, 1, 3, withMaxLatency(Constraints.NONE, Duration.ofMillis(2)), false));
     lead(OTHER);
     fabric.rest();
@@ -235,7 +236,15 @@ class IntentsTest {
     lead(fabric.network().cluster().local());
 
     awaitState("a", State.FAILED);
-    fabric.until("no rules into the dead link", () -> rules() == 0);
+    awaitOnlyDropRules();
+  }
+
+  private void awaitOnlyDropRules() {
+    fabric.until("one rule for each direction", () -> rules() == 2);
+    assertThat(Iterables.concat(fabric.rules(1), fabric.rules(3)))
+        .filteredOn(rule -> rule.owner().equals(Intent.OWNER))
+        .hasSize(2)
+        .allMatch(FlowRule::drops);
   }
 
   @Test

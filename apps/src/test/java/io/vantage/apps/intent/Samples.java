@@ -85,7 +85,7 @@ final class Samples {
 
   static Compilation compile(Intent intent, Topology topology, Reservations others) {
     return IntentCompiler.compile(
-        "test", intent, List.of(), topology, LinkMetrics.unmeasured(topology), others);
+        "test", intent, List.of(), topology, LinkMetrics.unmeasured(topology), others, Set.of());
   }
 
   static Compilation.Installable installed(Compilation compilation) {
