@@ -436,7 +436,7 @@ class PageTest {
         TIMEOUT,
         "document.getElementById('details').textContent.includes('Switch s6 Denver')"
             + " && /Ports.*\\d packets/s.test(document.getElementById('tables').textContent)");
-    awaitText("tables", "^(?!.*core).*Show \\d+ internal rules");
+    awaitText("tables", "^(?!.*core).*Show \\d+ auxiliary rules");
     browser.click("#tables [data-key=internal]");
     browser.await(
         "the owners of its rules",

@@ -179,7 +179,7 @@ class TablesTest {
   @Test
   void shouldShowInternalRulesOnlyOnRequest() {
     open("table=rules&switch=0000000000000002");
-    awaitText("listing-pages", "Show \\d+ internal rules");
+    awaitText("listing-pages", "Show \\d+ auxiliary rules");
     awaitText("listing-rows", "^(?!.*core)");
 
     browser.click("#listing [data-key=internal]");

@@ -2,18 +2,22 @@ package io.vantage.server.admin;
 
 import com.google.common.collect.Streams;
 import io.vantage.apps.facts.FactTypes;
+import io.vantage.apps.forwarding.protection.ProtectionStatus;
 import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionAlarm;
 import io.vantage.cluster.PartitionLog;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
+import io.vantage.model.Link;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.FactStore;
+import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
 import io.vantage.network.names.Names;
+import io.vantage.network.topology.Topology;
 import io.vantage.northbound.DesiredRules;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.AlarmApi.AlarmKind;
@@ -21,8 +25,11 @@ import io.vantage.server.api.network.AlarmApi.AlarmResponse;
 import io.vantage.server.apps.AppControl;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -45,7 +52,9 @@ public record Alarms(
     return Streams.concat(
             switchFilter.isEmpty() ? ofCluster().stream() : Stream.empty(),
             switches.stream().flatMap(this::ofSwitch),
-            ofPorts().filter(alarm -> switches.contains(alarm.dpid().orElseThrow())))
+            Streams.concat(ofPorts(), smallMtus())
+                .filter(alarm -> switches.contains(alarm.dpid().orElseThrow())),
+            failedLinks(switches, names))
         .map(alarm -> named(alarm, names))
         .toList();
   }
@@ -179,6 +188,59 @@ public record Alarms(
                 Optional.of(dpid),
                 AlarmKind.REFUSED,
                 "the switch has refused " + String.join(". It has refused ", refused)));
+  }
+
+  /**
+   * Returns one alarm for each link. One between two disconnected switches would say nothing new.
+   */
+  private Stream<AlarmResponse> failedLinks(List<DatapathId> switches, Names names) {
+    Topology topology = state.topology();
+    return topology.failedLinks().stream()
+        .filter(link -> link.startsAtSmallerPort() || topology.links().contains(link.reversed()))
+        .filter(link -> endsAtAny(link, switches) && endsAtAny(link, topology.connected()))
+        .map(
+            link ->
+                new AlarmResponse(
+                    Optional.of(link.from().dpid()),
+                    Optional.of(new PortNumber(link.from().port())),
+                    Optional.empty(),
+                    AlarmKind.LINK_DOWN,
+                    Optional.empty(),
+                    names.insertInto(
+                        "the link to %s is down%s. If it will not return, run 'vantage link forget %s'"
+                            .formatted(
+                                link.to(),
+                                topology.links().contains(link.reversed())
+                                    ? " in this direction"
+                                    : "",
+                                link.from()))));
+  }
+
+  private static boolean endsAtAny(Link link, Collection<DatapathId> switches) {
+    return switches.contains(link.from().dpid()) || switches.contains(link.to().dpid());
+  }
+
+  /** Returns one alarm for each switch, with the command for all its ports. */
+  private Stream<AlarmResponse> smallMtus() {
+    Map<DatapathId, List<String>> commands = new TreeMap<>();
+    Topology topology = state.topology();
+    ProtectionStatus.portsWithSmallMtu(state.view()).stream()
+        .flatMap(port -> Stream.ofNullable(topology.ports().get(port)))
+        .forEach(
+            port ->
+                commands
+                    .computeIfAbsent(port.dpid(), first -> new ArrayList<>())
+                    .add(
+                        "set interface %s mtu_request=%d"
+                            .formatted(port.name(), LinkMeasurement.MTU_FOR_TWO_TAGS)));
+    return commands.entrySet().stream()
+        .map(
+            each ->
+                alarm(
+                    Optional.of(each.getKey()),
+                    AlarmKind.SMALL_MTU,
+                    "full-size frames of a segment or VLAN would be lost on the detour around a failed link. Raise the MTU with 'sudo ovs-vsctl %s'"
+                        .formatted(String.join(" -- ", each.getValue()))));
   }
 
   private Stream<AlarmResponse> ofPorts() {

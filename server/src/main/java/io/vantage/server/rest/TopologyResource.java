@@ -9,6 +9,7 @@ import io.vantage.model.Host;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.network.GatewayMode;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.Network;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.names.Names;
@@ -23,6 +24,7 @@ import io.vantage.runtime.delivery.LinkLoads;
 import io.vantage.server.admin.HostFinder;
 import io.vantage.server.admin.ReplicatedState;
 import io.vantage.server.api.ApiException;
+import io.vantage.server.api.Commit;
 import io.vantage.server.api.HostName;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.TopologyApi;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Serves links, hosts, and the paths between them as the apps compute them. */
 record TopologyResource(
@@ -49,12 +52,32 @@ record TopologyResource(
           "[sS]?[0-9]+|0x[0-9a-fA-F]+|(of:)?[0-9a-fA-F]{16}|([0-9a-fA-F]{2}:){7}[0-9a-fA-F]{2}");
 
   @Override
-  public List<LinkResponse> listLinks(Optional<DatapathId> dpid, boolean fresh) {
+  public List<LinkResponse> listLinks(Optional<DatapathId> dpid, boolean fresh, boolean all) {
     LinkMetrics metrics = metrics(fresh);
-    return state.topology().links().stream()
+    Topology topology = state.topology();
+    return Stream.concat(
+            topology.links().stream(), topology.failedLinks().stream().filter(any -> all))
         .filter(link -> isAt(dpid, link.from()) || isAt(dpid, link.to()))
-        .map(link -> LinkResponse.of(link, metrics))
+        .sorted()
+        .map(link -> LinkResponse.of(link, topology.links().contains(link), metrics))
         .toList();
+  }
+
+  @Override
+  public Commit forgetLink(DatapathId dpid, PortNumber port) {
+    Link link =
+        ApiException.find(
+            "no failed link at port",
+            port.toString(),
+            state.topology().failedLinks().stream()
+                .flatMap(each -> Stream.of(each, each.reversed()))
+                .filter(each -> each.from().dpid().equals(dpid))
+                .distinct()
+                .toList(),
+            each -> new PortNumber(each.from().port()).toString());
+    Commit commit = state.commit(KnownLinks.forget(link, state.view()));
+    state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
+    return commit;
   }
 
   @Override
@@ -92,7 +115,7 @@ record TopologyResource(
         .capacityMbps()
         .ifPresent(value -> commands.add(set(LinkMetrics.Setting.CAPACITY_MBPS.key(link), value)));
     state.awaitApplied(state.commitAll(commands), Network.VIEW_TIMEOUT);
-    return LinkResponse.of(link, LinkMetrics.of(state.view()));
+    return LinkResponse.of(link, /* up= */ true, LinkMetrics.of(state.view()));
   }
 
   private LinkMetrics metrics(boolean fresh) {
@@ -150,7 +173,10 @@ record TopologyResource(
     return new TopologyResponse(
         topology.version(),
         switches.list(topology),
-        topology.links().stream().map(link -> LinkResponse.of(link, metrics)).toList(),
+        topology.links().stream()
+            .map(link -> LinkResponse.of(link, /* up= */ true, metrics))
+            .toList(),
+        List.copyOf(topology.failedLinks()),
         Lists.transform(List.copyOf(topology.hosts()), namedHosts()::apply));
   }
 

@@ -7,7 +7,7 @@ import { byId, count, element, facts, fill, internalRulesButton, millis, table }
 
 const PERIOD_MILLIS = 2000;
 const MAX_FLOWS = 200;
-/** More rules are read than shown, because most of them may be internal. */
+/** More rules are read than shown, because most of them may be auxiliary. */
 const MAX_FLOWS_READ = 2000;
 const MAX_BUSY_LINKS = 10;
 
@@ -154,19 +154,19 @@ export class Details {
     const instructionText = flow => [
       flow.meter === undefined ? [] : `meter:${flow.meter}`, flow.actions,
       flow.gotoTable === undefined ? [] : `goto_table:${flow.gotoTable}`].flat().join(", ");
-    const wanted = flows.flows.filter(flow => this.#showsInternal || !flow.internal);
+    const wanted = flows.flows.filter(flow => this.#showsInternal || !flow.auxiliary);
     const shown = wanted.slice(0, MAX_FLOWS);
     const total = wanted.length + flows.total - flows.flows.length;
     const more = total > shown.length ? `, first ${shown.length} of ${total}` : ` (${total})`;
     return [
       part("Ports", ports, ["port", "name", "state", "received", "sent", "lost"], row => row, ` (${ports.length})`),
-      part(this.#showsInternal ? "Flow rules" : "Flow rules of your own", shown, ["table, priority", "rule", "state"], flow => [
+      part("Flow rules", shown, ["table, priority", "rule", "state"], flow => [
         element("ul", {}, [this.#network.tableName(flow.table), flow.priority].map(text => element("li", {}, text))),
         lines(matchText(flow.match) + notShown(flow.unknownFields),
           `→ ${instructionText(flow) + notShown(flow.unknownActions) || "drop"}`),
         lines(state(flow), `${flow.packets ?? "–"} packets`,
           flow.foreign ? `foreign, cookie ${flow.cookie}` : flow.owner || "an app", ...(flow.purpose ? [flow.purpose] : []))], more),
-      internalRulesButton(flows.flows.filter(flow => flow.internal).length, this.#showsInternal, () => {
+      internalRulesButton(flows.flows.filter(flow => flow.auxiliary).length, this.#showsInternal, () => {
         this.#showsInternal = !this.#showsInternal;
         this.#render();
       }),

@@ -90,7 +90,7 @@ export function fill(container, data, build) {
 /** Returns the button that shows or hides the controller's own rules, or nothing if there are none. */
 export function internalRulesButton(number, areShown, onclick) {
   return number === 0 ? [] : element("button", { type: "button", class: "plain", "data-key": "internal", onclick },
-    `${areShown ? "Hide" : "Show"} ${count(number, "internal rule")}`);
+    `${areShown ? "Hide" : "Show"} ${count(number, "auxiliary rule")}`);
 }
 
 export function millis(value) {

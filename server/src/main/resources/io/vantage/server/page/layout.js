@@ -37,7 +37,7 @@ export class Layout {
   }
 
   #graphPositions(ids, network) {
-    const links = network.links.map(link => [link.a.dpid, link.b.dpid]);
+    const links = [...network.links, ...network.lostLinks].map(link => [link.a.dpid, link.b.dpid]);
     const names = links.map(ends => ends.join("-"));
     const before = new Set(this.#stored.links);
     const isNew = ids.some(id => !(id in this.#stored.at)) || names.some(name => !before.has(name));

@@ -3,11 +3,11 @@
 import { requestEmulator, ApiError, follow, read, readText } from "./api.js";
 import { Counters } from "./counters.js";
 import { readLocations } from "./locations.js";
-import { changes, lostLinks, point } from "./topology-changes.js";
+import { changes, point } from "./topology-changes.js";
 
 const STRUCTURE = ["switch-changed", "port-changed", "link-changed", "host-changed", "switch-assigned", "move-changed", "move-ended"];
 const EVENTS = [...STRUCTURE, "leadership-changed", "configuration-changed"];
-/** The topology is also read periodically, because some changes cause no event, such as the host names from Mininet. */
+/** The topology is also read periodically, because some changes cause no event, such as host names and forgotten links. */
 const STRUCTURE_MILLIS = 10000;
 const LOST_AFTER_FAILURES = 2;
 /** The status of a replica that has not reported yet. Null means that its reachability is unknown. */
@@ -39,7 +39,7 @@ export class Network extends EventTarget {
   partitions = [];
   switches = new Map();
   links = [];
-  /** Links that have gone down while the page was open. */
+  /** Links that have failed in both directions. */
   lostLinks = [];
   ports = new Map();
   /** The links and ports that went down or came back with the last "structure" event. */
@@ -169,14 +169,14 @@ export class Network extends EventTarget {
     const texts = await Promise.all(["topology", "ports", "configuration", "names"].map(path => readText(path)));
     if (number < this.#structureShown) return; // a later read has superseded this one
     this.#structureShown = number;
-    const text = [...texts, this.wan?.topology, lostLinks(this.lostLinks, this).length].join();
+    const text = [...texts, this.wan?.topology].join();
     if (text !== this.#structureText) {
       this.#structureText = text;
       this.#takeStructure(...texts.map(each => JSON.parse(each)));
     }
   }
 
-  #takeStructure({ switches, links, hosts }, { ports }, { configuration }, { names }) {
+  #takeStructure({ switches, links, failedLinks, hosts }, { ports }, { configuration }, { names }) {
     const before = { links: this.links, lostLinks: this.lostLinks, ports: this.ports, switches: this.switches };
     this.locations = readLocations(configuration, this.wan);
     this.#names = new Map(names.map(({ kind, id, name }) => [`${kind} ${id}`, name]));
@@ -186,9 +186,10 @@ export class Network extends EventTarget {
       return [sw.id, { ...sw, name, site, title: site && site !== name ? `${name} ${site}` : name }];
     }));
     // A lagging replica may know a link before the switch at its other end.
-    this.links = merged(links.filter(({ from, to }) => this.switches.has(from.dpid) && this.switches.has(to.dpid)));
+    const isDrawable = ({ from, to }) => this.switches.has(from.dpid) && this.switches.has(to.dpid);
+    this.links = merged(links.filter(isDrawable));
     this.hosts = hosts;
-    this.lostLinks = lostLinks([...before.links, ...before.lostLinks], this);
+    this.lostLinks = merged(failedLinks.filter(isDrawable)).filter(link => link.directions === 2).map(link => ({ ...link, directions: 0 }));
     this.changes = changes(before, this);
     this.#dispatch("structure");
   }

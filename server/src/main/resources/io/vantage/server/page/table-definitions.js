@@ -88,8 +88,9 @@ export function defineTables(network) {
         `${network.locationName(port)} is ${port.up ? "disabled" : "enabled"}`, "PUT", `switches/${port.dpid}/ports/${port.port}/state`, { enabled: !port.up }))],
     },
     links: {
-      load: async () => (await list("links")).map(link => ({ ...link, dpid: link.from.dpid })),
-      columns: [["from", link => network.locationName(link.from)], ["to", link => network.locationName(link.to)], ["latency", link => link.latencyMillis, millis],
+      load: async () => (await list("links", "?all=true")).map(link => ({ ...link, dpid: link.from.dpid })),
+      columns: [["from", link => network.locationName(link.from)], ["to", link => network.locationName(link.to)],
+        ["state", link => (link.up ? "up" : "down")], ["latency", link => link.latencyMillis, millis],
         ["load", link => network.counters.between(link.from, link.to), rate => bits(rate)], ["capacity", link => link.capacityMbps, mbps => bits(1e6 * mbps)],
         ["weight", link => link.weight]],
     },
@@ -113,7 +114,7 @@ export function defineTables(network) {
       load: () => list("groups"),
       columns: [switchColumn, ["group", group => group.id, String], ["type", group => group.type],
         ["buckets", group => [...new Set(group.buckets.map(bucket => `[${bucket.actions}]`))].join(" "), code],
-        ["owner", group => group.owner], stateColumn(entryState, entryClass), ["packets", group => group.packets]],
+        ["owner", group => group.owner], ["purpose", group => group.purpose ?? ""], stateColumn(entryState, entryClass), ["packets", group => group.packets]],
     },
     meters: {
       load: () => list("meters"),

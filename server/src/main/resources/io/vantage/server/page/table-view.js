@@ -102,8 +102,8 @@ export class TableView {
   #render() {
     const matches = this.#selected();
     const showsInternal = this.#address.has("internal");
-    const internal = matches.filter(row => row.item.internal).length;
-    const rows = matches.filter(row => showsInternal || !row.item.internal);
+    const internal = matches.filter(row => row.item.auxiliary).length;
+    const rows = matches.filter(row => showsInternal || !row.item.auxiliary);
     this.#page = Math.max(0, Math.min(this.#page, Math.ceil(rows.length / PAGE_ROWS) - 1));
     const first = this.#page * PAGE_ROWS;
     const page = rows.slice(first, first + PAGE_ROWS);

@@ -1,27 +1,9 @@
 // Tracks links and ports that go down or come back while the web UI is open.
 
-/** A link that has not come back after this time is considered removed. */
-const REMEMBERED_MILLIS = 10 * 60 * 1000;
 const MAX_NAMED = 3;
 
 export function point({ dpid, port }) {
   return `${dpid}/${port}`;
-}
-
-/**
- * Returns the links that have gone down, because the API lists only working links. A link is forgotten once
- * one of its ports is part of something else or no longer exists, or neither of its switches is connected.
- *
- * @param before the links, working or lost, before the network was read again
- */
-export function lostLinks(before, network) {
-  const now = performance.now();
-  const used = new Set([...network.links.flatMap(({ a, b }) => [a, b]), ...network.hosts.map(host => host.location)].map(point));
-  return before
-    .filter(({ a, b }) => [a, b].every(end => !used.has(point(end)) && network.switches.has(end.dpid) && network.portAt(end)))
-    .filter(({ a, b }) => [a, b].some(end => network.switches.get(end.dpid).connected))
-    .map(link => ({ lostMillis: now, ...link, directions: 0 }))
-    .filter(link => now - link.lostMillis < REMEMBERED_MILLIS);
 }
 
 /** Returns a message, as {text, isDown}, for each link and port that has changed its state. */

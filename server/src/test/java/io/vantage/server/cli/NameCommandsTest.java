@@ -140,9 +140,7 @@ class NameCommandsTest {
                     .purpose(Purpose.internal("a path"))
                     .build())));
 
-    assertThat(run("flow list").out())
-        .contains("1 of Vantage's own rules")
-        .doesNotContain("forwarding");
+    assertThat(run("flow list").out()).contains("not shown: 1.").doesNotContain("forwarding");
     assertThat(run("flow list --all").out())
         .contains("forwarding", "a path")
         .doesNotContain("own rules");

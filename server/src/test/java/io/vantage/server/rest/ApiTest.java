@@ -9,12 +9,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.vantage.cluster.PartitionId;
 import io.vantage.cluster.ReplicaId;
+import io.vantage.model.Link;
 import io.vantage.model.counters.FlowCounters;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.rule.Match;
 import io.vantage.model.text.MatchText;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.NetworkCommand;
 import io.vantage.network.TestNetwork;
 import io.vantage.server.api.Json;
@@ -67,6 +69,28 @@ class ApiTest {
     assertThat(host.path("mac").asText()).isEqualTo("00:00:00:00:00:0a");
     assertThat(host.path("location").path("port").asInt()).isEqualTo(1);
     assertThat(api.get("/api/v1/topology").path("switches")).hasSize(2);
+  }
+
+  @Test
+  void shouldShowAFailedLinkUntilItIsForgotten() {
+    Link link = api.network.view().topology().links().first();
+    KnownLinks records = new KnownLinks(api.network);
+    await().until(() -> !records.update());
+    Stream.of(link, link.reversed())
+        .forEach(each -> api.network.submit(new NetworkCommand.RemoveLink(each)).join());
+
+    assertThat(api.get("/api/v1/links").path("links")).isEmpty();
+    assertThat(api.get("/api/v1/links?all=true").findValuesAsText("up"))
+        .containsExactly("false", "false");
+    assertThat(api.get("/api/v1/topology").path("failedLinks")).hasSize(2);
+    assertThat(api.get("/api/v1/alarms").findValuesAsText("kind")).containsOnlyOnce("link-down");
+
+    String path = "/api/v1/switches/2/links/" + link.to().port();
+    assertThat(api.send("DELETE", path, "").status()).isEqualTo(200);
+
+    assertThat(api.get("/api/v1/links?all=true").path("links")).isEmpty();
+    assertThat(api.get("/api/v1/alarms").findValuesAsText("kind")).doesNotContain("link-down");
+    assertThat(api.send("DELETE", path, "").status()).isEqualTo(404);
   }
 
   @Test

@@ -47,10 +47,16 @@ class OpenApiTest {
   private static final SchemaRegistry REGISTRY =
       SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
 
-  /** Operations that a single replica without Open vSwitch refuses. */
+  /** Operations that a single replica refuses without Open vSwitch or a failed link. */
   private static final Set<String> REFUSED_ALONE =
       Set.of(
-          "drainReplica", "changeMembers", "addPartition", "listQueues", "putQueue", "removeQueue");
+          "drainReplica",
+          "changeMembers",
+          "addPartition",
+          "listQueues",
+          "putQueue",
+          "removeQueue",
+          "forgetLink");
 
   /** Requests in order; later ones depend on the effects of earlier ones. */
   private static final List<Example> EXAMPLES =
@@ -110,6 +116,7 @@ class OpenApiTest {
       listLinksOfSwitch    | 200 | GET    /api/v1/switches/1/links
       changeLink           | 404 | POST   /api/v1/switches/1/links/77 | {"weight":5}
       changeLink           | 200 | POST   /api/v1/switches/1/links/2 | {"weight":5}
+      forgetLink           | 404 | DELETE /api/v1/switches/1/links/2
       listPaths            | 200 | GET    /api/v1/paths/alternatives?from=1&to=2&metric=latency
       listRoutes           | 200 | GET    /api/v1/routes
       changeRoutes         | 400 | POST   /api/v1/routes | {"add":[{"prefix":"10.8.0.0/16","via":"10.0.3.1"}]}

@@ -13,6 +13,8 @@ import java.util.Optional;
 public interface AlarmApi {
   /** The kinds of alarms. */
   enum AlarmKind {
+    LINK_DOWN,
+    SMALL_MTU,
     DAMPED,
     LOOP,
     ADDRESS_CONFLICT,

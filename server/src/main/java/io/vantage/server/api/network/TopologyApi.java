@@ -9,6 +9,7 @@ import io.vantage.model.MacAddress;
 import io.vantage.path.Constraints;
 import io.vantage.path.LinkMetrics;
 import io.vantage.path.Metric;
+import io.vantage.server.api.Commit;
 import io.vantage.server.api.PortNumber;
 import io.vantage.server.api.network.SwitchApi.SwitchResponse;
 import io.vantage.server.api.schema.Body;
@@ -52,6 +53,7 @@ public interface TopologyApi {
   record LinkResponse(
       ConnectPoint from,
       ConnectPoint to,
+      @Description("False if the link has failed in this direction.") boolean up,
       @Description("One-way latency in milliseconds. It is missing until it is measured.")
           Optional<Double> latencyMillis,
       @Description("Capacity in Mbit/s, as set by a user or reported by the ports.")
@@ -60,13 +62,14 @@ public interface TopologyApi {
               "Traffic in Mbit/s. Without 'fresh', it is accurate to 1 Mbit/s or a quarter, and up to 12 s old.")
           double loadMbps,
       @Description("Cost of the link for the metric 'weight'.") int weight) {
-    public static LinkResponse of(Link link, LinkMetrics metrics) {
+    public static LinkResponse of(Link link, boolean up, LinkMetrics metrics) {
       return new LinkResponse(
           link.from(),
           link.to(),
-          metrics.latency(link).map(latency -> latency.toNanos() / 1e6),
+          up,
+          metrics.latency(link).filter(any -> up).map(latency -> latency.toNanos() / 1e6),
           metrics.capacityKbps(link).map(kbps -> kbps / 1e3),
-          metrics.loadKbps(link) / 1e3,
+          up ? metrics.loadKbps(link) / 1e3 : 0,
           (int) metrics.weight(link));
     }
 
@@ -100,7 +103,9 @@ public interface TopologyApi {
   record TopologyResponse(
       @Description("Version number, which grows with every change.") long version,
       @Description("Switches, sorted by ID.") List<SwitchResponse> switches,
-      @Description("Links, one per direction, sorted by source.") List<LinkResponse> links,
+      @Description("Working links, one per direction, sorted by source.") List<LinkResponse> links,
+      @Description("Links that have failed, and have not returned or been forgotten.")
+          List<Link> failedLinks,
       @Description("Hosts, sorted by MAC address.") List<HostResponse> hosts) {}
 
   @Description("An endpoint of a path. It has a port only if it is a host.")
@@ -123,7 +128,8 @@ public interface TopologyApi {
       @Description(
               "Measures the exact loads of the last second. After a pause of 30 s, that takes a quarter of a second.")
           @Default("false")
-          boolean fresh);
+          boolean fresh,
+      @Description("Also lists the links that have failed.") @Default("false") boolean all);
 
   @Route(value = "GET links/protection", large = true)
   @Description("Lists which links have a detour, and why the others do not")
@@ -132,6 +138,12 @@ public interface TopologyApi {
   @Route("POST switches/{dpid}/links/{port}")
   @Description("Sets the weight or the capacity of the link at a port")
   LinkResponse changeLink(DatapathId dpid, PortNumber port, @Body LinkRequest settings);
+
+  @Route(
+      value = "DELETE switches/{dpid}/links/{port}",
+      notes = "Its ports then count as the ports of hosts, and get broadcasts again.")
+  @Description("Forgets the failed link at a port")
+  Commit forgetLink(DatapathId dpid, PortNumber port);
 
   @Route(value = "GET hosts", ofSwitch = "switches/{dpid}/hosts")
   @Description("Lists the hosts of all switches or one")

@@ -8,7 +8,10 @@ import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
 import io.vantage.model.InvalidFieldException;
+import io.vantage.model.PortNumbers;
 import io.vantage.model.counters.FlowCounters;
+import io.vantage.model.layout.TableLayout;
+import io.vantage.model.rule.Action;
 import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowKey;
 import io.vantage.model.rule.FlowRule;
@@ -182,6 +185,9 @@ public interface FlowApi {
       @Description(
               "Whether the rule is part of the controller's own pipeline, rather than one that a user has asked for.")
           boolean internal,
+      @Description(
+              "Whether the rule is internal, and only serves those that carry the traffic. Tables hide it by default.")
+          boolean auxiliary,
       @Description("Matched packets, as last read by the switch's master.") Optional<Long> packets,
       @Description("Matched bytes, as last read by the switch's master.") Optional<Long> bytes,
       @Description("How long the rule had been on the switch when its counters were read.")
@@ -197,17 +203,28 @@ public interface FlowApi {
       @Description("Instructions and actions of a foreign rule that Vantage does not support.")
           Optional<List<String>> unknownActions) {
 
+    /** The rules of detours do not count, because they are many, and only stand by. */
+    private static boolean carriesTraffic(FlowRule rule) {
+      return rule.purpose().kind() == Purpose.Kind.INTERNAL
+          && !rule.actions().isEmpty()
+          && !rule.actions().contains(new Action.Output(PortNumbers.CONTROLLER))
+          && rule.priority() < TableLayout.DETOUR_PRIORITY;
+    }
+
     /** Returns the response for a rule of the replicated state. */
     public static FlowResponse of(
         FlowEntry entry, String reason, Optional<FlowCounters> counters, Optional<Instant> readAt) {
+      // The user must see every rule that its switch has refused, or that blocks it.
+      boolean isInternal =
+          entry.state() != FlowState.FAILED
+              && !Policy.blocks(entry.rule())
+              && entry.rule().purpose().kind() != Purpose.Kind.REQUESTED;
       return new FlowResponse(
           FlowRequest.of(entry.rule(), Cookies.replicated(entry.rule().cookie())),
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
-          // The user must see every rule that its switch has refused, or that blocks it.
-          entry.state() != FlowState.FAILED
-              && !Policy.blocks(entry.rule())
-              && entry.rule().purpose().kind() != Purpose.Kind.REQUESTED,
+          isInternal,
+          isInternal && !carriesTraffic(entry.rule()),
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
           counters.map(it -> it.durationMillis() / 1000.0),
@@ -227,6 +244,7 @@ public interface FlowApi {
           (found.isFullyDecoded() ? "" : "# incomplete: ")
               + RuleText.text(rule.withCookie(Cookies.withoutTag(rule.cookie()))),
           /* internal= */ false,
+          /* auxiliary= */ false,
           Optional.of(found.packets()),
           Optional.of(found.bytes()),
           Optional.of(found.durationMillis() / 1000.0),

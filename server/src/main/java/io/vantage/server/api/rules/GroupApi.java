@@ -1,6 +1,10 @@
 package io.vantage.server.api.rules;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.apps.balancer.Balancer;
+import io.vantage.apps.forwarding.Forwarding;
+import io.vantage.apps.intent.Intent;
+import io.vantage.apps.segments.Segments;
 import io.vantage.model.DatapathId;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.counters.EntryCounters;
@@ -9,6 +13,8 @@ import io.vantage.model.rule.Action;
 import io.vantage.model.rule.Group;
 import io.vantage.model.rule.GroupEntry;
 import io.vantage.model.rule.ReservedMetadata;
+import io.vantage.network.Egress;
+import io.vantage.network.ProtectedPorts;
 import io.vantage.server.api.Commit;
 import io.vantage.server.api.CommitResponse;
 import io.vantage.server.api.ETag;
@@ -95,6 +101,8 @@ public interface GroupApi {
       @Description("Group ID.") long id,
       @JsonUnwrapped GroupRequest group,
       @JsonUnwrapped EntryStatus status,
+      @Description("What the group is for, if a built-in app has added it.")
+          Optional<String> purpose,
       @Description("Packets that have entered the group.") Optional<Long> packets,
       @Description("Bytes that have entered the group.") Optional<Long> bytes,
       @Description("Packets that each bucket has taken.") Optional<List<Long>> bucketPackets,
@@ -113,11 +121,32 @@ public interface GroupApi {
           Integer.toUnsignedLong(entry.group().id()),
           GroupRequest.of(entry.group()),
           EntryStatus.of(entry),
+          purposeOf(entry.group()),
           CounterApi.ifSupported(counters.total().packets()),
           CounterApi.ifSupported(counters.total().bytes()),
           perBucket(counters, Count::packets),
           perBucket(counters, Count::bytes),
           readAt);
+    }
+
+    /** The built-in apps number their groups by what they are for. */
+    private static Optional<String> purposeOf(Group group) {
+      return switch (group.owner()) {
+        case Forwarding.NAME ->
+            ProtectedPorts.portOf(group.id())
+                .map(port -> "port " + port + ", or its detour if the link is down")
+                .or(() -> Optional.of("reads a frame again at the end of a detour"));
+        case Segments.NAME ->
+            Egress.portOf(new Action.ToGroup(group.id()))
+                .map(
+                    port ->
+                        "port "
+                            + PortNumbers.text(port)
+                            + ", if the frame's segment may leave there");
+        case Intent.OWNER -> Optional.of("the path of an intent, or its backup");
+        case Balancer.NAME -> Optional.of("chooses a server of a service");
+        default -> Optional.empty();
+      };
     }
 
     private static Optional<List<Long>> perBucket(

@@ -57,7 +57,7 @@ public final class FlowCommands {
   @Command(
       description = {
         "Lists the flow rules of all switches or one.",
-        "The table leaves out Vantage's own rules, unless you give --all, --owner or --state.",
+        "The table shows your rules and those that carry traffic. It leaves out the auxiliary ones, unless you give --all, --owner or --state.",
         "STATE shows whether the switch has confirmed a rule. The counters are read from the switches now."
       },
       footer = "  vantage flow list s1 --owner cli")
@@ -77,7 +77,7 @@ public final class FlowCommands {
       @Option(
               names = "--all",
               description =
-                  "Also lists Vantage's own rules, and rules that are only on the switches: those of other controllers,"
+                  "Also lists the auxiliary rules, and rules that are only on the switches: those of other controllers,"
                       + " and ephemeral rules, which apps install without storing them in the cluster."
                       + " Shows at most about 10,000 per switch.")
           boolean all,
@@ -108,7 +108,7 @@ public final class FlowCommands {
 
   private static void printTable(ApiOptions api, List<FlowResponse> flows, boolean showsInternal) {
     List<FlowResponse> shown =
-        flows.stream().filter(flow -> showsInternal || !flow.internal()).toList();
+        flows.stream().filter(flow -> showsInternal || !flow.auxiliary()).toList();
     Columns<FlowResponse> columns =
         new Columns<FlowResponse>()
             .add("SWITCH", FlowResponse::dpid)
@@ -126,7 +126,7 @@ public final class FlowCommands {
     if (shown.size() < flows.size()) {
       api.out()
           .printf(
-              "%d of Vantage's own rules are not shown. --all lists them.%n",
+              "Auxiliary rules that are not shown: %d. --all lists them.%n",
               flows.size() - shown.size());
     }
   }

@@ -25,16 +25,19 @@ public final class LinkCommands {
   @Command(
       description = {
         "Lists the links between switches, one line per direction.",
-        "The latency is measured about ten seconds after a link is found."
+        "A failed link is listed as down until it returns or is forgotten. The latency is measured about ten seconds after a link is found."
       },
       footer = "  vantage link list")
   static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "links",
-        () -> api.of(TopologyApi.class).listLinks(switchFilter.dpid(api), /* fresh= */ true),
+        () ->
+            api.of(TopologyApi.class)
+                .listLinks(switchFilter.dpid(api), /* fresh= */ true, /* all= */ true),
         new Columns<LinkResponse>()
             .add("FROM", LinkResponse::from)
             .add("TO", LinkResponse::to)
+            .add("STATE", link -> link.up() ? "up" : "down")
             .add("LATENCY MS", link -> Columns.decimal(link.latencyMillis(), 1))
             .add("LOAD MBIT/S", link -> Math.round(link.loadMbps()))
             .add("CAPACITY MBIT/S", link -> Columns.decimal(link.capacityMbps(), 0))
@@ -74,6 +77,24 @@ public final class LinkCommands {
                 new PortNumber(port.port()),
                 new TopologyApi.LinkRequest(weight, capacity));
     api.print(link, "link %s - %s changed".formatted(link.from(), link.to()));
+  }
+
+  @Command(
+      description = {
+        "Forgets a failed link that will not return.",
+        "That ends its alarm, and its ports count as the ports of hosts again."
+      },
+      footer = "  vantage link forget s1-eth2")
+  static void forget(
+      @Mixin ApiOptions api,
+      @Parameters(
+              paramLabel = "PORT",
+              description = "Either end of the link, for example s1-eth2 or s1/2.")
+          String end) {
+    ConnectPoint port = api.parse("PORT", () -> api.names().port(end));
+    api.printCommit(
+        api.of(TopologyApi.class).forgetLink(port.dpid(), new PortNumber(port.port())),
+        "link at " + port + " forgotten");
   }
 
   @Command(
