@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import java.util.Optional;
 import com.google.common.collect.Comparators;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.Host;
@@ -62,13 +63,14 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
         DELAY_PER_NODE.multipliedBy(topology.hosts().size() + topology.switches().size()));
   }
 
-  /** A host that has rules may lose packets until they are updated. */
+  /** A host whose rules lead elsewhere loses packets until they are updated. */
   private static boolean isUrgent(
       NetworkEvent.HostChanged changed, Topology topology, OwnRules stored) {
     Host host = changed.host();
     SwitchInfo sw = topology.switches().get(host.location().dpid());
+    boolean isInPlace = topology.entryOf(host).map(Host::location).equals(Optional.of(host.location()));
     return changed.change() == NetworkEvent.Change.REMOVED
         || !changed.before().equals(host.location())
-        || (sw != null && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());
+        || (!isInPlace && sw != null && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());
   }
 }

@@ -5,7 +5,6 @@ import static io.vantage.apps.forwarding.ForwardingLayout.FROM_BLOCKED_LAN;
 import static io.vantage.apps.forwarding.ForwardingLayout.FROM_LINK;
 import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_SOURCE;
-import static io.vantage.apps.forwarding.ForwardingLayout.PROBES;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_SOURCE;
 
@@ -53,10 +52,6 @@ record SourceRules(SwitchInfo sw) {
   List<FlowRule> common(Plan plan, Set<VirtualAddress> ofApps) {
     SpanningTree tree = plan.graph.tree;
     List<FlowRule> rules = new ArrayList<>();
-    // A probe for a host must not travel on if its port turns out to have a link.
-    rules.add(
-        rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER)), "stray probes for hosts")
-            .build());
     boolean mayHaveSilentHost = false;
     for (Port port : plan.topology.portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();
