@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import itertools
 import os
 import subprocess
@@ -15,8 +16,10 @@ from harness import await_discovery, await_paths, eventually, vantage
 import cluster
 from emulation import Emulation
 from frames import BROADCAST, Frames
+from mininet.net import Mininet
+from mininet.node import OVSSwitch, RemoteController
 from mininet.topo import Topo
-from network import links_between
+from network import VantageSwitch, default_datapath, links_between
 
 SEEDS = [int(seed) for seed in os.environ.get("VANTAGE_SEEDS", "1,2,3,4").split(",")]
 NEVER_DROPPED = 9
@@ -42,6 +45,22 @@ def network(topo: Topo, replicas: int) -> Iterator[Any]:
         yield emulation.net
     finally:
         emulation.close()
+
+
+@contextlib.contextmanager
+def plain_network(topo: Topo) -> Iterator[Any]:
+    """Does the same with one replica and Mininet's own classes, whose ports send IPv6 and have the MTU 1500."""
+    VantageSwitch.setup()
+    switch = functools.partial(OVSSwitch, datapath=default_datapath())
+    net = Mininet(topo, switch=switch, controller=RemoteController("c0", ip=API, port=6653), autoSetMacs=True)
+    try:
+        net.start()
+        for host in net.hosts:  # The userspace datapath fills in no checksums.
+            host.cmd(f"ethtool -K {host.intf()} tx off")
+        await_discovery([API], len(net.switches), links_between(net.switches))
+        yield net
+    finally:
+        net.stop()
 
 
 def await_broadcasts(net: Any, frames: Frames, parts: list[set[str]]) -> None:

@@ -1,6 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import java.util.Optional;
 import com.google.common.collect.Comparators;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.Host;
@@ -15,6 +14,7 @@ import io.vantage.northbound.OwnRules;
 import io.vantage.northbound.Recomputation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -68,9 +68,12 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
       NetworkEvent.HostChanged changed, Topology topology, OwnRules stored) {
     Host host = changed.host();
     SwitchInfo sw = topology.switches().get(host.location().dpid());
-    boolean isInPlace = topology.entryOf(host).map(Host::location).equals(Optional.of(host.location()));
+    boolean isInPlace =
+        topology.entryOf(host).map(Host::location).equals(Optional.of(host.location()));
     return changed.change() == NetworkEvent.Change.REMOVED
         || !changed.before().equals(host.location())
-        || (!isInPlace && sw != null && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());
+        || (!isInPlace
+            && sw != null
+            && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());
   }
 }

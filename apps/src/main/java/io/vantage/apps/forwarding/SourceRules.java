@@ -17,7 +17,6 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
-import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
