@@ -1,19 +1,23 @@
 package io.vantage.network;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Sets;
 import io.vantage.concurrent.Async;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Link;
+import io.vantage.model.MacAddress;
 import io.vantage.model.Port;
 import io.vantage.network.NetworkCommand.PutState;
 import io.vantage.network.NetworkCommand.RemoveState;
 import io.vantage.network.topology.Topology;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,8 +25,9 @@ import java.util.concurrent.CompletableFuture;
  * {@link Topology#failedLinks}.
  *
  * <p>A link is recorded while it works, because its ports must not look like the ports of hosts at
- * any moment after its failure. It is forgotten when one of its ports is deleted, replaced or
- * linked to another port. A user, or a host at one of its ports, can also {@link #forget} it.
+ * any moment after its failure. It is forgotten when both its ports are deleted, or when one is
+ * replaced or linked to another port. A user, or a host at one of its ports, can also {@link
+ * #forget} it.
  *
  * <p>The leader of the system partition maintains the records. An instance must be used by one
  * thread only.
@@ -34,66 +39,98 @@ public final class KnownLinks {
   private static final int MAX_IN_FLIGHT = 100;
 
   private final Network network;
+  private final Clock clock;
   private CompletableFuture<?> commits = CompletableFuture.completedFuture(true);
-  private Optional<Topology> recorded = Optional.empty();
+  private long recordedVersion = -1;
 
-  public KnownLinks(Network network) {
+  /**
+   * The value of a record. The MAC address of a port changes if the port is replaced.
+   *
+   * @param failedMillis the wall-clock time of the failure, or 0 while the link works
+   */
+  private record Details(MacAddress from, MacAddress to, long failedMillis) {
+    static Details parse(String text) {
+      String[] words = text.split(" ", 3);
+      return new Details(
+          MacAddress.parse(words[0]), MacAddress.parse(words[1]), Long.parseLong(words[2]));
+    }
+
+    String text() {
+      return from + " " + to + " " + failedMillis;
+    }
+  }
+
+  public KnownLinks(Network network, Clock clock) {
+    this.clock = clock;
     this.network = network;
   }
 
   /** Brings the records closer to the topology, and returns whether it must be called again. */
   public boolean update() {
     Topology topology = network.view().topology();
-    if (recorded
-        .filter(last -> last.links() == topology.links() && last.ports() == topology.ports())
-        .isPresent()) {
+    if (topology.version() == recordedVersion) {
       return false;
     }
     if (commits.isDone()) {
       List<NetworkCommand> changes = changes(topology);
       commits = Async.allOf(changes.stream().limit(MAX_IN_FLIGHT).map(network::submit).toList());
-      recorded = Optional.of(topology).filter(any -> changes.isEmpty());
+      recordedVersion = changes.isEmpty() ? topology.version() : -1;
     }
-    return true;
+    return topology.version() != recordedVersion;
   }
 
   private List<NetworkCommand> changes(Topology topology) {
     NetworkView view = network.view();
     List<NetworkCommand> changes = new ArrayList<>();
-    Set<Link> valid = new HashSet<>();
+    Set<Link> missing = new TreeSet<>(Sets.filter(topology.links(), Link::startsAtSmallerPort));
     for (StateEntry entry : view.states(StateKey.CORE, COLLECTION).values()) {
       Link link = linkOf(entry.key());
-      if (addressesOf(link, topology).equals(Optional.of(entry.value()))
-          && !isRewired(link, topology)
-          && !isRewired(link.reversed(), topology)) {
-        valid.add(link);
-      } else {
+      Details details = Details.parse(entry.value());
+      missing.remove(link);
+      if (!(topology.ports().containsKey(link.from()) || topology.ports().containsKey(link.to()))
+          || !mayStillStart(link, details.from, topology)
+          || !mayStillStart(link.reversed(), details.to, topology)) {
         changes.add(forget(link, view));
+      } else if (works(link, topology) != (details.failedMillis == 0)) {
+        long failedMillis = works(link, topology) ? 0 : clock.millis();
+        changes.add(
+            put(link, new Details(details.from, details.to, failedMillis), entry.version()));
       }
     }
-    for (Link link : topology.links()) {
-      if (link.startsAtSmallerPort()
-          && topology.links().contains(link.reversed())
-          && !valid.contains(link)) {
-        StateKey key = keyOf(link);
-        addressesOf(link, topology)
-            .map(value -> new PutState(view.partitionOf(key), key, value, PutState.ANY_VERSION))
-            .ifPresent(changes::add);
+    for (Link link : missing) {
+      Port from = topology.ports().get(link.from());
+      Port to = topology.ports().get(link.to());
+      if (works(link, topology) && from != null && to != null) {
+        changes.add(put(link, new Details(from.mac(), to.mac(), 0), PutState.ABSENT));
       }
     }
     return changes;
   }
 
-  /** Returns the MAC addresses of a link's ports, which change if a port is replaced. */
-  private static Optional<String> addressesOf(Link link, Topology topology) {
-    Port from = topology.ports().get(link.from());
-    Port to = topology.ports().get(link.to());
-    return from == null || to == null ? Optional.empty() : Optional.of(from.mac() + " " + to.mac());
+  private static boolean works(Link link, Topology topology) {
+    return topology.links().contains(link) && topology.links().contains(link.reversed());
   }
 
-  private static boolean isRewired(Link link, Topology topology) {
-    return topology.hasLink(link.from())
-        && !topology.portAndNeighbours(link.from()).contains(link.to());
+  private NetworkCommand put(Link link, Details details, long expectedVersion) {
+    StateKey key = keyOf(link);
+    return new PutState(network.view().partitionOf(key), key, details.text(), expectedVersion);
+  }
+
+  /** A deleted port may be added again, with its cable still plugged in. */
+  private static boolean mayStillStart(Link link, MacAddress portAddress, Topology topology) {
+    Port port = topology.ports().get(link.from());
+    return topology.switches().containsKey(link.from().dpid())
+        && (port == null || port.mac().equals(portAddress))
+        && (!topology.hasLink(link.from())
+            || topology.portAndNeighbours(link.from()).contains(link.to()));
+  }
+
+  /** Returns when a link has failed. That is recorded a moment after the failure. */
+  public static Optional<Instant> failedAt(Link link, NetworkView view) {
+    return view.state(keyOf(link))
+        .map(entry -> Details.parse(entry.value()).failedMillis)
+        .filter(millis -> millis != 0)
+        .map(Instant::ofEpochMilli);
   }
 
   /** Returns the command that forgets both directions of a link. */

@@ -145,7 +145,7 @@ public final class Dispatcher implements SouthboundListener, AutoCloseable {
             paths,
             discovery,
             new FloodTree(view::topology, sharedPorts::all, this::areAllPartitionsLed, nanoTime));
-    this.knownLinks = new KnownLinks(network);
+    this.knownLinks = new KnownLinks(network, time.clock());
     this.reusedPorts = new ReusedPorts(network, edges, nanoTime);
     this.loops = new LoopAlarms(network, edges, time.clock());
     this.switches = new MasteredSwitches(new Masters(cluster, view));

@@ -34,6 +34,8 @@ import io.vantage.cluster.ClusterMessaging;
 import io.vantage.cluster.Rpc;
 import io.vantage.cluster.codec.RecordCodec;
 import io.vantage.cluster.codec.WireFormat;
+import io.vantage.network.NetworkView;
+import io.vantage.northbound.AppContext;
 import io.vantage.openflow.capture.CapturedMessage;
 import io.vantage.openflow.capture.Captures;
 import io.vantage.openflow.gateway.GatewaySwitch;
@@ -76,6 +78,15 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule SHOULD_HAVE_NO_CYCLES_OF_TOP_LEVEL_PACKAGES =
       slices().matching("io.vantage.(*)..").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule SHOULD_DECIDE_FORWARDING_BY_PURE_FUNCTIONS =
+      noClasses()
+          .that()
+          .resideInAPackage("io.vantage.apps.forwarding.plan")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(AppContext.class, NetworkView.class);
 
   @ArchTest
   static final ArchRule SHOULD_KEEP_THE_PRODUCT_FREE_OF_TOOLS =

@@ -83,12 +83,6 @@ final class FloodRules {
               .output(port)
               .build());
     }
-    // A probe for a host must not be flooded if its port turns out to have a link. In an earlier
-    // table, this rule would make Open vSwitch cache a flow for each pair of hosts on every link.
-    rules.add(
-        notFlooded(sw, "stray probes for hosts", Field.ETH_SRC.is(Frames.CONTROLLER))
-            .priority(ForwardingLayout.PROBES)
-            .build());
     if (hasMasks) {
       rules.add(notFlooded(sw, "frames that must stay on their link", LINK_LOCAL).build());
       rules.add(

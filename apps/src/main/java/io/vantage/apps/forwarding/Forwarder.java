@@ -3,7 +3,7 @@ package io.vantage.apps.forwarding;
 import com.google.common.collect.Sets;
 import io.vantage.apps.facts.RuleLimit;
 import io.vantage.apps.forwarding.plan.ChangeTimes;
-import io.vantage.apps.forwarding.plan.Plan;
+import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.apps.forwarding.plan.Transition;
 import io.vantage.apps.forwarding.protection.DetourPlanner;
 import io.vantage.apps.support.RuleDemand;
@@ -54,7 +54,7 @@ final class Forwarder {
   private final OtherApps others;
   private final RuleReconciler reconciler;
   private final RuleDemand demand;
-  private final Snapshots snapshots;
+  private final SnapshotReader snapshots;
   private final DetourPlanner detours;
   private final FactPublisher publisher;
   private final UnmanagedSwitches unmanaged;
@@ -84,7 +84,7 @@ final class Forwarder {
     others = new OtherApps(context);
     reconciler = RuleReconciler.onMasters(context);
     demand = new RuleDemand(context, () -> settings.maxRules());
-    snapshots = new Snapshots(context, stored, demand, reconciler::replan);
+    snapshots = new SnapshotReader(context, stored, demand, reconciler::replan);
     detours = new DetourPlanner(context);
     publisher = new FactPublisher(context, detours);
     needs = new ExpiringSet<>(MAX_NEEDS, Duration.ofSeconds(2), context::nanoTime);
@@ -92,7 +92,7 @@ final class Forwarder {
         new PortRateLimiter("rules on demand", 200, Duration.ofMillis(20), context::nanoTime);
     learner = new HostLearner(context);
     times = ChangeTimes.longBefore(context.nanoTime());
-    publish(new Plan(snapshots.take(context.network().topology(), settings)));
+    publish(new ForwardingPlan(snapshots.take(context.network().topology(), settings)));
     unmanaged = new UnmanagedSwitches(context, () -> transition.plan.graph);
     missed = new MissedPackets(context, () -> transition, stored, others, this::need);
   }
@@ -145,8 +145,8 @@ final class Forwarder {
     if (forming.isPresent()) {
       return sw -> Step.waiting(context.rules().on(sw.id()), forming.get());
     }
-    Plan before = transition.plan;
-    Plan plan = before.next(snapshots.take(topology, settings));
+    ForwardingPlan before = transition.plan;
+    ForwardingPlan plan = before.next(snapshots.take(topology, settings));
     times = times.after(before, plan, context.nanoTime());
     if (!hasCaughtUp && context.hasCaughtUp()) {
       hasCaughtUp = true;
@@ -172,7 +172,7 @@ final class Forwarder {
         : Optional.empty();
   }
 
-  private void publish(Plan plan) {
+  private void publish(ForwardingPlan plan) {
     SpanningTree tree = plan.graph.tree;
     SpanningTree.InUse inUse = plan.snapshot.inUse();
     if (flooding == null || flooding.tree() != tree || transition.plan.snapshot.inUse() != inUse) {

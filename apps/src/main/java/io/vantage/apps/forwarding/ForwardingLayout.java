@@ -39,8 +39,6 @@ final class ForwardingLayout {
   static final int FROM_LINK = KNOWN_ADDRESS + 1;
   static final int ADDRESS_REQUEST = FROM_LINK + 1;
   static final int FROM_BLOCKED_LAN = Math.max(ADDRESS_REQUEST, BPDUS) + 1;
-
-  // In the table of floods again, but above all others if there is only one table.
   static final int PROBES = FROM_BLOCKED_LAN + 1;
 
   private ForwardingLayout() {}

@@ -1,6 +1,6 @@
 package io.vantage.apps.forwarding;
 
-import io.vantage.apps.forwarding.plan.Plan;
+import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.apps.forwarding.plan.SwitchSetup;
 import io.vantage.apps.forwarding.plan.Transition;
 import io.vantage.apps.forwarding.protection.DetourRules;
@@ -55,7 +55,7 @@ record ForwardingRules(
   private DesiredRules detours(SwitchInfo sw, SwitchSetup setup) {
     List<Group> groups =
         setup.groups().stream().map(each -> DetourRules.group(each, context.name())).toList();
-    Plan plan = transition.plan;
+    ForwardingPlan plan = transition.plan;
     if (!plan.hasDetours(sw)) {
       return new DesiredRules(List.of(), List.of(), groups);
     }
@@ -72,7 +72,7 @@ record ForwardingRules(
     if (setup.roles().isEmpty()) {
       return DesiredRules.NOTHING;
     }
-    Plan plan = transition.plan;
+    ForwardingPlan plan = transition.plan;
     List<FloodPort> ports =
         plan.topology.portsOf(sw.id()).stream()
             .filter(port -> setup.roles().containsKey(port.number()))

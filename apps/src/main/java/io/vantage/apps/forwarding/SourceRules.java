@@ -5,11 +5,12 @@ import static io.vantage.apps.forwarding.ForwardingLayout.FROM_BLOCKED_LAN;
 import static io.vantage.apps.forwarding.ForwardingLayout.FROM_LINK;
 import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.KNOWN_SOURCE;
+import static io.vantage.apps.forwarding.ForwardingLayout.PROBES;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_ADDRESS;
 import static io.vantage.apps.forwarding.ForwardingLayout.UNKNOWN_SOURCE;
 
 import io.vantage.apps.facts.VirtualAddress;
-import io.vantage.apps.forwarding.plan.Plan;
+import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.model.ConnectPoint;
 import io.vantage.model.Host;
 import io.vantage.model.IpPrefix;
@@ -17,6 +18,7 @@ import io.vantage.model.Port;
 import io.vantage.model.PortNumbers;
 import io.vantage.model.SwitchInfo;
 import io.vantage.model.layout.Stage;
+import io.vantage.model.packet.Frames;
 import io.vantage.model.rule.Field;
 import io.vantage.model.rule.FlowRule;
 import io.vantage.model.rule.Match;
@@ -48,9 +50,14 @@ record SourceRules(SwitchInfo sw) {
   };
 
   /** Returns the rules that do not depend on hosts. */
-  List<FlowRule> common(Plan plan, Set<VirtualAddress> ofApps) {
+  List<FlowRule> common(ForwardingPlan plan, Set<VirtualAddress> ofApps) {
     SpanningTree tree = plan.graph.tree;
     List<FlowRule> rules = new ArrayList<>();
+    // A probe for a host must not travel on if its port turns out to have a link. This rule also
+    // makes all cached flows of Open vSwitch depend on the sender (see ADR 57).
+    rules.add(
+        rule(PROBES, Match.of(Field.ETH_SRC.is(Frames.CONTROLLER)), "stray probes for hosts")
+            .build());
     boolean mayHaveSilentHost = false;
     for (Port port : plan.topology.portsOf(sw.id())) {
       ConnectPoint at = port.connectPoint();

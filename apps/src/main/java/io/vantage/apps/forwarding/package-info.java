@@ -6,7 +6,7 @@
  * connects them with the network:
  *
  * <ul>
- *   <li>{@code Snapshots} and {@code StoredRules} read their inputs.
+ *   <li>{@code SnapshotReader} and {@code StoredRules} read their inputs.
  *   <li>{@code ForwardingRules} turns their results into flow rules, with {@code SourceRules},
  *       {@code DestinationRules} and {@code FloodRules} for the three tables.
  *   <li>{@code HostLearner} and {@code MissedPackets} handle the few packets that reach the

@@ -76,7 +76,7 @@ public sealed interface Compilation {
       this(reason, false, Installable.NOTHING);
     }
 
-    static Failed conflictWith(IntentId other) {
+    static Failed conflictWith(String other) {
       String reason = " already has a rule for the same packets at one of these ports";
       return new Failed("intent " + other + reason, true, Installable.NOTHING);
     }

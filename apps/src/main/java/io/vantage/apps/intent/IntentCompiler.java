@@ -157,8 +157,7 @@ public final class IntentCompiler {
   private Stream<FlowRule> dropRules(Match selector, ConnectPoint ingress) {
     FlowRule drop =
         rule(selector, ingress, List.of()).toBuilder()
-            .purpose(
-                Purpose.rejection("the intent " + name + " has no path that meets its constraints"))
+            .purpose(Purpose.internal("intent " + name + ", which has no path"))
             .build();
     return keepsPriorityTags(drop, selector) ? Stream.of(drop, untagging(drop)) : Stream.of(drop);
   }

@@ -336,7 +336,7 @@ final class IntentPlanner {
     for (FlowRule rule : result.desiredState().rules()) {
       ManagedIntent owner = ownerByRule.getOrDefault(rule.key(), managed);
       if (owner != managed) {
-        return Failed.conflictWith(owner.id());
+        return Failed.conflictWith(owner.key);
       }
     }
     return result;

@@ -9,6 +9,7 @@ import io.vantage.apps.facts.Detour;
 import io.vantage.apps.segments.Segments;
 import io.vantage.kit.Fabric;
 import io.vantage.kit.FakeHost;
+import io.vantage.model.ConnectPoint;
 import io.vantage.model.Link;
 import io.vantage.model.MacAddress;
 import io.vantage.model.packet.Frames;
@@ -236,13 +237,26 @@ class LinkChangesTest {
   }
 
   @Test
-  void shouldForgetAFailedLinkWithItsPort() {
-    cut();
+  void shouldForgetAFailedLinkOnlyWithBothItsPorts() {
+    fabric.unwire(LINK.from());
+    delete(LINK.to());
+    hosts.get(1).sendText(hosts.get(0), "by the detour");
+    fabric.advance(Duration.ofSeconds(2));
+    assertThat(hosts.get(0).heard("by the detour")).isOne();
+    assertThat(topology().failedLinks()).hasSize(2);
+    assertThat(fabric.pendingWork()).isEmpty();
+    assertAllTalk(fabric, hosts);
 
-    fabric.network().apply(new NetworkCommand.UpdatePorts(LINK.to().dpid(), List.of(), List.of(1)));
+    delete(LINK.from());
     fabric.advance(Duration.ofSeconds(1));
 
     assertThat(topology().failedLinks()).isEmpty();
     assertAllTalk(fabric, hosts);
+  }
+
+  private void delete(ConnectPoint port) {
+    fabric
+        .network()
+        .apply(new NetworkCommand.UpdatePorts(port.dpid(), List.of(), List.of(port.port())));
   }
 }

@@ -379,7 +379,7 @@ class IntentsTest {
     awaitState("e", State.FAILED);
     fabric.until("no room", () -> status("e").orElseThrow().reason().contains("600 Mbit/s"));
     awaitState("d", State.FAILED);
-    assertThat(status("d").orElseThrow().reason()).startsWith("intent 1 already has a rule");
+    assertThat(status("d").orElseThrow().reason()).startsWith("intent a already has a rule");
 
     remove("a");
     remove("b");

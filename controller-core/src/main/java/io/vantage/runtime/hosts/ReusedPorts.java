@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>The host answers an ARP request or neighbour solicitation of the controller, which our
- *       switches never flood. The controller asks for the addresses that appear at the port. To
+ *       switches never pass on. The controller asks for the addresses that appear at the port. To
  *       find a silent host, it also repeats the questions that other hosts flood.
  *   <li>A host that is known nowhere else keeps sending, although the link's other switch probes in
  *       vain. This finds a host without an address, such as a DHCP client.

@@ -21,6 +21,7 @@ final class LinkMeter {
   private static final long LOAD_NOISE_KBPS = 1_000;
   private static final double LOAD_NOISE_FRACTION = 0.25;
   private static final int ROUNDS_PER_LOAD = 2;
+  private static final int ROUNDS_FOR_LARGE_PROBE = 4;
 
   private final SwitchContext context;
   private final Map<Integer, Samples> byPort = new HashMap<>();
@@ -35,8 +36,9 @@ final class LinkMeter {
     long receivedBytes = -1;
     long readAtMillis;
     int heardInRound;
+    int largeProbeDueInRound = Integer.MAX_VALUE;
 
-    /** It is empty while only an earlier master has seen the link appear. */
+    /** It is empty until this master has a result of its own. */
     Optional<Boolean> fitsTwoTags = Optional.empty();
 
     OptionalLong loadKbps = OptionalLong.empty();
@@ -111,8 +113,14 @@ final class LinkMeter {
             link.to().port(),
             (port, known) -> known != null && known.link.equals(link) ? known : new Samples(link));
     samples.heardInRound = rounds;
-    if (isLarge || !view().topology().links().contains(link)) {
-      samples.fitsTwoTags = Optional.of(isLarge);
+    if (isLarge) {
+      samples.fitsTwoTags = Optional.of(true);
+      samples.largeProbeDueInRound = Integer.MAX_VALUE;
+    } else if (!view().topology().links().contains(link)) {
+      // A link that returns keeps its old result, until the large probes have had their chance.
+      samples.largeProbeDueInRound = rounds + ROUNDS_FOR_LARGE_PROBE;
+    } else if (rounds >= samples.largeProbeDueInRound) {
+      samples.fitsTwoTags = Optional.of(false);
     }
     probe
         .timing()

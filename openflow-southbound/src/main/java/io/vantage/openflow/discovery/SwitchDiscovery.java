@@ -347,6 +347,9 @@ public final class SwitchDiscovery {
    */
   private void probeMtu(UpPort up) {
     ConnectPoint port = up.port.connectPoint();
+    if (!hasOutgoingLink(up)) {
+      up.roundsWithCable = 0;
+    }
     if (mode == Mode.OWNER
         && discovery.isDirect(port)
         && (Integer.bitCount(++up.roundsWithCable) == 1

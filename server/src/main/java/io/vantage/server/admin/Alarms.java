@@ -13,6 +13,7 @@ import io.vantage.model.rule.FlowEntry;
 import io.vantage.model.rule.FlowState;
 import io.vantage.model.text.RuleText;
 import io.vantage.network.FactStore;
+import io.vantage.network.KnownLinks;
 import io.vantage.network.LinkMeasurement;
 import io.vantage.network.NetworkView;
 import io.vantage.network.PortAlarm;
@@ -205,7 +206,7 @@ public record Alarms(
                     Optional.of(new PortNumber(link.from().port())),
                     Optional.empty(),
                     AlarmKind.LINK_DOWN,
-                    Optional.empty(),
+                    KnownLinks.failedAt(link, state.view()),
                     names.insertInto(
                         "the link to %s is down%s. If it will not return, run 'vantage link forget %s'"
                             .formatted(

@@ -65,16 +65,17 @@ record TopologyResource(
 
   @Override
   public Commit forgetLink(DatapathId dpid, PortNumber port) {
+    ConnectPoint end = new ConnectPoint(dpid, port.number());
     Link link =
-        ApiException.find(
-            "no failed link at port",
-            port.toString(),
-            state.topology().failedLinks().stream()
-                .flatMap(each -> Stream.of(each, each.reversed()))
-                .filter(each -> each.from().dpid().equals(dpid))
-                .distinct()
-                .toList(),
-            each -> new PortNumber(each.from().port()).toString());
+        state.topology().failedLinks().stream()
+            .filter(each -> each.from().equals(end) || each.to().equals(end))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    ApiException.notFound(
+                        state.topology().hasLink(end)
+                            ? "the link at " + end + " works. Disable or unplug its port first"
+                            : "no failed link is known at " + end + " (see 'vantage link list')"));
     Commit commit = state.commit(KnownLinks.forget(link, state.view()));
     state.awaitApplied(List.of(commit), Network.VIEW_TIMEOUT);
     return commit;

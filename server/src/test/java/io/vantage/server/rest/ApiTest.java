@@ -22,6 +22,7 @@ import io.vantage.network.TestNetwork;
 import io.vantage.server.api.Json;
 import io.vantage.server.rest.TestApi.Answer;
 import io.vantage.southbound.Cookies;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,16 +75,19 @@ class ApiTest {
   @Test
   void shouldShowAFailedLinkUntilItIsForgotten() {
     Link link = api.network.view().topology().links().first();
-    KnownLinks records = new KnownLinks(api.network);
+    KnownLinks records = new KnownLinks(api.network, Clock.systemUTC());
     await().until(() -> !records.update());
     Stream.of(link, link.reversed())
         .forEach(each -> api.network.submit(new NetworkCommand.RemoveLink(each)).join());
+    await().until(() -> !records.update());
 
     assertThat(api.get("/api/v1/links").path("links")).isEmpty();
     assertThat(api.get("/api/v1/links?all=true").findValuesAsText("up"))
         .containsExactly("false", "false");
     assertThat(api.get("/api/v1/topology").path("failedLinks")).hasSize(2);
     assertThat(api.get("/api/v1/alarms").findValuesAsText("kind")).containsOnlyOnce("link-down");
+
+    assertThat(api.get("/api/v1/alarms").findValuesAsText("since")).isNotEmpty();
 
     String path = "/api/v1/switches/2/links/" + link.to().port();
     assertThat(api.send("DELETE", path, "").status()).isEqualTo(200);

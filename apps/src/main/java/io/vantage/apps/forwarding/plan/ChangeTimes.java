@@ -31,7 +31,7 @@ public record ChangeTimes(
   }
 
   /** Returns the times after one plan has replaced another. */
-  public ChangeTimes after(Plan before, Plan plan, long nowNanos) {
+  public ChangeTimes after(ForwardingPlan before, ForwardingPlan plan, long nowNanos) {
     Set<ConnectPoint> oldPorts = before.graph.tree.ports;
     Set<ConnectPoint> ports = plan.graph.tree.ports;
     // Without a loop, a tree that only grows is the only choice of every replica.

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Answers what the installed routes do with the frames for a host. Thread-safe. */
-record Routes(Plan plan, Installed installed) {
+record Routes(ForwardingPlan plan, Installed installed) {
 
   /** Returns whether some ports lead to a host, by the routes that the next switches have now. */
   boolean deliver(SwitchInfo from, List<Integer> ports, Host host) {
@@ -138,7 +138,6 @@ record Routes(Plan plan, Installed installed) {
 
   private boolean leavesTree(SwitchInfo sw, Order<List<Integer>> route) {
     return route.isPending()
-        || route.value().stream()
-            .anyMatch(port -> plan.roleOf(new ConnectPoint(sw.id(), port)) == PortRole.BLOCKED);
+        || route.value().stream().anyMatch(port -> plan.isOffTree(new ConnectPoint(sw.id(), port)));
   }
 }

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Everything that a {@link Plan} depends on.
+ * Everything that a {@link ForwardingPlan} depends on.
  *
  * @param knownShared the ports that are known to lead to an unmanaged switch
  * @param costs the costs of the links. A missing link costs 1

@@ -26,9 +26,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The next safe step from what is {@link Installed} towards a {@link Plan}. Thread-safe.
+ * The next safe step from what is {@link Installed} towards a {@link ForwardingPlan}. Thread-safe.
  *
  * <p>The switches change at different moments, and the controller can die at any of them. So no mix
  * of old and new rules may loop or double a frame. This is what happens when a link fails:
@@ -72,7 +73,7 @@ public final class Transition {
 
   private static final Predicate<Order<?>> IS_CONFIRMED = order -> !order.isPending();
 
-  public final Plan plan;
+  public final ForwardingPlan plan;
   private final Installed installed;
   private final Routes routes;
   private final Predicate<ConnectPoint> isSettled;
@@ -86,7 +87,7 @@ public final class Transition {
    * @param isSettled tests whether link discovery has decided what is attached to a port
    */
   public Transition(
-      Plan plan,
+      ForwardingPlan plan,
       Installed installed,
       Predicate<ConnectPoint> isSettled,
       ChangeTimes times,
@@ -101,8 +102,13 @@ public final class Transition {
 
   /** Returns the roles and groups that the ports of a switch should have now. */
   public Step<SwitchSetup> setUp(SwitchInfo sw) {
+    // The port of a failed link may have been deleted, and still have a group.
     List<ConnectPoint> ports =
-        plan.topology.portsOf(sw.id()).stream().map(Port::connectPoint).toList();
+        Stream.concat(
+                plan.topology.portsOf(sw.id()).stream().map(Port::connectPoint),
+                plan.topology.failedLinksFrom(sw.id()).stream().map(Link::from))
+            .distinct()
+            .toList();
     SortedMap<Integer, PortRole> roles = new TreeMap<>();
     List<Failover> groups = new ArrayList<>();
     Set<Wait> waits = new HashSet<>();

@@ -3,7 +3,8 @@
  * connection, so a test can try every order in which the switches confirm their rules.
  *
  * <ol>
- *   <li>{@code Plan} says what the switches should do in the end, for one {@code Snapshot}.
+ *   <li>{@code ForwardingPlan} says what the switches should do in the end, for one {@code
+ *       Snapshot}.
  *   <li>{@code Transition} says what they may do now, given what is {@code Installed} and the time.
  *       It tells the story of a failed link.
  * </ol>

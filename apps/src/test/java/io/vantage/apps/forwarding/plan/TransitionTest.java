@@ -95,7 +95,7 @@ class TransitionTest {
     private final Set<Detour> published;
     private final boolean protection;
     private final Map<Knowledge, Detours> detours = new EnumMap<>(Knowledge.class);
-    private final Map<List<Object>, Plan> plans = new HashMap<>();
+    private final Map<List<Object>, ForwardingPlan> plans = new HashMap<>();
 
     private final Map<State, List<Rules>> decisions = new HashMap<>();
 
@@ -120,11 +120,11 @@ class TransitionTest {
                   new Detours(published, new Cables(network.topology(cable, knowledge), Set.of())));
       Topology topology = known.cables.topology();
       SpanningTree.InUse inUse = Snapshot.inUse(topology, known, switches, any -> true);
-      Plan plan =
+      ForwardingPlan plan =
           plans.computeIfAbsent(
               List.of(knowledge, inUse),
               first ->
-                  new Plan(
+                  new ForwardingPlan(
                       new Snapshot(
                           topology,
                           Set.of(),
@@ -249,7 +249,7 @@ class TransitionTest {
     }
 
     private void assertFinal(Switches switches, Transition transition) {
-      Plan plan = transition.plan;
+      ForwardingPlan plan = transition.plan;
       DatapathId receiver = network.host().location().dpid();
       for (SwitchInfo sw : plan.topology.switches().values()) {
         assertThat(decide(transition, sw).waits())

@@ -4,6 +4,7 @@ import static io.vantage.model.InvalidFieldException.checkField;
 import static java.util.function.Predicate.not;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.vantage.apps.intent.Intent;
 import io.vantage.apps.policy.Policy;
 import io.vantage.cluster.PartitionId;
 import io.vantage.model.DatapathId;
@@ -224,7 +225,7 @@ public interface FlowApi {
           new EntryStatus(entry.state(), reason, entry.revision()),
           RuleText.text(entry.rule()),
           isInternal,
-          isInternal && !carriesTraffic(entry.rule()),
+          isInternal && !carriesTraffic(entry.rule()) && !entry.rule().owner().equals(Intent.OWNER),
           counters.map(FlowCounters::packets),
           counters.map(FlowCounters::bytes),
           counters.map(it -> it.durationMillis() / 1000.0),

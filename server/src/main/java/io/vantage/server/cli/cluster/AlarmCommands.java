@@ -14,9 +14,7 @@ public final class AlarmCommands {
   @Command(
       description = {
         "Lists the active alarms.",
-        "These are unreachable replicas and switches, the loss of the majority, damped"
-            + " ports (which are not used because they go up and down too often), and the port"
-            + " alarms of the app 'statistics'."
+        "For example, a link is down, a switch or replica is unreachable, or a switch has refused a rule."
       },
       footer = "  vantage alarm list --watch")
   static void list(@Mixin ReadOptions api) {

@@ -3,7 +3,6 @@ package io.vantage.server.cli.network;
 import static java.util.stream.Collectors.joining;
 
 import io.vantage.model.text.ActionText;
-import io.vantage.network.ProtectedPorts;
 import io.vantage.server.api.rules.EntryFilter;
 import io.vantage.server.api.rules.GroupApi;
 import io.vantage.server.api.rules.GroupApi.GroupBucket;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The commands for OpenFlow groups. */
 @Command(name = "group", description = "Lists OpenFlow groups.")
@@ -23,17 +21,10 @@ public final class GroupCommands {
   @Command(
       description = "Lists the groups of all switches or one, with their counters.",
       footer = "  vantage group list 1")
-  static void list(
-      @Mixin ReadOptions api,
-      @Mixin SwitchArgument switchFilter,
-      @Option(names = "--all", description = "Also lists the groups that protect links.")
-          boolean all) {
+  static void list(@Mixin ReadOptions api, @Mixin SwitchArgument switchFilter) {
     api.list(
         "groups",
-        () ->
-            api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL).stream()
-                .filter(each -> all || ProtectedPorts.portOf((int) each.id()).isEmpty())
-                .toList(),
+        () -> api.of(GroupApi.class).listGroups(switchFilter.dpid(api), EntryFilter.ALL),
         new Columns<GroupResponse>()
             .add("SWITCH", GroupResponse::dpid)
             .add("GROUP", GroupResponse::id)

@@ -2,7 +2,7 @@ package io.vantage.apps.forwarding;
 
 import com.google.common.collect.Maps;
 import io.vantage.apps.facts.Detour;
-import io.vantage.apps.forwarding.plan.Plan;
+import io.vantage.apps.forwarding.plan.ForwardingPlan;
 import io.vantage.apps.forwarding.plan.Snapshot;
 import io.vantage.apps.forwarding.protection.Cables;
 import io.vantage.apps.forwarding.protection.Detours;
@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Reads the inputs of the {@link Plan}. The parts that are expensive to derive are reused while
- * their sources stay the same instances. Confined to the app's thread.
+ * Reads the inputs of the {@link ForwardingPlan}. The parts that are expensive to derive are reused
+ * while their sources stay the same instances. Confined to the app's thread.
  */
-final class Snapshots implements Input {
+final class SnapshotReader implements Input {
   private final AppContext context;
   private final StoredRules stored;
   private final RuleDemand demand;
@@ -65,7 +65,7 @@ final class Snapshots implements Input {
    *
    * @param onChange runs on any thread when the next snapshot may differ, apart from its hosts
    */
-  Snapshots(AppContext context, StoredRules stored, RuleDemand demand, Runnable onChange) {
+  SnapshotReader(AppContext context, StoredRules stored, RuleDemand demand, Runnable onChange) {
     this.context = context;
     this.stored = stored;
     this.demand = demand;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * What the switches should do in the end. It depends only on a {@link Snapshot}, so every replica
  * computes the same. Immutable.
  */
-public final class Plan {
+public final class ForwardingPlan {
   public final Snapshot snapshot;
   public final Topology topology;
   public final ForwardingGraph graph;
@@ -28,11 +28,11 @@ public final class Plan {
   /** Whether the network needs detours, and is small enough for them. */
   private final boolean hasProtection;
 
-  public Plan(Snapshot snapshot) {
+  public ForwardingPlan(Snapshot snapshot) {
     this(snapshot, new ForwardingGraph(treeOf(snapshot), snapshot.costs()));
   }
 
-  private Plan(Snapshot snapshot, ForwardingGraph graph) {
+  private ForwardingPlan(Snapshot snapshot, ForwardingGraph graph) {
     this.snapshot = snapshot;
     this.topology = snapshot.topology();
     this.graph = graph;
@@ -49,16 +49,16 @@ public final class Plan {
   /**
    * Returns the plan for a later snapshot. It shares the paths of this one if they are the same.
    */
-  public Plan next(Snapshot later) {
+  public ForwardingPlan next(Snapshot later) {
     if (later.inUse() == snapshot.inUse()
         && later.knownShared() == snapshot.knownShared()
         && later.costs() == snapshot.costs()
         && later.topology().links() == topology.links()
         && later.topology().switches() == topology.switches()) {
-      return new Plan(later, graph);
+      return new ForwardingPlan(later, graph);
     }
     SpanningTree tree = treeOf(later);
-    return new Plan(
+    return new ForwardingPlan(
         later,
         graph.isSameAs(tree, later.costs()) ? graph : new ForwardingGraph(tree, later.costs()));
   }
@@ -70,7 +70,7 @@ public final class Plan {
    * the link may return and close a loop.
    */
   public PortRole roleOf(ConnectPoint port) {
-    if (isLinkPort(port)) {
+    if (isLinkPort(port) && topology.ports().containsKey(port)) {
       return graph.tree.ports.contains(port) ? PortRole.TREE : PortRole.BLOCKED;
     }
     return topology.isUp(port) && PortNumbers.mayHaveHost(port.port())
@@ -81,6 +81,10 @@ public final class Plan {
   /** Returns whether a port has a link, or a failed link that may return. */
   public boolean isLinkPort(ConnectPoint port) {
     return topology.hasLink(port) || topology.awaitedLink(port).isPresent();
+  }
+
+  boolean isOffTree(ConnectPoint port) {
+    return isLinkPort(port) && roleOf(port) != PortRole.TREE;
   }
 
   /**
@@ -128,7 +132,7 @@ public final class Plan {
    *
    * @param hasRoutes tests whether a switch may have rules for hosts
    */
-  public Stream<DatapathId> differences(Plan before, Predicate<DatapathId> hasRoutes) {
+  public Stream<DatapathId> differences(ForwardingPlan before, Predicate<DatapathId> hasRoutes) {
     Set<DatapathId> all = topology.switches().keySet();
     if (hasProtection != before.hasProtection
         || graph.hasLoops != before.graph.hasLoops
@@ -144,7 +148,7 @@ public final class Plan {
     return Stream.concat(withOtherPaths, switchesWithOtherDetours(before));
   }
 
-  private Stream<DatapathId> switchesWithOtherDetours(Plan before) {
+  private Stream<DatapathId> switchesWithOtherDetours(ForwardingPlan before) {
     Set<Detour> now = snapshot.detours().published;
     Set<Detour> earlier = before.snapshot.detours().published;
     return now == earlier
