@@ -51,10 +51,9 @@ public sealed interface NetworkEvent {
   /**
    * A host was added, changed or removed.
    *
-   * @param before the host's previous location. It equals the current one if the host is new or has
-   *     not moved.
+   * @param before the host before the change. It equals {@code host} if that is new or removed.
    */
-  record HostChanged(Change change, Host host, ConnectPoint before) implements NetworkEvent {}
+  record HostChanged(Change change, Host host, Host before) implements NetworkEvent {}
 
   record FlowChanged(Change change, FlowEntry entry) implements NetworkEvent {}
 

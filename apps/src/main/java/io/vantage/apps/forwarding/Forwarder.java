@@ -116,7 +116,7 @@ final class Forwarder {
   /** Such a port is an edge port exactly while a host is known there. */
   private void hostAtFailedLink(NetworkEvent event, Recomputation rules) {
     if (event instanceof NetworkEvent.HostChanged changed) {
-      Stream.of(changed.before().dpid(), changed.host().location().dpid())
+      Stream.of(changed.before().location().dpid(), changed.host().location().dpid())
           .filter(dpid -> !transition.plan.topology.failedLinksFrom(dpid).isEmpty())
           .forEach(rules::request);
     }

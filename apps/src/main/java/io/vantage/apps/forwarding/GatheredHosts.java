@@ -1,5 +1,6 @@
 package io.vantage.apps.forwarding;
 
+import java.util.stream.Stream;
 import com.google.common.collect.Comparators;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.Host;
@@ -63,7 +64,7 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
         DELAY_PER_NODE.multipliedBy(topology.hosts().size() + topology.switches().size()));
   }
 
-  /** A host whose rules lead elsewhere loses packets until they are updated. */
+  /** A host whose rules lead elsewhere loses packets until they are updated. An address that another host claims too is urgent as well, because it changes the rules of that host. */
   private static boolean isUrgent(
       NetworkEvent.HostChanged changed, Topology topology, OwnRules stored) {
     Host host = changed.host();
@@ -71,7 +72,10 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
     boolean isInPlace =
         topology.entryOf(host).map(Host::location).equals(Optional.of(host.location()));
     return changed.change() == NetworkEvent.Change.REMOVED
-        || !changed.before().equals(host.location())
+        || !changed.before().location().equals(host.location())
+ || Stream.concat(host.addresses().stream(), changed.before().addresses().stream())
+  .flatMap(address -> topology.hostsWith(address).stream())
+  .anyMatch(owner -> !owner.mac().equals(host.mac()))
         || (!isInPlace
             && sw != null
             && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());

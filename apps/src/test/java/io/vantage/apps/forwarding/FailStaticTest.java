@@ -129,13 +129,13 @@ class FailStaticTest {
     List<FakeHost> hosts = announce(fabric, fabric.ring(5));
 
     fabric.confirm(false);
-    fabric.cut(at(1, 2), at(2, 1));
+    fabric.cut(at(2, 2), at(3, 1)); // The link that has closed the ring, from 5 to 1, is blocked.
     fabric.advance(Duration.ofMinutes(2));
     hosts.get(0).broadcastText("hello");
     fabric.rest();
 
-    assertThat(hosts.get(4).heard("hello")).isEqualTo(1);
-    assertThat(hosts.get(1).heard("hello")).isZero();
+    assertThat(hosts.get(1).heard("hello")).isEqualTo(1);
+    assertThat(hosts.get(4).heard("hello")).isZero();
   }
 
   @Test

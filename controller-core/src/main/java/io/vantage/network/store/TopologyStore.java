@@ -227,7 +227,7 @@ final class TopologyStore {
     if (!old.equals(Optional.of(host))) {
       store(old, host);
       changes.changed(HostKey.of(host));
-      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, old.orElse(host).location()));
+      events.accept(new NetworkEvent.HostChanged(Change.PUT, host, old.orElse(host)));
     }
   }
 
@@ -365,6 +365,6 @@ final class TopologyStore {
   private void forget(Host host) {
     delete(host);
     changes.changed(HostKey.of(host));
-    events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host.location()));
+    events.accept(new NetworkEvent.HostChanged(Change.REMOVED, host, host));
   }
 }
