@@ -1,7 +1,6 @@
 package io.vantage.network;
 
 import io.vantage.cluster.PartitionId;
-import io.vantage.model.ConnectPoint;
 import io.vantage.model.DatapathId;
 import io.vantage.model.Host;
 import io.vantage.model.Link;

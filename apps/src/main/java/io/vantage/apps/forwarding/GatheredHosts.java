@@ -1,6 +1,5 @@
 package io.vantage.apps.forwarding;
 
-import java.util.stream.Stream;
 import com.google.common.collect.Comparators;
 import io.vantage.apps.support.RuleDemand;
 import io.vantage.model.Host;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Reports changed hosts like {@link Input#HOSTS}, but gathers new ones, so that they share their
@@ -64,7 +64,10 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
         DELAY_PER_NODE.multipliedBy(topology.hosts().size() + topology.switches().size()));
   }
 
-  /** A host whose rules lead elsewhere loses packets until they are updated. An address that another host claims too is urgent as well, because it changes the rules of that host. */
+  /**
+   * A host whose rules lead elsewhere loses packets until they are updated. An address that another
+   * host claims too is urgent as well, because it changes the rules of that host.
+   */
   private static boolean isUrgent(
       NetworkEvent.HostChanged changed, Topology topology, OwnRules stored) {
     Host host = changed.host();
@@ -73,9 +76,9 @@ record GatheredHosts(RuleDemand demand, Supplier<Topology> recent) implements In
         topology.entryOf(host).map(Host::location).equals(Optional.of(host.location()));
     return changed.change() == NetworkEvent.Change.REMOVED
         || !changed.before().location().equals(host.location())
- || Stream.concat(host.addresses().stream(), changed.before().addresses().stream())
-  .flatMap(address -> topology.hostsWith(address).stream())
-  .anyMatch(owner -> !owner.mac().equals(host.mac()))
+        || Stream.concat(host.addresses().stream(), changed.before().addresses().stream())
+            .flatMap(address -> topology.hostsWith(address).stream())
+            .anyMatch(owner -> !owner.mac().equals(host.mac()))
         || (!isInPlace
             && sw != null
             && ForwardingLayout.storedRuleTo(stored, sw, HostKey.of(host)).isPresent());

@@ -86,7 +86,8 @@ public final class NamedHosts implements Input {
         (partition, index, event) -> {
           if (event instanceof NetworkEvent.HostChanged changed) {
             // This may be an apply thread, which must not wait for the topology.
-            Collections.addAll(changedPorts, changed.host().location(), changed.before().location());
+            Collections.addAll(
+                changedPorts, changed.host().location(), changed.before().location());
             check.request();
           }
         });

@@ -278,8 +278,7 @@ class NetworkStateMachineTest {
 
     assertThat(view.topology().hosts()).containsExactly(host(B, 2, 50));
     Host gone = host(A, 1, 100);
-    assertThat(events)
-        .contains(new NetworkEvent.HostChanged(Change.REMOVED, gone, gone));
+    assertThat(events).contains(new NetworkEvent.HostChanged(Change.REMOVED, gone, gone));
 
     // A switch of others may be between, with hosts of its own.
     assertDone(P1, new NetworkCommand.UpdateHost(host(A, 1, 200)));

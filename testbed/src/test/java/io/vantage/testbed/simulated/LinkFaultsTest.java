@@ -182,7 +182,9 @@ class LinkFaultsTest {
       pause(1, 300);
       sw.setSilent(port, true);
       within(SECOND, () -> everywhere(view -> links(view) == 7));
-      assertThat(isSettled(sw.at(port))).as("may pass for an edge").isFalse();
+      assertThat(everywhere(view -> view.topology().awaitedLink(sw.at(port)).isPresent()))
+          .as("cannot pass for an edge port")
+          .isTrue();
       sw.setSilent(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
     }
