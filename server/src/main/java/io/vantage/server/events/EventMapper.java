@@ -73,7 +73,8 @@ final class EventMapper {
               new Mapping<>(
                   NetworkEvent.HostChanged.class,
                   EventType.HOST_CHANGED,
-                  event -> List.of(event.host().location().dpid(), event.before().dpid()),
+                  event ->
+                      List.of(event.host().location().dpid(), event.before().location().dpid()),
                   event ->
                       new Event.HostChanged(
                           change(event.change()), HostResponse.of(event.host(), Optional.empty()))),
