@@ -182,8 +182,8 @@ class LinkFaultsTest {
       pause(1, 300);
       sw.setSilent(port, true);
       within(SECOND, () -> everywhere(view -> links(view) == 7));
-      assertThat(everywhere(view -> view.topology().awaitedLink(sw.at(port)).isPresent()))
-          .as("cannot pass for an edge port")
+      assertThat(everywhere(view -> view.topology().failedLinks().size() == 1))
+          .as("is remembered, so that its ports cannot pass for edge ports")
           .isTrue();
       sw.setSilent(port, false);
       within(SECOND, () -> everywhere(view -> links(view) == 8));
